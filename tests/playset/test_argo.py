@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from pyplay.playset.argo.convert import convert
-from pyplay.playset.argo.templates import translated
+from pyplay.playset.argo.templates import translate
 from pyplay.playset.errors import PlaysetError
 
 MANIFEST = """
@@ -72,7 +72,7 @@ def test_generators(theirs, ours):
 ])  # fmt: skip
 def test_templates(theirs, ours):
     notes = []
-    assert translated(theirs, notes.append) == (ours or theirs)
+    assert translate(theirs, notes.append) == (ours or theirs)
     assert bool(notes) == (ours is None)
 
 

@@ -16,7 +16,7 @@ from pyplay.cli.playsets import steering
 from pyplay.playset.definition.parse import parse_playsets
 from pyplay.playset.definition.schema import json_schema
 from pyplay.playset.errors import PlaysetError
-from pyplay.playset.templates import holds_template
+from pyplay.playset.templates import contains_template
 from pyplay.playset.values import encode, to_yaml
 from pyplay.source.vault import VaultSecret, encrypt
 from pyplay.source.yaml import load_text
@@ -133,7 +133,7 @@ SCALARS = TEXTS | st.none() | st.booleans() | st.integers() | st.floats(allow_na
 def test_data_reaches_a_run_with_its_types_and_as_data(value):
     loaded = load_text(to_yaml(json.loads(json.dumps(encode({"{{ k }}": value})))), "vars")
     assert repr(loaded) == repr({"{{ k }}": value})
-    assert not holds_template([loaded, *loaded])
+    assert not contains_template([loaded, *loaded])
 
 
 def test_secrets_are_stored_encrypted_or_not_at_all(site):

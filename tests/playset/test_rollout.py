@@ -336,7 +336,7 @@ class Model(RuleBasedStateMachine):
     def complete(self, revision):
         world = self.world
         world.order("pause").order("resume").push(revision).settle()
-        while world.verdict.standing is OverallStatus.WAITING:
+        while world.verdict.status is OverallStatus.WAITING:
             world.order("promote").settle()
         assert world.verdict == (OverallStatus.COMPLETE, "6 healthy")
         assert world.on_hosts == dict.fromkeys(NAMES, revision)

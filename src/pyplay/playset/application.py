@@ -8,19 +8,20 @@ from typing import Any
 from pyplay.startup.dataclass import dataclass
 
 Spec = Mapping[str, Any]
-"""A rendered template, as JSON.
+"""The rendered template of one application, as JSON.
 
-It has `labels`, `playbook` (`path`, `root`, and `repo` with `revision` or neither), `inventory`, `hosts` (patterns) and
-`requirements`; and in the stored form of `values`, `parameters`, `vars` and `health`.
+Its keys are `labels`, `playbook`, `inventory`, `hosts` (patterns), `requirements`, `parameters`, `vars` and `health`.
+`playbook` has `path` and `root`, plus `repo` and `revision` if it comes from git. The last three keys hold values
+encoded by `values.encode`.
 """
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Application:
-    """A spec with its sources resolved.
+    """A spec whose playbook files and host patterns have been resolved.
 
-    `snapshot` is the hash of the playbook's files, and `revision` is the hash of snapshot and spec. Neither `commit`
-    nor the names of the `hosts` are part of the revision.
+    `snapshot` is the hash of the playbook's files, and `revision` is the hash of `snapshot` and `spec` together. A new
+    git `commit` or a different list of `hosts` does not by itself change the revision.
     """
 
     name: str
@@ -32,5 +33,5 @@ class Application:
 
     @property
     def labels(self) -> Mapping[str, Any]:
-        """The labels that steps and windows match."""
+        """The labels by which rollout steps and sync windows select applications."""
         return self.spec["labels"]

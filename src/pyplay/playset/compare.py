@@ -1,4 +1,8 @@
-"""The stage `compare`: what must be created, updated and removed, and which of these actions are held back."""
+"""The `compare` stage: decide which applications to create, update or remove.
+
+It compares the newly rendered specs with those of the applications that the playset already owns. The playset's policy
+and its limits on deletion may *hold back* an action, which is then reported but not carried out.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,7 @@ if TYPE_CHECKING:
 
 
 class Action(StrEnum):
-    """What a reconcile wants to do with an application."""
+    """What a reconcile does with an application. `FORGET` drops it without touching its hosts."""
 
     NONE = "none"
     CREATE = "create"
@@ -30,10 +34,13 @@ class Action(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """The result for one application.
+    """The result of the comparison for one application.
 
-    `spec` is the effective spec, or None if the application is not generated or not owned. `fields` lists the
-    differences. `held` says why the action is not taken, and `alarming` whether that needs attention.
+    Attributes:
+        spec: The spec that the application should now have. None if it is to be removed, or has another owner.
+        fields: The dotted paths of the fields that changed.
+        held: Why the action is held back. Empty if it is not.
+        alarming: Whether holding it back needs an operator's attention.
     """
 
     name: str
@@ -51,9 +58,10 @@ def compare(
     foreign: Mapping[str, str],
     empty: Sequence[int] = (),
 ) -> list[Difference]:
-    """Return a difference for each rendered or owned application.
+    """Return a difference for each application that was `rendered` or that the playset has `owned` so far.
 
-    `foreign` maps taken names to their owners. `empty` lists the numbers of the generators that produced nothing.
+    `foreign` maps the names that are already in use elsewhere to their owners. `empty` lists the generators that
+    produced nothing, numbered from 1.
     """
     differences: list[Difference] = []
     for name, spec in rendered.items():
@@ -71,6 +79,7 @@ def compare(
 
 
 def _removal_guard(playset: Playset, gone: int, total: int, empty: Sequence[int]) -> tuple[str, bool]:
+    """Return why `gone` of `total` applications must not be removed (or ""), and whether that is alarming."""
     if not playset.policy.deletes:
         return f"the policy is {playset.policy}", False
     if not playset.prune:
@@ -84,12 +93,12 @@ def _removal_guard(playset: Playset, gone: int, total: int, empty: Sequence[int]
 
 def _update(playset: Playset, name: str, old: Spec, new: Spec) -> Difference:
     for path in playset.preserved_fields:
-        new = _preserving(old, new, path)
-    # Not ==, for which 1, 1.0 and true are the same. Version 2 is the last whose output does not depend on identity.
+        new = _preserve_field(old, new, path)
+    # `==` would treat 1, 1.0 and True as equal. Version 2 is the last marshal format that ignores object identity.
     if marshal.dumps(dict(old), 2) == marshal.dumps(dict(new), 2):
         return Difference(name, Action.NONE, old)
     ignored = tuple(f"{path}." for path in playset.ignore_differences)
-    fields = tuple(path for path in _differing(old, new) if not f"{path}.".startswith(ignored))
+    fields = tuple(path for path in _differing_paths(old, new) if not f"{path}.".startswith(ignored))
     if not fields:
         return Difference(name, Action.NONE, old)
     if not playset.policy.updates:
@@ -101,20 +110,20 @@ def _are_mappings(*values: Any) -> bool:
     return all(is_map(value) and not is_tagged(value) for value in values)
 
 
-def _differing(old: Spec, new: Spec) -> Iterator[str]:
+def _differing_paths(old: Spec, new: Spec) -> Iterator[str]:
     """Yield the dotted paths at which two specs differ."""
     for key in {**old, **new}:
         if _are_mappings(old.get(key), new.get(key)):
-            yield from (f"{key}.{path}" for path in _differing(old[key], new[key]))
+            yield from (f"{key}.{path}" for path in _differing_paths(old[key], new[key]))
         elif key not in old or key not in new or digest(old[key]) != digest(new[key]):
             yield key
 
 
-def _preserving(old: Spec, new: Spec, path: str) -> Spec:
+def _preserve_field(old: Spec, new: Spec, path: str) -> Spec:
     """Return `new` with the value that `old` has at a dotted path, if it has one."""
     if path in old:
         return {**new, path: old[path]}
     key, _, rest = path.partition(".")
     if _are_mappings(old.get(key), new.get(key, {})):
-        return {**new, key: _preserving(old[key], new.get(key, {}), rest)}
+        return {**new, key: _preserve_field(old[key], new.get(key, {}), rest)}
     return new

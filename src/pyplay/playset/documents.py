@@ -1,4 +1,4 @@
-"""Reconciles and rollouts as JSON. The text for people is made from these documents."""
+"""Describe reconciles and rollouts as JSON documents. `text.py` formats these documents for the terminal."""
 
 from __future__ import annotations
 
@@ -31,19 +31,19 @@ def application_document(application: Application, playset: Playset) -> dict[str
 
 
 def reconcile_document(reconciled: Reconciled) -> dict[str, Any]:
-    """Return what each of the first three stages found."""
+    """Return the results of the stages generate, render and compare."""
     playset = reconciled.playset
-    unmatched = [name for name, each in reconciled.applications.items() if playset.step_of(each.labels) is None]
+    unmatched = [name for name, app in reconciled.applications.items() if playset.step_of(app.labels) is None]
     return {
         "playset": playset.name,
         "generate": [
-            {"kind": kind_of(each), "sets": count}
-            for each, count in zip(playset.generators, reconciled.counts, strict=True)
+            {"kind": kind_of(generator), "sets": count}
+            for generator, count in zip(playset.generators, reconciled.counts, strict=True)
         ],
         "render": {"applications": sum(reconciled.counts), "in_no_step": unmatched},
         "compare": [
-            {"name": each.name, "action": each.action, "fields": each.fields, "held": each.held}
-            for each in reconciled.differences
+            {"name": change.name, "action": change.action, "fields": change.fields, "held": change.held}
+            for change in reconciled.differences
         ],
     }
 
@@ -51,7 +51,7 @@ def reconcile_document(reconciled: Reconciled) -> dict[str, Any]:
 def status_document(rollout: Rollout, playset: Playset, now: float) -> dict[str, Any]:
     """Return the tree of playset, steps, applications and hosts."""
     gates = survey(rollout, playset, now)
-    standing, reason = verdict(rollout, gates)
+    status, reason = verdict(rollout, gates)
     steps = [
         {
             "step": None if index is None else index + 1,
@@ -63,7 +63,7 @@ def status_document(rollout: Rollout, playset: Playset, now: float) -> dict[str,
     ]
     return {
         "playset": playset.name,
-        "status": standing if rollout.generation or rollout.error or rollout.alarms else Health.MISSING,
+        "status": status if rollout.generation or rollout.error or rollout.alarms else Health.MISSING,
         "reason": reason,
         "paused": rollout.paused,
         "conflicts": {name: why for name, why in rollout.alarms.items() if name not in rollout.members},

@@ -28,11 +28,11 @@ if TYPE_CHECKING:
 
     from pyplay.source.vault import VaultSecrets
 
-MAX_ANSWER = 32 << 20
+MAX_RESPONSE_BYTES = 32 << 20
 
 
 class Endpoint:
-    """A program or server as the playset describes it. Relative paths start from `directory`."""
+    """A program or HTTP server that a playset names in `options`. Relative paths start at `directory`."""
 
     def __init__(
         self, options: Mapping[str, Any], directory: Path, vault: VaultSecrets | None, environ: Mapping[str, str]
@@ -45,16 +45,16 @@ class Endpoint:
         return HttpWeb(self.timeout)
 
     def headers(self) -> dict[str, str]:
-        """Return the header with the token, which is read again at each call. Raises AuthorError."""
+        """Return the Authorization header, if there is a token. It is reread on each call. Raises AuthorError."""
         token = self._token()
         return {"Authorization": f"Bearer {token}"} if token else {}
 
     def send(self, document: Any, route: str = "") -> bytes:
-        """Return the answer to `document`. `route` is appended to a URL. Raises AuthorError."""
+        """Send `document` as JSON and return the response. `route` is appended to the URL. Raises AuthorError."""
         body = json.dumps(document).encode() + b"\n"
         answer = self._run(body) if "command" in self._options else self._post(body, route)
-        if len(answer) > MAX_ANSWER:
-            raise self._error(f"the response is larger than {MAX_ANSWER >> 20} MB", "make it return less data")
+        if len(answer) > MAX_RESPONSE_BYTES:
+            raise self._error(f"the response is larger than {MAX_RESPONSE_BYTES >> 20} MB", "make it return less data")
         return answer
 
     def _token(self) -> str:
@@ -78,37 +78,37 @@ class Endpoint:
             with Transport(self.timeout, verify=True, https_only=False).post(url, headers, body) as response:
                 for chunk in chunks(response, timeout=self.timeout, clock=time.monotonic, total=self.timeout):
                     answer += chunk
-                    if len(answer) > MAX_ANSWER:
+                    if len(answer) > MAX_RESPONSE_BYTES:
                         break
         except urllib.error.HTTPError as error:
             error.close()
             hint = "check the token" if error.code in (401, 403) else "check `url` and the server's log"
             raise self._error(f"{server} returned status {error.code}", hint) from error
         except ContentError as error:
-            fault = error.diagnostics[0]
-            raise self._error(re.sub(r"https?://\S+", lambda _: server, fault.message), fault.help) from error
+            diagnostic = error.diagnostics[0]
+            raise self._error(re.sub(r"https?://\S+", lambda _: server, diagnostic.message), diagnostic.help) from error
         except (OSError, HTTPException) as error:
             reason = str(getattr(error, "reason", error))[:200]
             raise self._error(f"{server} did not answer: {reason}", "check `url`, or raise `timeout`") from error
         return bytes(answer)
 
     def _run(self, body: bytes) -> bytes:
-        words, token = self._options["command"], self._token()
+        argv, token = self._options["command"], self._token()
         environ = {**self._environ, **({"PYPLAY_TOKEN": token} if token else {})}
         try:
-            done = run_limited(
-                words, body, cwd=self._directory, environ=environ, timeout=self.timeout, max_bytes=MAX_ANSWER
+            process = run_limited(
+                argv, body, cwd=self._directory, environ=environ, timeout=self.timeout, max_bytes=MAX_RESPONSE_BYTES
             )
         except LimitError as error:
-            raise self._error(f"{words[0]} {error}", "run it by hand; if it is only slow, raise `timeout`") from error
+            raise self._error(f"{argv[0]} {error}", "run it by hand; if it is only slow, raise `timeout`") from error
         except OSError as error:
             hint = "use a program on the PATH, or ./NAME for one beside the playset file"
-            raise self._error(f"cannot run {words[0]}: {error.strerror}", hint) from error
-        if done.returncode:
-            reason = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
+            raise self._error(f"cannot run {argv[0]}: {error.strerror}", hint) from error
+        if process.returncode:
+            reason = process.stderr.decode(errors="replace").strip().rpartition("\n")[2]
             reason = reason.replace(token, MASK) if token else reason
-            raise self._error(f"{words[0]} exited with status {done.returncode}: {reason[:300]}", "run it by hand")
-        return done.stdout
+            raise self._error(f"{argv[0]} exited with status {process.returncode}: {reason[:300]}", "run it by hand")
+        return process.stdout
 
     def _error(self, message: str, hint: str) -> PlaysetError:
         return PlaysetError.of("playset-endpoint", message, origin_of(self._options), help=hint)

@@ -1,4 +1,4 @@
-"""The error of playsets."""
+"""The exception that the playset package raises for user errors."""
 
 from __future__ import annotations
 
@@ -12,19 +12,19 @@ if TYPE_CHECKING:
 
 
 class PlaysetError(AuthorError):
-    """A playset is wrong, or a source that it names cannot be read."""
+    """A playset is invalid, or a source that it names cannot be read."""
 
     def masked(self, mask: Callable[[str], str]) -> PlaysetError:
-        """Return the same error with `mask` applied to its texts: a failing template may quote a secret."""
+        """Return a copy with `mask` applied to all text, because the error of a template may quote a secret."""
         return PlaysetError(
             replace(
-                each,
-                message=mask(each.message),
-                label=mask(each.label),
-                help=mask(each.help),
-                notes=tuple(map(mask, each.notes)),
+                diagnostic,
+                message=mask(diagnostic.message),
+                label=mask(diagnostic.label),
+                help=mask(diagnostic.help),
+                notes=tuple(map(mask, diagnostic.notes)),
             )
-            for each in self.diagnostics
+            for diagnostic in self.diagnostics
         )
 
 

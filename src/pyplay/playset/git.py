@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 _TIMEOUT = 600
 _MAX_OUTPUT = 64 << 20  # a tiny repository can hold a tree with billions of entries
 _REVISION = re.compile(r"\w[^\s:~^?*\[\\{]*")
-_OF_OTHER_REPOSITORIES = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_QUARANTINE_PATH")
+_REPOSITORY_ENV_VARS = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_QUARANTINE_PATH")
 DIRECTORY, SUBMODULE, FILES = "040000", "160000", ("100644", "100755")
 
 
@@ -31,11 +31,11 @@ class TreeEntry(NamedTuple):
 
 
 class Repository:
-    """The mirror of `url` in `directory`, as it was fetched. Every method raises PlaysetError."""
+    """A local mirror of `url` in `directory`. Any method may raise PlaysetError."""
 
     def __init__(self, url: str, directory: Path, environ: Mapping[str, str]) -> None:
         self.url, self._directory = url, directory
-        self._environ = {name: value for name, value in environ.items() if name not in _OF_OTHER_REPOSITORIES}
+        self._environ = {name: value for name, value in environ.items() if name not in _REPOSITORY_ENV_VARS}
         self._environ |= {"GIT_TERMINAL_PROMPT": "0", "LC_ALL": "C", "GIT_ALLOW_PROTOCOL": "file:git:http:https:ssh"}
         self._commits: dict[str, str] = {}
         self._entries: dict[str, list[TreeEntry]] = {}
@@ -64,7 +64,7 @@ class Repository:
         return self._commits[revision]
 
     def tree(self, commit: str, directory: str) -> str:
-        """Return the hash of a directory of a commit; `.` is the whole."""
+        """Return the tree hash of `directory` in `commit`. `.` is the repository's root."""
         tree = self._object(f"{commit}:{'' if directory == '.' else directory}", "tree")
         if tree is None:
             message = f"{self.url} has no directory '{directory}' at {commit[:8]}"
@@ -103,21 +103,21 @@ class Repository:
         match = re.fullmatch(rf"([0-9a-f]+) {kind} \d+\n", answer)
         return match[1] if match else None
 
-    def _git(self, *words: str, stdin: str = "", **environ: str) -> bytes:
+    def _git(self, *args: str, stdin: str = "", **environ: str) -> bytes:
         try:
-            done = run_limited(
-                ["git", f"--git-dir={self._directory}", *words], stdin.encode(), cwd=None,
+            process = run_limited(
+                ["git", f"--git-dir={self._directory}", *args], stdin.encode(), cwd=None,
                 environ=self._environ | environ, timeout=_TIMEOUT, max_bytes=_MAX_OUTPUT,
             )  # fmt: skip
         except FileNotFoundError as error:
             raise PlaysetError.of("no-git", f"{self.url} needs git", help="install git") from error
         except LimitError as error:
-            message = f"{self.url}: git {words[0]} {error}"
+            message = f"{self.url}: git {args[0]} {error}"
             raise PlaysetError.of("playset-git", message, help="check the server and the repository") from error
-        if done.returncode:
-            reason = done.stderr.decode(errors="replace").strip().partition("\n")[0][:300]
+        if process.returncode:
+            reason = process.stderr.decode(errors="replace").strip().partition("\n")[0][:300]
             raise PlaysetError.of("playset-git", f"{self.url}: {reason}", help="check the URL with `git ls-remote`")
-        return done.stdout
+        return process.stdout
 
 
 class Repositories:

@@ -1,4 +1,4 @@
-"""Checking that values can be stored, shown and passed to a run."""
+"""Check that the values from a playset or a generator are safe to store, display and pass to a run."""
 
 from __future__ import annotations
 
@@ -14,18 +14,19 @@ _SURROGATE = re.compile("[\\ud800-\\udfff]")
 
 
 class Limits:
-    """Limits the total size of one source's values. YAML aliases can expand a small file into a huge value.
+    """Limits the total size of the values from one source, since YAML aliases can make a small file huge.
 
-    Only a `trusted` source may supply vault values: another could copy any ciphertext and have a run decrypt it.
+    Only a `trusted` source may supply vault values. An untrusted source could otherwise copy any ciphertext, and have a
+    run decrypt it.
     """
 
     def __init__(self, *, trusted: bool = False) -> None:
-        self._trusted, self._left = trusted, _MAX_SIZE
+        self._trusted, self._remaining = trusted, _MAX_SIZE
 
     def check(self, value: Any, source: str, depth: int = 0) -> None:
-        """Count `value`. Raises PlaysetError that names `source`."""
-        self._left -= _VALUE_SIZE + (len(value) if isinstance(value, str | bytes) else 0)
-        if self._left < 0 or depth > _MAX_DEPTH or (isinstance(value, int) and value.bit_length() > _MAX_BITS):
+        """Add the size of `value` to the total. Raises PlaysetError about `source` if the value is unacceptable."""
+        self._remaining -= _VALUE_SIZE + (len(value) if isinstance(value, str | bytes) else 0)
+        if self._remaining < 0 or depth > _MAX_DEPTH or (isinstance(value, int) and value.bit_length() > _MAX_BITS):
             raise PlaysetError.of("playset-value", f"{source} is too large or too deeply nested", help="simplify it")
         if isinstance(value, VaultText) and not self._trusted:
             hint = "keep secrets in the playset's `vars`, the inventory or the playbook's own files"

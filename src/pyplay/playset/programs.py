@@ -1,4 +1,4 @@
-"""Child processes: a lock that they can inherit, limits on their time and output, and ending them."""
+"""Helpers for child processes: inheritable file locks, limits on time and output, and termination."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
     from pathlib import Path
 
-_GRACE = 5
-_CHUNK = 1 << 16
+_GRACE_SECONDS = 5
+_CHUNK_BYTES = 1 << 16
 
 
 class LimitError(OSError):
-    """A program took too long or wrote too much. The message follows the program's name."""
+    """A program took too long or wrote too much. The message is worded to follow the program's name."""
 
 
 @contextmanager
@@ -50,7 +50,7 @@ def _try_lock(descriptor: int) -> bool:
 
 
 def run_limited(
-    words: Sequence[str], stdin: bytes, *, cwd: Path | None, environ: Mapping[str, str], timeout: float, max_bytes: int
+    argv: Sequence[str], stdin: bytes, *, cwd: Path | None, environ: Mapping[str, str], timeout: float, max_bytes: int
 ) -> subprocess.CompletedProcess[bytes]:
     """Run a program without a terminal, and return its output. Raises LimitError, or OSError if it cannot start."""
     deadline = time.monotonic() + timeout
@@ -58,17 +58,17 @@ def run_limited(
         source.write(stdin)
         source.seek(0)
         with subprocess.Popen(
-            words, cwd=cwd, env=environ, stdin=source, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+            argv, cwd=cwd, env=environ, stdin=source, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
             start_new_session=True,
         ) as process:  # fmt: skip
             try:
                 out, err = _output(process, deadline, max_bytes)
-                return subprocess.CompletedProcess(words, process.wait(deadline - time.monotonic()), out, err)
+                return subprocess.CompletedProcess(argv, process.wait(deadline - time.monotonic()), out, err)
             except (TimeoutError, subprocess.TimeoutExpired) as error:
                 raise LimitError(f"took more than {timeout:g} s") from error
             finally:
                 if process.returncode is None:
-                    end_group(process)
+                    terminate_group(process)
 
 
 def _output(process: subprocess.Popen[bytes], deadline: float, max_bytes: int) -> tuple[bytes, bytes]:
@@ -82,7 +82,7 @@ def _output(process: subprocess.Popen[bytes], deadline: float, max_bytes: int) -
             if has_ended and not ready:
                 break
             for key, _ in ready:
-                key.data.extend(chunk := os.read(key.fd, _CHUNK))
+                key.data.extend(chunk := os.read(key.fd, _CHUNK_BYTES))
                 if not chunk:
                     selector.unregister(key.fileobj)
             if len(out) + len(err) > max_bytes:
@@ -92,9 +92,9 @@ def _output(process: subprocess.Popen[bytes], deadline: float, max_bytes: int) -
     return bytes(out), bytes(err)
 
 
-def end_group(process: subprocess.Popen[bytes]) -> None:
-    """End a process that leads its own session, and its children: first by SIGTERM, then by SIGKILL."""
+def terminate_group(process: subprocess.Popen[bytes]) -> None:
+    """Terminate a process that leads its own session, and its children, with SIGTERM and then SIGKILL."""
     for number in (signal.SIGTERM, signal.SIGKILL):
         with suppress(ProcessLookupError, subprocess.TimeoutExpired):
             os.killpg(process.pid, number)
-            process.wait(_GRACE)
+            process.wait(_GRACE_SECONDS)

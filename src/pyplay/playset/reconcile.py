@@ -1,4 +1,7 @@
-"""Run the first three stages and enter their result into the rollout, without parsing playbooks or using hosts."""
+"""Reconcile a playset: run the stages generate, render and compare, and record the result in its rollout.
+
+A reconcile decides which applications should exist. It does not parse their playbooks or connect to hosts.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Reconciled:
-    """What a reconcile found: how many sets each generator produced, the differences, and the desired applications."""
+    """The result of a reconcile. `counts` holds the number of parameter sets from each generator."""
 
     playset: Playset
     counts: Sequence[int]
@@ -35,20 +38,20 @@ class Reconciled:
     applications: Mapping[str, Application]
 
     def enter(self, rollout: Rollout, now: float) -> Rollout:
-        """Return the rollout with all differences applied, except those that are held back."""
-        gone = [each for each in self.differences if each.spec is None and each.name in rollout.members]
-        kept = [rollout.members[each.name].desired for each in gone if each.held]
-        rollout = desire(rollout, self.playset, [*self.applications.values(), *kept], now)
-        leaving = [each.name for each in gone if not each.held]
+        """Return `rollout` with all differences applied, except those that are held back."""
+        gone = [change for change in self.differences if change.spec is None and change.name in rollout.members]
+        retained = [rollout.members[change.name].desired for change in gone if change.held]
+        rollout = desire(rollout, self.playset, [*self.applications.values(), *retained], now)
+        leaving = [change.name for change in gone if not change.held]
         rollout = remove(rollout, leaving, now, destroy=not self.playset.preserve_on_deletion)
-        notes = {each.name: f"{each.action} held back: {each.held}" for each in self.differences if each.held}
+        notes = {change.name: f"{change.action} held back: {change.held}" for change in self.differences if change.held}
         return rollout.updated(
             (
-                replace(each, held=notes.get(name, ""))
-                for name, each in rollout.members.items()
-                if each.held != notes.get(name, "")
+                replace(member, held=notes.get(name, ""))
+                for name, member in rollout.members.items()
+                if member.held != notes.get(name, "")
             ),
-            alarms={each.name: each.held for each in self.differences if each.alarming},
+            alarms={change.name: change.held for change in self.differences if change.alarming},
             error="",
         )
 
@@ -60,24 +63,29 @@ def reconcile(
     rollout: Rollout,
     foreign: Callable[[Collection[str]], Mapping[str, str]],
 ) -> Reconciled:
-    """Generate, render and compare. `foreign` looks up names' owners. Raises AuthorError that names the stage."""
+    """Run the stages generate, render and compare. Raises AuthorError, prefixed with the failing stage.
+
+    `foreign(names)` returns the owners of those application names that are already in use outside this playset.
+    """
     try:
         generated = [generate(generator, context) for generator in playset.generators]
     except AuthorError as error:
         raise PlaysetError(error.diagnostics).with_prefix(f"{playset.name}: generate:") from error
-    known = {name: member.desired for name, member in rollout.members.items()}
-    owned = {name: application.spec for name, application in known.items()}
+    previous = {name: member.desired for name, member in rollout.members.items()}
+    owned = {name: application.spec for name, application in previous.items()}
     empty = [number for number, sets in enumerate(generated, 1) if not sets]
     try:
         specs = render(playset, generated, context.templates)
         snapshots.exclude({source for spec in specs.values() for source in spec["inventory"]})
         differences = compare(playset, specs, owned, foreign(specs.keys() - owned.keys()), empty)
         applications = {
-            each.name: _resolved(each.name, each.spec, context, snapshots, known.get(each.name))
-            for each in differences
-            if each.spec
+            change.name: _resolve(change.name, change.spec, context, snapshots, previous.get(change.name))
+            for change in differences
+            if change.spec
         }
-        _check_steps(playset, {each.name: spec for each in differences if (spec := each.spec or specs.get(each.name))})
+        _check_steps(
+            playset, {change.name: spec for change in differences if (spec := change.spec or specs.get(change.name))}
+        )
     except AuthorError as error:
         raise (
             PlaysetError(error.diagnostics)
@@ -85,33 +93,40 @@ def reconcile(
             .with_prefix(f"{playset.name}: render:")
         ) from error
     differences = [
-        _with_sources(each, known[each.name], applications[each.name]) if each.action is Action.NONE else each
-        for each in differences
+        _with_sources(change, previous[change.name], applications[change.name])
+        if change.action is Action.NONE
+        else change
+        for change in differences
     ]
     return Reconciled(playset, [len(sets) for sets in generated], differences, applications)
 
 
-def _resolved(name: str, spec: Spec, context: Context, snapshots: Snapshots, known: Application | None) -> Application:
+def _resolve(
+    name: str, spec: Spec, context: Context, snapshots: Snapshots, previous: Application | None
+) -> Application:
     try:
         snapshot, commit = snapshots.take(spec)
         hosts = tuple(sorted(map(str, select_names(context.inventory(tuple(spec["inventory"])), spec["hosts"]))))
     except AuthorError as error:
         raise error.with_prefix(f"{name}:") from error
-    if known and known.spec is spec and (known.snapshot, known.hosts) == (snapshot, hosts):
-        return known
+    if previous and previous.spec is spec and (previous.snapshot, previous.hosts) == (snapshot, hosts):
+        return previous
     return Application(
         name=name, spec=spec, revision=digest([snapshot, spec]), snapshot=snapshot, commit=commit, hosts=hosts
     )
 
 
 def _with_sources(difference: Difference, old: Application, new: Application) -> Difference:
-    """Return an update for an unchanged spec whose files or hosts have changed."""
+    """Turn an unchanged spec's `difference` into an update if the playbook's files or the hosts have changed."""
     fields = ("files",) * (old.snapshot != new.snapshot) + ("host list",) * (old.hosts != new.hosts)
     return replace(difference, action=Action.UPDATE, fields=fields) if fields else difference
 
 
 def _check_steps(playset: Playset, specs: Mapping[str, Spec]) -> None:
-    """Raise PlaysetError for a probably misspelt label: the rollout would go ahead without that step."""
+    """Raise PlaysetError if a step matches no application, and a misspelt label is the likely cause.
+
+    Otherwise the rollout would silently go ahead without that step, which may be the canary.
+    """
     examples = {playset.step_of(spec["labels"]): name for name, spec in specs.items()}
     for index, step in enumerate(playset.steps):
         if index in examples or step.allow_empty:

@@ -1,4 +1,4 @@
-"""The stage `render`: parameter sets and a template make the specs of applications."""
+"""The `render` stage: fill in the playset's template with each parameter set, to get the applications' specs."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pyplay.playset.definition.parse import template_for
 from pyplay.playset.definition.selector import as_list
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.generate import describe, kind_of
-from pyplay.playset.templates import holds_template
+from pyplay.playset.templates import contains_template
 from pyplay.playset.values import encode, shown
 from pyplay.source.text import origin_of
 
@@ -25,21 +25,24 @@ if TYPE_CHECKING:
     from pyplay.playset.generators.base import Parameters
     from pyplay.playset.templates import Templates
 
-_MAX_FAULTS = 5
+_MAX_ERRORS = 5
 _NAME = re.compile(NAME_PATTERN)
 _RESERVED = re.compile(
     r"(_?ansible_|pyplay_|playset_|!).*|inventory_(hostname(_short)?|dir|file)|groups|group_names|hostvars|omit"
     r"|play_hosts|playbook_dir|role_(name|names|path)",
     re.DOTALL,
 )
-"""Parameters become extra variables, which win over all others. With these names they would steer the run itself."""
+"""The names that a parameter may not have.
+
+Parameters become extra vars, which have the highest precedence. With these names they could control the run itself.
+"""
 
 
 def render(playset: Playset, generated: Sequence[Sequence[Parameters]], templates: Templates) -> dict[str, Spec]:
-    """Return the specs by name, from the sets of each generator. Raises PlaysetError."""
+    """Return the specs by application name. `generated` holds each generator's sets. Raises PlaysetError."""
     specs: dict[str, Spec] = {}
     sources: dict[str, tuple[int, int]] = {}
-    faults: dict[str, Diagnostic] = {}
+    errors: dict[str, Diagnostic] = {}
 
     def source(index: int, number: int) -> str:
         generator = playset.generators[index]
@@ -50,20 +53,22 @@ def render(playset: Playset, generated: Sequence[Sequence[Parameters]], template
     for index, sets in enumerate(generated):
         template = template_for(playset.template, playset.generators[index])
         shared = {"vars": encode(template.get("vars", {})), "health": playset.health}
-        fixed = None if holds_template(template["playbook"]) else _playbook(template["playbook"], {}, templates)
+        fixed_playbook = (
+            None if contains_template(template["playbook"]) else _playbook(template["playbook"], {}, templates)
+        )
         for number, parameters in enumerate(sets):
             try:
                 name = _name(template["name"], parameters, templates)
-                playbook = fixed or _playbook(template["playbook"], parameters, templates)
+                playbook = fixed_playbook or _playbook(template["playbook"], parameters, templates)
                 specs[name] = _spec(template, playbook, parameters, templates) | shared
             except AuthorError as error:
-                fault = error.with_origin(origin_of(playset.generators[index])).diagnostics[0]
-                faults.setdefault(fault.message, replace(fault, notes=(source(index, number),)))
+                diagnostic = error.with_origin(origin_of(playset.generators[index])).diagnostics[0]
+                errors.setdefault(diagnostic.message, replace(diagnostic, notes=(source(index, number),)))
                 continue
             if (first := sources.setdefault(name, (index, number))) != (index, number):
-                faults.setdefault(name, _duplicate(name, template, source(*first), source(index, number)))
-    if faults:
-        raise PlaysetError(list(faults.values())[:_MAX_FAULTS])
+                errors.setdefault(name, _duplicate(name, template, source(*first), source(index, number)))
+    if errors:
+        raise PlaysetError(list(errors.values())[:_MAX_ERRORS])
     return specs
 
 
@@ -94,8 +99,8 @@ def _spec(
     return {
         "labels": shown(encode(templates.value(template.get("labels", {}), parameters))),
         "playbook": playbook,
-        "inventory": [templates.path(each, parameters) for each in as_list(template.get("inventory", []))],
-        "hosts": [templates.pattern(each, parameters) for each in as_list(template["hosts"])],
+        "inventory": [templates.path(item, parameters) for item in as_list(template.get("inventory", []))],
+        "hosts": [templates.pattern(item, parameters) for item in as_list(template["hosts"])],
         "requirements": templates.path(template["requirements"], parameters) if "requirements" in template else None,
         "parameters": encode(parameters),
     }

@@ -1,4 +1,8 @@
-"""Snapshots: the files of a playbook at one moment, kept under their hash, so that every step runs the same files."""
+"""Snapshots: copies of a playbook's files, stored under their hash.
+
+A rollout can take hours. Syncs run from a snapshot, so that every step uses the same files even if the originals change
+in the meantime.
+"""
 
 from __future__ import annotations
 
@@ -21,14 +25,15 @@ if TYPE_CHECKING:
     from pyplay.playset.git import Repositories
 
 _MAX_BYTES, _MAX_FILES = 256 << 20, 100_000
-_LEFT_OUT = frozenset({".git", ".pyplay", ".venv", ".ansible", "__pycache__", "nohup.out"})
-_LEFT_OUT_ENDINGS = (".log", ".retry", ".swp", "~")
+_EXCLUDED_NAMES = frozenset({".git", ".pyplay", ".venv", ".ansible", "__pycache__", "nohup.out"})
+_EXCLUDED_SUFFIXES = (".log", ".retry", ".swp", "~")
 
 
 class Snapshots:
-    """Takes snapshots into `directory`, each at most once.
+    """Takes snapshots and stores them in `directory`. Each source is read at most once.
 
-    Local playbooks are found from `project`. The files in `excluded` (real paths) are part of no local snapshot.
+    The paths of local playbooks are relative to `project`. `excluded` holds the real paths of files that local
+    snapshots leave out.
     """
 
     def __init__(self, directory: Path, project: Path, repositories: Repositories, excluded: Collection[Path]) -> None:
@@ -46,7 +51,9 @@ class Snapshots:
         playbook = spec["playbook"]
         key = playbook.get("repo"), playbook.get("revision"), playbook["root"]
         if key not in self._taken:
-            self._taken[key] = self._of_commit(playbook) if "repo" in playbook else self._of_directory(playbook["root"])
+            self._taken[key] = (
+                self._take_from_git(playbook) if "repo" in playbook else self._take_from_directory(playbook["root"])
+            )
         for path in filter(None, (playbook["path"], spec["requirements"])):
             if (*key, path) not in self._checked:
                 file_in(self._directory / self._taken[key][0], spec, path)
@@ -57,30 +64,30 @@ class Snapshots:
         """Return the directory of an application's snapshot, fetched again if it is gone. Raises PlaysetError."""
         directory = self._directory / application.snapshot
         if not directory.is_dir() and application.commit:
-            self._of_commit({**application.spec["playbook"], "revision": application.commit})
+            self._take_from_git({**application.spec["playbook"], "revision": application.commit})
         if not directory.is_dir():
             message = f"the snapshot of revision {application.revision[:8]} is not in {self._directory}"
             raise PlaysetError.of("playset-snapshot", message, help="restore the playbook's files and sync")
         return directory
 
-    def _of_commit(self, playbook: Mapping[str, str]) -> tuple[str, str]:
+    def _take_from_git(self, playbook: Mapping[str, str]) -> tuple[str, str]:
         repository = self._repositories.get(playbook["repo"])
         commit = repository.commit(playbook.get("revision", "HEAD"))
         tree = repository.tree(commit, playbook["root"])
         if not (self._directory / tree).is_dir():
             _check_size(f"{repository.url} at {commit[:8]}", [entry.size for entry in repository.entries(tree)])
-            with staged(self._directory / tree) as staging:
+            with staging_directory(self._directory / tree) as staging:
                 repository.check_out(tree, staging)
         return tree, commit
 
-    def _of_directory(self, name: str) -> tuple[str, str]:
+    def _take_from_directory(self, name: str) -> tuple[str, str]:
         root = self._project / name
         try:
             files = [path.relative_to(root) for path in self._files(root, ())]
             _check_size(str(root), [(root / file).stat().st_size for file in files])
             snapshot = _hash(root, files)
             if not (self._directory / snapshot).is_dir():
-                with staged(self._directory / snapshot) as staging:
+                with staging_directory(self._directory / snapshot) as staging:
                     for file in files:
                         (staging / file).parent.mkdir(parents=True, exist_ok=True)
                         shutil.copy(root / file, staging / file)
@@ -93,17 +100,17 @@ class Snapshots:
             raise PlaysetError.of("playset-snapshot", message, help="check `playbook` and the permissions") from error
         return snapshot, ""
 
-    def _files(self, directory: Path, above: tuple[Path, ...]) -> Iterator[Path]:
-        """Yield the files below `directory`. Links are followed, except those that lead to a directory above."""
-        above = (*above, directory.resolve())
+    def _files(self, directory: Path, ancestors: tuple[Path, ...]) -> Iterator[Path]:
+        """Yield the files below `directory`. Symlinks are followed, unless they lead to one of its `ancestors`."""
+        ancestors = (*ancestors, directory.resolve())
         for path in sorted(directory.iterdir()):
             real = Path(os.path.realpath(path))
-            if path.name in _LEFT_OUT or path.name.endswith(_LEFT_OUT_ENDINGS) or real in self._excluded:
+            if path.name in _EXCLUDED_NAMES or path.name.endswith(_EXCLUDED_SUFFIXES) or real in self._excluded:
                 continue
             if path.is_file():
                 yield path
-            elif path.is_dir() and real not in above:
-                yield from self._files(path, above)
+            elif path.is_dir() and real not in ancestors:
+                yield from self._files(path, ancestors)
 
 
 def _check_size(source: str, sizes: Collection[int]) -> None:
@@ -123,7 +130,10 @@ def _hash(root: Path, files: Collection[Path]) -> str:
 
 
 def file_in(snapshot: Path, spec: Spec, path: str) -> Path:
-    """Return the file of `snapshot` that a spec names as `path`. Raises PlaysetError unless it is inside."""
+    """Return the location in `snapshot` of the file that `spec` calls `path`.
+
+    Raises PlaysetError if the file is missing or is outside the snapshot.
+    """
     playbook = spec["playbook"]
     file = snapshot / os.path.relpath(path, playbook["root"])
     if not (os.path.isfile(file) and file.resolve().is_relative_to(snapshot.resolve())):  # noqa: PTH113  # never raises
@@ -134,8 +144,8 @@ def file_in(snapshot: Path, spec: Spec, path: str) -> Path:
 
 
 @contextmanager
-def staged(target: Path) -> Generator[Path]:
-    """Yield an empty directory that becomes `target` once it is complete, unless another process was faster."""
+def staging_directory(target: Path) -> Generator[Path]:
+    """Yield an empty directory, and afterwards rename it to `target`, unless another process created that first."""
     target.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=target.parent) as scratch:
         staging = Path(scratch, "files")
@@ -149,7 +159,7 @@ def staged(target: Path) -> Generator[Path]:
 
 
 def remove_unused(directory: Path, used: Collection[str], now: float) -> None:
-    """Remove the snapshots that are not `used`. Any under a day old stay, since another command may need them."""
+    """Delete the snapshots not in `used`. Those less than a day old stay, since another command may need them."""
     for path in directory.glob("*"):
         if path.stem not in used and path.stat().st_mtime < now - DAY:
             shutil.rmtree(path, ignore_errors=True)

@@ -1,4 +1,8 @@
-"""Render parts of a playset, without letting parameters escape the paths and patterns that the author wrote."""
+"""Render the templates in a playset.
+
+Parameters may come from untrusted sources, such as the branch name of a pull request. The methods for paths, URLs and
+host patterns therefore check that a parameter cannot reach beyond what the playset's author wrote.
+"""
 
 from __future__ import annotations
 
@@ -27,9 +31,9 @@ _NAME_IN_PATTERN = re.compile(r"[^,:*?~!&\[\]\s]+")
 
 @dataclass(frozen=True)
 class Templates:
-    """Renders templates with `render`. `mask` hides secrets. `directory` is that of the playset file.
+    """Renders templates with `render`. `mask` hides secrets, and `directory` contains the playset file.
 
-    Every method raises AuthorError with the template's place.
+    Any method may raise AuthorError, with the location of the template.
     """
 
     render: Callable[[Any, Mapping[str, Any]], Any]
@@ -44,7 +48,7 @@ class Templates:
             return [self.value(member, parameters) for member in written]
         if not (may_be_evaluated(written) and has_template(written)):
             return written
-        value = _substituted(written, parameters)
+        value = _substitute(written, parameters)
         if value is None:
             value = self.render(written, parameters)
         if self.mask(str(value)) != str(value):
@@ -63,11 +67,11 @@ class Templates:
         return value
 
     def path(self, written: str, parameters: Mapping[str, Any]) -> str:
-        """Return a path. Data cannot escape the directory that is written before the first template."""
+        """Render a path. Parameters cannot lead out of the directory that is written before the first template."""
         path = self.text(written, parameters)
         if not may_be_evaluated(path):
-            fixed = written.partition("{")[0]
-            rest = path[fixed.rfind("/") + 1 :]
+            literal_prefix = written.partition("{")[0]
+            rest = path[literal_prefix.rfind("/") + 1 :]
             if rest.startswith("/") or {"..", ".pyplay"} & set(rest.split("/")) or (":" in rest and ":" not in written):
                 message = f"a parameter produces the path '{path}', which escapes its directory"
                 hint = "put the directory in the playset, and take only the rest from parameters"
@@ -89,7 +93,7 @@ class Templates:
         return os.path.normpath(self.directory / self.path(written, parameters).removeprefix("file://"))
 
     def pattern(self, written: str, parameters: Mapping[str, Any]) -> str:
-        """Return a host pattern. A parameter that is only a part of it cannot add or remove operators."""
+        """Render a host pattern. A parameter that forms only part of it cannot add or remove operators (`:&!*`)."""
         pattern = self.text(written, parameters)
         if _operators(written) not in (None, _NAME_IN_PATTERN.sub("x", pattern)):
             message = f"a parameter is empty or contains operators, and produces the host pattern '{pattern}'"
@@ -99,19 +103,22 @@ class Templates:
 
 
 def _stays_within(written: str, url: str) -> bool:
-    """Whether parameters added only names to a repository URL. A parameter at the very start may set the rest."""
+    """Whether the rendered `url` has the server that `written` names, and no `..`.
+
+    If `written` starts with a template, the parameter may choose the server.
+    """
     if ".." in re.split(r"[/:\\]", unquote(url)):
         return False
     if written.startswith("{"):
         return True
-    wanted, actual = _SERVER.match(_EXPRESSION.sub("\0", written)), _SERVER.match(url)
-    return bool(wanted and actual and re.fullmatch(re.escape(wanted[0]).replace("\0", r"[\w.-]+"), actual[0]))
+    expected, actual = _SERVER.match(_EXPRESSION.sub("\0", written)), _SERVER.match(url)
+    return bool(expected and actual and re.fullmatch(re.escape(expected[0]).replace("\0", r"[\w.-]+"), actual[0]))
 
 
-def _substituted(written: str, parameters: Mapping[str, Any]) -> Any:
-    """Return the result of a template that only inserts parameters that are text or whole numbers, else None.
+def _substitute(written: str, parameters: Mapping[str, Any]) -> Any:
+    """Render a template without Jinja if it only inserts string or integer parameters. Otherwise return None.
 
-    Most templates are like that, and with thousands of applications Jinja would dominate a reconcile.
+    Most templates are this simple. With thousands of applications, Jinja would take most of a reconcile's time.
     """
     form, names = _as_format(written)
     values: list[Any] = [*map(parameters.get, names)]
@@ -123,22 +130,30 @@ def _substituted(written: str, parameters: Mapping[str, Any]) -> Any:
 
 @lru_cache(256)
 def _as_format(written: str) -> tuple[str, list[str]]:
-    """Return a template as a `%` format and its parameter names. There are no names if it does more than insert."""
+    """Convert a template to a `%` format string and a list of parameter names.
+
+    The list is empty if the template does anything more than insert parameters.
+    """
     form = _PARAMETER.sub("%s", written.replace("%", "%%"))
     return form, [] if "{" in form or "\n" in form else _PARAMETER.findall(written)
 
 
 @lru_cache(256)
 def _operators(written: str) -> str | None:
-    """Return a written host pattern with x for each name, or None if the whole pattern is a template."""
+    """Return a host pattern with each name replaced by `x`, or None if its structure depends on a template.
+
+    For example, `web:&{{ env }}` gives `x:&x`.
+    """
     skeleton = _EXPRESSION.sub("x", written)
     return None if skeleton == "x" or has_template(skeleton) else _NAME_IN_PATTERN.sub("x", skeleton)
 
 
-def holds_template(written: Any) -> bool:
+def contains_template(written: Any) -> bool:
     """Whether there is a template anywhere in `written`."""
     if is_map(written):
-        return any(map(holds_template, written.values()))
+        return any(map(contains_template, written.values()))
     return (
-        any(map(holds_template, written)) if is_list(written) else may_be_evaluated(written) and has_template(written)
+        any(map(contains_template, written))
+        if is_list(written)
+        else may_be_evaluated(written) and has_template(written)
     )

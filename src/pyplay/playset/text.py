@@ -1,4 +1,4 @@
-"""Format playset documents as text. The caller must escape the lines."""
+"""Format the JSON documents from `documents.py` as text. The caller must escape control characters in the lines."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def _line(text: str, state: str) -> Line:
     return Line(text.rstrip(), _COLOURS.get(state.lower(), ""))
 
 
-def _listed(names: Sequence[str], limit: int = 6) -> str:
+def _join_names(names: Sequence[str], limit: int = 6) -> str:
     return ", ".join(names[:limit]) + (f" and {len(names) - limit} more" if len(names) > limit else "")
 
 
@@ -50,36 +50,36 @@ def event_line(event: Event) -> Line:
 
 def reconcile_lines(document: Document) -> Iterator[Line]:
     """Yield a line for each stage, and one for each application that differs."""
-    generated = ", ".join(f"{pluralize(each['sets'], 'set')} from {each['kind']}" for each in document["generate"])
+    generated = ", ".join(f"{pluralize(item['sets'], 'set')} from {item['kind']}" for item in document["generate"])
     yield Line(f"Playset {document['playset']}")
     yield Line(f"  generate  {generated}")
     yield Line(f"  render    {pluralize(document['render']['applications'], 'application')}")
     if unmatched := document["render"]["in_no_step"]:
         yield Line(f"    not in any step, so not synced: {', '.join(unmatched)}", "warn")
     counts = Counter(
-        "held back" if each["held"] else "unchanged" if each["action"] is Action.NONE else f"to {each['action']}"
-        for each in document["compare"]
+        "held back" if item["held"] else "unchanged" if item["action"] is Action.NONE else f"to {item['action']}"
+        for item in document["compare"]
     )
     yield Line(f"  compare   {', '.join(f'{count} {word}' for word, count in counts.items()) or 'nothing'}")
-    yield from (difference_line(**each) for each in document["compare"] if each["action"] is not Action.NONE)
+    yield from (difference_line(**item) for item in document["compare"] if item["action"] is not Action.NONE)
 
 
 def difference_line(name: str, action: Action, fields: Sequence[str] = (), held: str = "") -> Line:
-    """Return what is done to one application, or held back."""
-    detail = _MEANINGS.get(action) or _listed(fields)
+    """Return the line that shows the action for one application, and whether it is held back."""
+    detail = _MEANINGS.get(action) or _join_names(fields)
     text = f"    {_SIGNS[action]} {name}" + f": {detail}" * bool(detail) + f" (held back: {held})" * bool(held)
     return _line(text, action)
 
 
 def status_lines(document: Document, *, brief: bool = False) -> Iterator[Line]:
-    """Yield the tree of a status. A `brief` one shows only the applications that are in progress."""
+    """Yield the status of a playset as a tree. With `brief`, only applications in progress are listed."""
     paused = " (paused)" * document["paused"]
     yield _line(f"{document['playset']}  {document['status']}{paused}: {document['reason']}", document["status"])
     yield Line(f"  controller: {document['controller'] or 'none is running'}; logs: {document['logs']}")
     yield from (Line(f"  conflict: {name}: {reason}", "error") for name, reason in document["conflicts"].items())
-    width = max((len(each["name"]) for step in document["steps"] for each in step["applications"]), default=0)
+    width = max((len(item["name"]) for step in document["steps"] for item in step["applications"]), default=0)
     for step in document["steps"]:
-        phases = Counter(each["phase"] for each in step["applications"])
+        phases = Counter(item["phase"] for item in step["applications"])
         counts = ", ".join(f"{count} {phase.lower()}" for phase, count in phases.items()) or "no applications"
         title = f"step {step['step']}" if step["step"] else "in no step"
         yield Line(f"  {title}: {counts}" + f"; soaking until {step['soak_until']}" * bool(step["soak_until"]))
@@ -102,4 +102,4 @@ def _application_lines(application: Document, width: int) -> Iterator[Line]:
     hosts: defaultdict[str, list[str]] = defaultdict(list)
     for host, word in application["hosts"].items():
         hosts[word or "hosts"].append(host)
-    yield from (_line(f"      {word}: {_listed(names)}", word) for word, names in hosts.items())
+    yield from (_line(f"      {word}: {_join_names(names)}", word) for word, names in hosts.items())

@@ -1,7 +1,13 @@
-"""Values as the ledger stores them: JSON that remembers which text is data, and keeps vault values encrypted.
+"""Encode playbook values as JSON for the ledger. The result is called the *stored form*.
 
-A JSON string is text that the user wrote. Anything that JSON cannot express becomes a mapping with one key that begins
-with `!`.
+The encoding keeps vault values encrypted, and remembers which strings may be rendered as templates. A plain JSON string
+is text that the user wrote, which may be rendered. Everything that JSON cannot express becomes a mapping with one key
+that starts with `!`:
+
+- `!unsafe`: a string that is only data, and must never be rendered
+- `!vault`: an encrypted string
+- `!time`: a date or time
+- `!pairs`: a mapping whose keys are not all ordinary strings
 """
 
 from __future__ import annotations
@@ -47,11 +53,11 @@ def encode(value: Any) -> Any:
     raise PlaysetError.of("playset-value", message, help="use strings, numbers, dates, lists and mappings")
 
 
-def holds_decrypted(value: Any) -> bool:
+def contains_decrypted(value: Any) -> bool:
     """Whether `value` holds anything that was read from an encrypted file."""
     if is_map(value):
-        return any(map(holds_decrypted, value.values()))
-    return any(map(holds_decrypted, value)) if is_list(value) else isinstance(value, _DECRYPTED)
+        return any(map(contains_decrypted, value.values()))
+    return any(map(contains_decrypted, value)) if is_list(value) else isinstance(value, _DECRYPTED)
 
 
 def shown(stored: Any) -> Any:
@@ -68,7 +74,7 @@ def shown(stored: Any) -> Any:
 
 
 def is_tagged(stored: dict[str, Any]) -> bool:
-    """Whether a mapping of a stored value encodes something other than a plain mapping."""
+    """Whether a mapping in the stored form is a wrapper such as `{"!vault": …}`, not an ordinary mapping."""
     return next(iter(stored), "").startswith("!")
 
 

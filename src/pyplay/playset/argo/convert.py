@@ -1,4 +1,4 @@
-"""Converting whole manifests."""
+"""Convert Argo CD ApplicationSet manifests into the text of a playset file."""
 
 from __future__ import annotations
 
@@ -10,14 +10,14 @@ from pyplay.playset.argo.generators import generator, selector
 from pyplay.playset.argo.node import Node, compact
 from pyplay.playset.definition.schema import FILE
 from pyplay.playset.errors import PlaysetError
-from pyplay.playset.generators.base import checked_sets
+from pyplay.playset.generators.base import validate_sets
 from pyplay.playset.limits import Limits
 from pyplay.source.yaml_errors import explain
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-_POINTERS = {
+_FIELDS_BY_JSON_POINTER = {
     "/spec/source/targetRevision": "playbook.revision",
     "/spec/source/repoURL": "playbook.repo",
     "/metadata/labels": "labels",
@@ -25,7 +25,10 @@ _POINTERS = {
 
 
 def convert(text: str, name: str) -> str:
-    """Return a playset file for the ApplicationSets in `text`; comments list what needs work. Raises PlaysetError."""
+    """Return a playset file for the ApplicationSets in `text`, which was read from the file `name`.
+
+    Comments at the top list what the user must check by hand. Raises PlaysetError.
+    """
     try:
         documents = [Node(document) for document in yaml.safe_load_all(text)]
     except yaml.YAMLError as error:
@@ -33,10 +36,10 @@ def convert(text: str, name: str) -> str:
     except (ValueError, RecursionError) as error:
         raise PlaysetError.of("playset-argo", f"cannot read {name}: {error}", help="correct the manifest") from error
     manifests = [
-        each.raw
+        item.raw
         for document in documents
-        for each in (document, *document["items"])
-        if each["kind"].raw == "ApplicationSet"
+        for item in (document, *document["items"])
+        if item["kind"].raw == "ApplicationSet"
     ]
     if not manifests:
         raise PlaysetError.of(
@@ -44,12 +47,12 @@ def convert(text: str, name: str) -> str:
         )
     playsets: list[Any] = []
     notes: list[str] = []
-    for manifest in map(Node, checked_sets(manifests, name, Limits())):
+    for manifest in map(Node, validate_sets(manifests, name, Limits())):
         manifest.used.update((".apiVersion", ".kind", ".status", ".spec.goTemplate", ".spec.goTemplateOptions"))
         playsets.append(_playset(manifest))
         manifest.note_unused()
         notes += [f"{playsets[-1].get('name')}: {note}" for note in dict.fromkeys(manifest.notes)]
-    notes += [f"{fault.message}: {fault.help}" for fault in FILE.faults({"playsets": playsets}, name, None)]
+    notes += [f"{problem.message}: {problem.help}" for problem in FILE.errors({"playsets": playsets}, name, None)]
     comments = "".join(f"#   {' '.join(note.split())}\n" for note in notes)
     return f"# Check these by hand:\n{comments}" + yaml.safe_dump({"playsets": playsets}, sort_keys=False, width=116)
 
@@ -62,40 +65,40 @@ def _playset(manifest: Node) -> dict[str, Any]:
     template = _template(spec["template"])
     template.setdefault("playbook", {}).setdefault("path", "site.yml")
     spec["template"].note("`playbook.path` must name a playbook, and `hosts` must be an inventory pattern")
-    retry = sync["retry"].renamed(limit="limit") | sync["retry"]["backoff"].renamed(
+    retry = sync["retry"].take_as(limit="limit") | sync["retry"]["backoff"].take_as(
         delay="duration", factor="factor", max_delay="maxDuration"
     )
     return compact(
         name=manifest["metadata"]["name"].take(),
-        generators=[generator(each) | compact(template=_own_template(each)) for each in spec["generators"]],
+        generators=[generator(item) | compact(template=_generator_template(item)) for item in spec["generators"]],
         template=template | {"hosts": template.get("hosts", "CHANGE_ME")},
         strategy=_strategy(spec["strategy"]),
-        **policy.renamed(policy="applicationsSync", preserve_on_deletion="preserveResourcesOnDeletion"),
-        **sync["automated"].renamed(self_heal="selfHeal", prune_resources="prune"),
+        **policy.take_as(policy="applicationsSync", preserve_on_deletion="preserveResourcesOnDeletion"),
+        **sync["automated"].take_as(self_heal="selfHeal", prune_resources="prune"),
         retry=retry,
-        preserved_fields=[f"labels.{each.take()}" for each in spec["preservedFields"]["labels"]],
-        ignore_differences=list(_ignored(spec["ignoreApplicationDifferences"])),
+        preserved_fields=[f"labels.{item.take()}" for item in spec["preservedFields"]["labels"]],
+        ignore_differences=list(_ignored_fields(spec["ignoreApplicationDifferences"])),
     )
 
 
-def _own_template(node: Node) -> dict[str, Any] | None:
-    return next((_template(each["template"]) for each in node.members().values() if each["template"]), None)
+def _generator_template(node: Node) -> dict[str, Any] | None:
+    return next((_template(item["template"]) for item in node.members().values() if item["template"]), None)
 
 
 def _template(node: Node) -> dict[str, Any]:
     source, destination = next(iter(node["spec"]["sources"]), node["spec"]["source"]), node["spec"]["destination"]
-    playbook = {key: value for key, value in source.renamed(repo="repoURL", revision="targetRevision").items() if value}
+    playbook = {key: value for key, value in source.take_as(repo="repoURL", revision="targetRevision").items() if value}
     if source["path"].raw:
         playbook["path"] = f"{str(source['path'].take()).rstrip('/')}/site.yml"
     hosts = destination["name"].take() if destination["name"] else None
     if str(destination["server"].raw).strip("{}. ") == "server" and destination["server"].take():
         hosts = "{{ name }}"
     variables = {
-        str(each["name"].take()).replace(".", "_").replace("-", "_"): each["value"].take()
-        for each in source["helm"]["parameters"]
+        str(item["name"].take()).replace(".", "_").replace("-", "_"): item["value"].take()
+        for item in source["helm"]["parameters"]
     }
     return compact(
-        **node["metadata"].renamed(name="name", labels="labels"), playbook=playbook, hosts=hosts, vars=variables
+        **node["metadata"].take_as(name="name", labels="labels"), playbook=playbook, hosts=hosts, vars=variables
     )
 
 
@@ -103,11 +106,15 @@ def _strategy(node: Node) -> dict[str, Any] | None:
     if not node or node["type"].take() != "RollingSync":
         return None
     node.note("add `health.tasks`: without them, an application is healthy as soon as its sync has succeeded")
-    steps = [{"match": selector(step), **step.renamed(max_update="maxUpdate")} for step in node["rollingSync"]["steps"]]
+    steps = [{"match": selector(step), **step.take_as(max_update="maxUpdate")} for step in node["rollingSync"]["steps"]]
     return {"rolling": steps, **({"deletion_order": "reverse"} if node["deletionOrder"].take() == "Reverse" else {})}
 
 
-def _ignored(rules: Node) -> Iterator[str]:
+def _ignored_fields(rules: Node) -> Iterator[str]:
     for rule in rules:
         if not rule["name"]:
-            yield from (_POINTERS[each.take()] for each in rule["jsonPointers"] if str(each.raw) in _POINTERS)
+            yield from (
+                _FIELDS_BY_JSON_POINTER[item.take()]
+                for item in rule["jsonPointers"]
+                if str(item.raw) in _FIELDS_BY_JSON_POINTER
+            )

@@ -1,4 +1,4 @@
-"""Converting generators and selectors."""
+"""Convert the generators and label selectors of an ApplicationSet into their playset equivalents."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ def selector(node: Node) -> Any:
     labels = {parameter_name(str(key)): value.take() for key, value in node["matchLabels"].members().items()}
     labels.pop("argocd.argoproj.io/secret-type", None)
     conditions = [
-        {"key": parameter_name(str(each["key"].take())), **each.renamed(operator="operator", values="values")}
-        for each in node["matchExpressions"]
+        {"key": parameter_name(str(item["key"].take())), **item.take_as(operator="operator", values="values")}
+        for item in node["matchExpressions"]
     ]
     if not conditions:
         return labels
@@ -28,12 +28,12 @@ def selector(node: Node) -> Any:
 
 
 def generator(node: Node) -> dict[str, Any]:
-    """Return a generator without its template. One that has no counterpart becomes an empty list."""
-    for theirs, (ours, convert) in _KINDS.items():
-        if node[theirs] and (options := convert(node[theirs])) is not None:
+    """Convert a generator, apart from its template. A generator without an equivalent becomes an empty `list`."""
+    for argo_name, (own_name, convert) in _CONVERTERS.items():
+        if node[argo_name] and (options := convert(node[argo_name])) is not None:
             return {
-                ours: options,
-                **node[theirs].renamed(values="values"),
+                own_name: options,
+                **node[argo_name].take_as(values="values"),
                 **compact(selector=selector(node["selector"])),
             }
     node.used.add(node.path)
@@ -46,11 +46,12 @@ def generator(node: Node) -> dict[str, Any]:
 def _list(node: Node) -> Any:
     if not node["elementsYaml"]:
         return node["elements"].take()
-    return re.sub(r" \| to_(json|yaml) \}\}$", " }}", str(node["elementsYaml"].take()))  # here a list stays a list
+    # Jinja can return the list itself, so drop the serializing filter.
+    return re.sub(r" \| to_(json|yaml) \}\}$", " }}", str(node["elementsYaml"].take()))
 
 
 def _git(node: Node) -> dict[str, Any]:
-    options = node.renamed(
+    options = node.take_as(
         repo="repoURL",
         revision="revision",
         directories="directories",
@@ -64,16 +65,16 @@ def _clusters(node: Node) -> dict[str, Any]:
     node.note(
         "each cluster must be an inventory group with a `labels` variable; `server` and `project` are not available"
     )
-    return {"groups": "*", **compact(labels=selector(node["selector"])), **node.renamed(flat_list="flatList")}
+    return {"groups": "*", **compact(labels=selector(node["selector"])), **node.take_as(flat_list="flatList")}
 
 
 def _matrix(node: Node) -> list[Any]:
-    return [generator(each) for each in node["generators"]]
+    return [generator(item) for item in node["generators"]]
 
 
 def _merge(node: Node) -> dict[str, Any]:
     keys = [parameter_name(str(key.take())) for key in node["mergeKeys"]]
-    if any(each["clusters"] for each in node["generators"]):
+    if any(item["clusters"] for item in node["generators"]):
         keys = ["name" if key == "server" else key for key in keys]
     return {"merge_keys": keys, "generators": _matrix(node)}
 
@@ -92,12 +93,12 @@ def _scm(node: Node) -> dict[str, Any] | None:
     for provider, owner in (("github", "organization"), ("gitlab", "group"), ("gitea", "owner")):
         if forge := node[provider]:
             filters = [
-                each.renamed(repository_match="repositoryMatch", label_match="labelMatch", branch_match="branchMatch")
-                | each.renamed(paths_exist="pathsExist", paths_do_not_exist="pathsDoNotExist")
-                for each in node["filters"]
+                item.take_as(repository_match="repositoryMatch", label_match="labelMatch", branch_match="branchMatch")
+                | item.take_as(paths_exist="pathsExist", paths_do_not_exist="pathsDoNotExist")
+                for item in node["filters"]
             ]
-            options = _forge(forge, provider) | forge.renamed(organization=owner, all_branches="allBranches")
-            return options | node.renamed(clone_protocol="cloneProtocol") | compact(filters=filters)
+            options = _forge(forge, provider) | forge.take_as(organization=owner, all_branches="allBranches")
+            return options | node.take_as(clone_protocol="cloneProtocol") | compact(filters=filters)
     return None
 
 
@@ -106,10 +107,10 @@ def _pull_request(node: Node) -> dict[str, Any] | None:
         if forge := node[provider]:
             repository = "/".join(str(forge[key].take()) for key in ("project", "owner", "repo") if forge[key])
             filters = [
-                each.renamed(
+                item.take_as(
                     branch_match="branchMatch", target_branch_match="targetBranchMatch", title_match="titleMatch"
                 )
-                for each in node["filters"]
+                for item in node["filters"]
             ]
             return _forge(forge, provider) | compact(
                 repository=repository, labels=forge["labels"].take(), filters=filters
@@ -123,11 +124,11 @@ def _plugin(node: Node) -> dict[str, Any]:
     return {
         "url": f"https://{name}.invalid",
         "token_file": f"{name}.token",
-        **node["input"].renamed(parameters="parameters"),
+        **node["input"].take_as(parameters="parameters"),
     }
 
 
-_KINDS: dict[str, tuple[str, Callable[[Node], Any]]] = {
+_CONVERTERS: dict[str, tuple[str, Callable[[Node], Any]]] = {
     "list": ("list", _list),
     "git": ("git", _git),
     "clusters": ("inventory", _clusters),

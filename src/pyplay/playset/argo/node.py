@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.playset.argo.templates import translated
+from pyplay.playset.argo.templates import translate
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
 
@@ -15,7 +15,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Node:
-    """A place in a manifest. A missing place has the `raw` value None. `used` and `notes` are shared by all nodes."""
+    """One value in a manifest, with its `path`. Looking up a missing key gives a node whose `raw` is None.
+
+    All nodes of a manifest share `used`, the paths that have been converted, and `notes`, the messages for the user.
+    """
 
     raw: Any
     path: str = ""
@@ -43,14 +46,14 @@ class Node:
             return {key: member.take() for key, member in self.members().items()}
         if is_list(self.raw):
             return [item.take() for item in self]
-        return translated(self.raw, self.note) if isinstance(self.raw, str) else self.raw
+        return translate(self.raw, self.note) if isinstance(self.raw, str) else self.raw
 
-    def renamed(self, **names: str) -> dict[str, Any]:
-        """Return the members that exist, under new names: `ours="theirs"`."""
-        return {ours: self[theirs].take() for ours, theirs in names.items() if self[theirs]}
+    def take_as(self, **names: str) -> dict[str, Any]:
+        """Take the members that exist and return them under new keys. Each argument is `new_key="argoKey"`."""
+        return {new_key: self[argo_key].take() for new_key, argo_key in names.items() if self[argo_key]}
 
     def note(self, text: str) -> None:
-        """Add something about this place to the list for the user."""
+        """Add a message about this node to the notes for the user."""
         self.notes.append(f"{self.path[1:]}: {text}")
 
     def note_unused(self) -> None:

@@ -1,4 +1,7 @@
-"""Translating Argo CD's two template syntaxes into Jinja: parameters, `index`, and a few functions in pipes."""
+"""Translate Argo CD's templates (both `{{name}}` and Go's `{{.name}}`) into Jinja.
+
+Only parameters, `index` and a few pipeline functions are supported.
+"""
 
 from __future__ import annotations
 
@@ -28,16 +31,16 @@ _FUNCTIONS = {
 
 
 def parameter_name(name: str) -> str:
-    """Return our dotted name for a parameter of Argo CD's generators."""
+    """Return the playset name of an Argo CD generator parameter, such as `labels.x` for `metadata.labels.x`."""
     for pattern, replacement in _RENAMED:
         name = re.sub(pattern, replacement, name)
     return name
 
 
-def translated(text: str, note: Callable[[str], None]) -> str:
-    """Return `text` with its templates in Jinja. Those that cannot be translated stay, and are noted."""
+def translate(text: str, note: Callable[[str], None]) -> str:
+    """Return `text` with its templates in Jinja. Untranslatable ones are kept, and reported through `note`."""
 
-    def one(match: re.Match[str]) -> str:
+    def translate_match(match: re.Match[str]) -> str:
         first, *functions = (part.strip() for part in match[1].split("|"))
         parts = [_parameter(first), *map(_function, functions)]
         if None in parts:
@@ -45,7 +48,7 @@ def translated(text: str, note: Callable[[str], None]) -> str:
             return match[0]
         return "{{ " + " | ".join(filter(None, parts)) + " }}"
 
-    return re.sub(r"\{\{(.*?)\}\}", one, text, flags=re.DOTALL)
+    return re.sub(r"\{\{(.*?)\}\}", translate_match, text, flags=re.DOTALL)
 
 
 def _parameter(text: str) -> str | None:
@@ -65,5 +68,5 @@ def _parameter(text: str) -> str | None:
 
 def _function(text: str) -> str | None:
     return next(
-        (match.expand(ours) for theirs, ours in _FUNCTIONS.items() if (match := re.fullmatch(theirs, text))), None
+        (match.expand(jinja) for pattern, jinja in _FUNCTIONS.items() if (match := re.fullmatch(pattern, text))), None
     )

@@ -1,4 +1,4 @@
-"""A playset as a value. Durations are seconds, and moments are seconds since the epoch."""
+"""The parsed form of a playset. Durations are in seconds, and times are in seconds since the epoch."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 NAME_PATTERN = r"[A-Za-z0-9][A-Za-z0-9._-]{0,199}"
 DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 DAY = 86400
-_MAX_KNOWN_LABELS = 10_000
+_STEP_CACHE_SIZE = 10_000
 
 
 class Policy(StrEnum):
@@ -64,13 +64,17 @@ class Amount:
     percent: bool = True
 
     def of(self, total: int) -> int:
-        """Return how many of `total` that is. A percentage rounds down, but is at least 1 above 0%."""
+        """Return this amount as a count, out of `total`. A percentage rounds down, but only 0% gives 0."""
         return max(1, total * self.number // 100) if self.percent and self.number else self.number
 
 
 @dataclass(frozen=True, slots=True)
 class RolloutStep:
-    """One step of a rollout."""
+    """One step of a rollout: a group of applications that are updated before those of later steps.
+
+    `max_update` limits how many are updated at a time. `soak` is how long they must all stay healthy before the next
+    step starts.
+    """
 
     match: Selector = field(default_factory=Selector)
     max_update: Amount = field(default_factory=Amount)
@@ -81,13 +85,13 @@ class RolloutStep:
 
     @property
     def needs_promotion(self) -> bool:
-        """Whether it waits for `rollout promote` before it starts."""
+        """Whether the step starts only after an operator runs `pyplay rollout promote`."""
         return self.pause or not self.max_update.number
 
 
 @dataclass(frozen=True, slots=True)
 class Retry:
-    """How often a failed sync is tried again, and when."""
+    """How many times a failed sync is retried, and with what exponential back-off."""
 
     limit: int = 0
     delay: float = 5
@@ -101,7 +105,7 @@ class Retry:
 
 @dataclass(frozen=True, slots=True)
 class Window:
-    """A time of the week in which syncs of the matching applications may start, or may not."""
+    """A weekly period in which syncs of the matching applications are allowed to start, or else forbidden."""
 
     allows: bool
     days: Sequence[str] = DAYS
@@ -120,10 +124,11 @@ class Window:
 
 @dataclass(frozen=True, kw_only=True)
 class Playset:
-    """One playset; `docs/playsets.md` explains the keys.
+    """One playset. `docs/playsets.md` explains the keys.
 
-    `generators`, `template` and `notify` are as written. `health` and `on_delete` are plays without hosts, in the
-    stored form of `values`. A playset that syncs all at once is not `rolling`, and has one step that matches all.
+    `generators`, `template` and `notify` are unchanged from the file. `health` and `on_delete` are plays without
+    `hosts`, encoded by `values.encode`. A playset that syncs everything at once is not `rolling`, and has a single step
+    that matches every application.
     """
 
     name: str
@@ -159,14 +164,14 @@ class Playset:
     def step_of(self, labels: Mapping[str, Any]) -> int | None:
         """Return the index of the first step that matches `labels`."""
         key = repr(labels)
-        if key not in self._known_steps:
-            if len(self._known_steps) >= _MAX_KNOWN_LABELS:
-                self._known_steps.clear()
+        if key not in self._step_cache:
+            if len(self._step_cache) >= _STEP_CACHE_SIZE:
+                self._step_cache.clear()
             matching = (index for index, step in enumerate(self.steps) if step.match.matches(labels))
-            self._known_steps[key] = next(matching, None)
-        return self._known_steps[key]
+            self._step_cache[key] = next(matching, None)
+        return self._step_cache[key]
 
     @cached_property
-    def _known_steps(self) -> dict[str, int | None]:
+    def _step_cache(self) -> dict[str, int | None]:
         """A cache for `step_of`, which is called for every application after every job."""
         return {}

@@ -1,4 +1,4 @@
-"""Reading a playset file."""
+"""Validate the YAML of a playset file, and convert it to `Playset` objects."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pyplay.playset.definition.schema import FILE
 from pyplay.playset.definition.selector import parse_selector
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.limits import Limits
-from pyplay.playset.values import encode, holds_decrypted
+from pyplay.playset.values import contains_decrypted, encode
 from pyplay.source.combining import merge
 from pyplay.source.shapes import is_map
 from pyplay.source.text import origin_of
@@ -27,27 +27,27 @@ _UNITS = {"d": DAY, "h": 3600, "m": 60, "s": 1, "": 1}
 def parse_playsets(document: Any, path: str) -> list[Playset]:
     """Return the playsets of the YAML document of the file `path`. Raises PlaysetError with all its errors."""
     Limits(trusted=True).check(document, path)
-    if holds_decrypted(document):
+    if contains_decrypted(document):
         hint = "decrypt it, and encrypt individual values with `pyplay vault encrypt_string`"
         raise PlaysetError.of("playset-secret", f"{path} is encrypted as a whole", help=hint)
-    faults = list(FILE.faults(document, path, Origin(path, 1, 1))) or list(_inconsistencies(document["playsets"]))
-    if faults:
-        raise PlaysetError(dict.fromkeys(faults))
+    errors = list(FILE.errors(document, path, Origin(path, 1, 1))) or list(_inconsistencies(document["playsets"]))
+    if errors:
+        raise PlaysetError(dict.fromkeys(errors))
     return [_playset(written) for written in document["playsets"]]
 
 
 def seconds(written: Any) -> float:
-    """Return the seconds of a duration such as `1h30m`."""
+    """Convert a duration such as `1h30m` to seconds."""
     return sum(float(number) * _UNITS[unit] for number, unit in re.findall(r"([\d.]+)([dhms]?)", str(written)))
 
 
 def template_for(template: Mapping[str, Any], generator: Mapping[str, Any]) -> dict[str, Any]:
     """Return the playset's `template` with that of `generator` merged over it, and `playbook` in its long form."""
-    below, above = (
-        {**each, "playbook": {"path": each["playbook"]}} if isinstance(each.get("playbook"), str) else each
-        for each in (template, generator.get("template", {}))
+    base, override = (
+        {**part, "playbook": {"path": part["playbook"]}} if isinstance(part.get("playbook"), str) else part
+        for part in (template, generator.get("template", {}))
     )
-    return merge(below, above)
+    return merge(base, override)
 
 
 def _inconsistencies(playsets: list[Any]) -> Iterator[Diagnostic]:
@@ -62,23 +62,23 @@ def _inconsistencies(playsets: list[Any]) -> Iterator[Diagnostic]:
             playbook = template.get("playbook", {})
             needed = {"name": "name" in template, "hosts": "hosts" in template, "playbook.path": "path" in playbook}
             needed["playbook.repo"] = "repo" in playbook or "revision" not in playbook
-            for key in (key for key, is_there in needed.items() if not is_there):
+            for key in (key for key, is_present in needed.items() if not is_present):
                 yield Diagnostic("playset-key", f"`template` needs `{key}`", origin, help=f"add `{key}`")
 
 
-def _converted(written: Mapping[str, Any], **converters: Callable[[Any], Any]) -> dict[str, Any]:
-    """Return the keys that are written, converted. The others keep the defaults of the model."""
+def _convert_keys(written: Mapping[str, Any], **converters: Callable[[Any], Any]) -> dict[str, Any]:
+    """Convert each key that is present with its converter. Missing keys are omitted, so their defaults apply."""
     return {key: convert(written[key]) for key, convert in converters.items() if key in written}
 
 
 def _playset(written: Mapping[str, Any]) -> Playset:
     return Playset(
-        **_converted(written, name=str, generators=tuple, policy=Policy, notify=tuple),
-        **_converted(written, prune=bool, prune_resources=bool, self_heal=bool, allow_empty=bool),
-        **_converted(written, preserve_on_deletion=bool, max_delete=_amount, max_parallel=int, timeout=seconds),
-        **_converted(written, ignore_differences=tuple, preserved_fields=tuple, shared_resources=tuple),
-        **_converted(written, retry=_retry, health=_play, on_delete=lambda tasks: _play({"tasks": tasks})),
-        **_converted(written.get("health", {}), interval=seconds, progress_deadline=seconds),
+        **_convert_keys(written, name=str, generators=tuple, policy=Policy, notify=tuple),
+        **_convert_keys(written, prune=bool, prune_resources=bool, self_heal=bool, allow_empty=bool),
+        **_convert_keys(written, preserve_on_deletion=bool, max_delete=_amount, max_parallel=int, timeout=seconds),
+        **_convert_keys(written, ignore_differences=tuple, preserved_fields=tuple, shared_resources=tuple),
+        **_convert_keys(written, retry=_retry, health=_play, on_delete=lambda tasks: _play({"tasks": tasks})),
+        **_convert_keys(written.get("health", {}), interval=seconds, progress_deadline=seconds),
         **_strategy(written.get("strategy")),
         template=written["template"],
         windows=tuple(map(_window, written.get("windows", ()))),
@@ -94,7 +94,7 @@ def _strategy(written: Any) -> dict[str, Any]:
         return {}
     steps = tuple(
         RolloutStep(
-            **_converted(step, match=parse_selector, max_update=_amount, soak=seconds, pause=bool, allow_empty=bool),
+            **_convert_keys(step, match=parse_selector, max_update=_amount, soak=seconds, pause=bool, allow_empty=bool),
             origin=origin_of(step),
         )
         for step in written["rolling"]
@@ -107,9 +107,9 @@ def _amount(written: Any) -> Amount:
 
 
 def _retry(written: Mapping[str, Any]) -> Retry:
-    return Retry(**_converted(written, limit=int, delay=seconds, factor=int, max_delay=seconds))
+    return Retry(**_convert_keys(written, limit=int, delay=seconds, factor=int, max_delay=seconds))
 
 
 def _window(written: Mapping[str, Any]) -> Window:
-    times = _converted(written, days=tuple, start=time.fromisoformat, duration=seconds, time_zone=ZoneInfo)
+    times = _convert_keys(written, days=tuple, start=time.fromisoformat, duration=seconds, time_zone=ZoneInfo)
     return Window(written["kind"] == "allow", match=parse_selector(written.get("match")), **times)

@@ -1,4 +1,4 @@
-"""Every key of a playset file. The early checks and the schema for editors both come from this table."""
+"""The schema of a playset file. Both validation and the JSON Schema for editors are derived from it."""
 
 from __future__ import annotations
 
@@ -51,9 +51,11 @@ _FIELD = matching(
     r"(labels|vars|parameters)(\..+)?|playbook(\.(repo|path|revision|root))?|inventory|hosts|requirements|health",
 )
 
-_WANTED = Either(_LABEL, str, _LITERAL)
-_CONDITION = Record({"key": _LITERAL, "operator": choice(*OPERATORS), "values": ListOf(_WANTED)}, ("key", "operator"))
-_SELECTOR = Either(Record({}, others=_one_or_more(_WANTED)), list, ListOf(_CONDITION))
+_SELECTOR_VALUE = Either(_LABEL, str, _LITERAL)
+_CONDITION = Record(
+    {"key": _LITERAL, "operator": choice(*OPERATORS), "values": ListOf(_SELECTOR_VALUE)}, ("key", "operator")
+)
+_SELECTOR = Either(Record({}, others=_one_or_more(_SELECTOR_VALUE)), list, ListOf(_CONDITION))
 
 _TEMPLATE = Record({
     "name": _TEXT,

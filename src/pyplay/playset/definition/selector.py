@@ -1,4 +1,4 @@
-"""Selecting by labels or parameters."""
+"""Selectors, which pick applications by their labels or parameter sets by their values, as in Kubernetes."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def value_at(values: Any, key: str) -> Any:
     return value_at(values.get(first), rest)
 
 
-def _word(value: Any) -> str:
+def _as_text(value: Any) -> str:
     return str(value).lower() if isinstance(value, bool) else str(value)
 
 
@@ -40,10 +40,10 @@ class Condition:
     def holds(self, values: Mapping[str, Any]) -> bool:
         """Whether `values` meet the condition."""
         value = value_at(values, self.key)
-        is_there = value is not None
-        if is_there and self.values:
-            is_there = not self.values.isdisjoint(map(_word, as_list(value)))
-        return is_there == (self.operator in ("In", "Exists"))
+        is_match = value is not None
+        if is_match and self.values:
+            is_match = not self.values.isdisjoint(map(_as_text, as_list(value)))
+        return is_match == (self.operator in ("In", "Exists"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class Selector:
 
     @property
     def listed_keys(self) -> set[str]:
-        """The keys for which it accepts only the values that it lists."""
+        """The keys that the selector restricts to a list of values, with the operator `In`."""
         return {condition.key for condition in self.conditions if condition.operator == "In"}
 
     def matches(self, values: Mapping[str, Any]) -> bool:
@@ -63,12 +63,12 @@ class Selector:
 
 
 def as_list(value: Any) -> list[Any]:
-    """Return the items of a key that takes one value or a list."""
+    """Return `value` as a list, for keys that accept either one value or a list."""
     return value if is_list(value) else [value]
 
 
 def parse_selector(written: Any) -> Selector:
-    """Return the selector for the short form, a list of conditions, or None. Raises PlaysetError."""
+    """Parse a `{key: value}` mapping, a list of conditions, or None (match all). Raises PlaysetError."""
     if not is_map(written):
         return Selector(tuple(map(_condition, written or ())))
     if "key" in written and "operator" in written:
@@ -77,7 +77,7 @@ def parse_selector(written: Any) -> Selector:
 
 
 def _condition(written: Mapping[str, Any]) -> Condition:
-    operator, values = written["operator"], frozenset(map(_word, as_list(written.get("values", []))))
+    operator, values = written["operator"], frozenset(map(_as_text, as_list(written.get("values", []))))
     if operator not in OPERATORS or bool(values) != (operator in ("In", "NotIn")):
         hint = "In and NotIn take `values`; Exists and DoesNotExist take none"
         raise PlaysetError.of("playset-value", "the operator does not match the values", origin_of(written), help=hint)

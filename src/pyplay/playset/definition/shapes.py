@@ -1,4 +1,7 @@
-"""Value shapes. Each validates a value, reporting locations, and describes itself as JSON Schema."""
+"""The building blocks of the playset schema.
+
+A *shape* describes the form that a value must have. It can validate a value, and describe itself as JSON Schema.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ if TYPE_CHECKING:
 class Shape(Protocol):
     """The required form of a value."""
 
-    def faults(self, value: Any, name: str, origin: Origin | None, /) -> Iterator[Diagnostic]:
+    def errors(self, value: Any, name: str, origin: Origin | None, /) -> Iterator[Diagnostic]:
         """Yield the errors in `value`, which is written under the key `name` at `origin`."""
         ...
 
@@ -28,23 +31,25 @@ class Shape(Protocol):
         ...
 
 
-def _wrong(value: Any, name: str, origin: Origin | None, wanted: str, hint: str = "") -> Diagnostic:
+def _invalid_value(value: Any, name: str, origin: Origin | None, description: str, hint: str = "") -> Diagnostic:
     message = f"invalid value for `{name}`"
-    return Diagnostic("playset-value", message, origin_of(value) or origin, help=hint or f"write {wanted}")
+    return Diagnostic("playset-value", message, origin_of(value) or origin, help=hint or f"write {description}")
 
 
 @dataclass(frozen=True)
 class Scalar:
-    """A value that passes `test`. `wanted` describes it for people, `json` for editors."""
+    """A value that passes `test`. `description` is used in error messages, and `json` is its JSON Schema."""
 
-    wanted: str
+    description: str
     test: Callable[[Any], object]
     json: dict[str, Any] = field(default_factory=dict[str, Any])
 
-    def faults(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
-        """Yield one fault if the test fails."""
+    def errors(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
+        """Yield one error if the test fails."""
         if not self.test(value):
-            yield _wrong(value, name, origin, self.wanted, did_you_mean(str(value), self.json.get("enum", ())))
+            yield _invalid_value(
+                value, name, origin, self.description, did_you_mean(str(value), self.json.get("enum", ()))
+            )
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
@@ -52,15 +57,17 @@ class Scalar:
 
 
 def choice(*words: str) -> Scalar:
-    """Return the shape of one of `words`."""
+    """Return a shape that accepts any one of `words`."""
     return Scalar(f"one of {', '.join(words)}", words.__contains__, {"enum": list(words)})
 
 
-def matching(wanted: str, pattern: str, *, numbers: bool = False) -> Scalar:
-    """Return the shape of text that matches `pattern`, and with `numbers` of numbers that do."""
+def matching(description: str, pattern: str, *, numbers: bool = False) -> Scalar:
+    """Return a shape that accepts strings that match `pattern`. With `numbers`, it also accepts such numbers."""
     types = (str, int, float) if numbers else (str,)
     json = {"type": ["string", "number"] if numbers else "string", "pattern": f"^(?:{pattern})$"}
-    return Scalar(wanted, lambda value: isinstance(value, types) and re.fullmatch(pattern, str(value), re.ASCII), json)
+    return Scalar(
+        description, lambda value: isinstance(value, types) and re.fullmatch(pattern, str(value), re.ASCII), json
+    )
 
 
 @dataclass(frozen=True)
@@ -70,13 +77,15 @@ class ListOf:
     item: Shape
     minimum: int = 0
 
-    def faults(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
+    def errors(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
         """Yield the errors of the list, or of its items."""
         if not is_list(value) or len(value) < self.minimum:
-            yield _wrong(value, name, origin, f"a list of at least {self.minimum}" if self.minimum else "a list")
+            yield _invalid_value(
+                value, name, origin, f"a list of at least {self.minimum}" if self.minimum else "a list"
+            )
             return
         for item in value:
-            yield from self.item.faults(item, name, origin_of(item) or origin)
+            yield from self.item.errors(item, name, origin_of(item) or origin)
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
@@ -96,16 +105,16 @@ class Record:
     others: Shape | None = None
     exclusive: tuple[str, ...] = ()
 
-    def faults(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
+    def errors(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
         """Yield the errors of the mapping, or of its members."""
         if not is_map(value):
-            yield _wrong(value, name, origin, f"a mapping of {', '.join(self.fields) or 'names to values'}")
+            yield _invalid_value(value, name, origin, f"a mapping of {', '.join(self.fields) or 'names to values'}")
             return
         misspelt = False
         for key, member in value.items():
             place = getattr(value, "key_origins", {}).get(key, origin)
             if isinstance(key, str) and (shape := self.fields.get(key, self.others)):
-                yield from shape.faults(member, key, place)
+                yield from shape.errors(member, key, place)
                 continue
             misspelt = True
             hint = (
@@ -119,9 +128,9 @@ class Record:
             if key not in value:
                 yield Diagnostic("playset-key", f"`{name}` needs `{key}`", origin, help=f"add `{key}:`")
         if self.one_of and sum(key in value for key in self.one_of) != 1:
-            yield _wrong(value, name, origin, f"exactly one of the keys {', '.join(self.one_of)}")
+            yield _invalid_value(value, name, origin, f"exactly one of the keys {', '.join(self.one_of)}")
         if sum(key in value for key in self.exclusive) > 1:
-            yield _wrong(value, name, origin, f"only one of the keys {', '.join(self.exclusive)}")
+            yield _invalid_value(value, name, origin, f"only one of the keys {', '.join(self.exclusive)}")
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
@@ -142,9 +151,9 @@ class Either:
     kind: type
     special: Shape
 
-    def faults(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
+    def errors(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
         """Validate against the shape that the value's type selects."""
-        return (self.special if isinstance(value, self.kind) else self.usual).faults(value, name, origin)
+        return (self.special if isinstance(value, self.kind) else self.usual).errors(value, name, origin)
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""
@@ -158,9 +167,9 @@ class Reference:
     name: str
     target: Callable[[], Shape]
 
-    def faults(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
+    def errors(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
         """Validate against the target shape."""
-        return self.target().faults(value, name, origin)
+        return self.target().errors(value, name, origin)
 
     def schema(self) -> dict[str, Any]:
         """Return the JSON Schema."""

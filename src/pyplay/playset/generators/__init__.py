@@ -1,1 +1,1 @@
-"""The stage `generate`: sources of parameter sets."""
+"""The `generate` stage. A generator produces parameter sets, and each set becomes one application."""

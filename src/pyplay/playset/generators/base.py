@@ -24,10 +24,13 @@ Parameters = dict[str, Any]
 
 @dataclass(frozen=True)
 class Context:
-    """The context of a generator.
+    """What a generator needs besides its own options.
 
-    `inventory` loads the given sources, by default the command's. `outer` holds the parameters from the earlier
-    generators of a matrix.
+    Attributes:
+        playset: The playset's name.
+        inventory: Loads the given inventory sources. With no sources, it loads those from the command line.
+        endpoint: Creates the client for a server or program, from a generator's options.
+        outer: Inside a `matrix`, the parameters from the earlier generators.
     """
 
     playset: str
@@ -42,14 +45,14 @@ class Context:
         return self.templates.text(written, self.outer)
 
 
-def normalized(text: str, length: int = 253) -> str:
-    """Return `text` as a name of lower-case letters, digits, dots and hyphens."""
+def normalize(text: str, length: int = 253) -> str:
+    """Convert `text` to a name of at most `length` lower-case letters, digits, dots and hyphens."""
     return re.sub(r"[^a-z0-9.-]", "-", text.lower())[:length].strip("-.")
 
 
-def checked_sets(value: Any, source: str, limits: Limits) -> list[Parameters]:
-    """Return `value` if it is a list of mappings within `limits`. Raises PlaysetError that names `source`."""
-    if not is_list(value) or not all(is_map(each) and all(isinstance(key, str) for key in each) for each in value):
+def validate_sets(value: Any, source: str, limits: Limits) -> list[Parameters]:
+    """Return `value` if it is a list of mappings within `limits`. Otherwise raise PlaysetError about `source`."""
+    if not is_list(value) or not all(is_map(item) and all(isinstance(key, str) for key in item) for item in value):
         hint = "a parameter set must be a mapping with string keys"
         raise PlaysetError.of("playset-generator", f"{source} did not return a list of parameter sets", help=hint)
     limits.check(value, source)

@@ -1,4 +1,4 @@
-"""Reading the REST APIs of GitHub, GitLab and Gitea. A `Dialect` holds their differences."""
+"""A client for the REST APIs of forges (git hosting services): GitHub, GitLab and Gitea."""
 
 from __future__ import annotations
 
@@ -20,12 +20,15 @@ if TYPE_CHECKING:
     from pyplay.playset.endpoints import Endpoint
 
 _T = TypeVar("_T")
-_MAX_PAGES, _MAX_READINGS = 1000, 4
+_MAX_PAGES, _MAX_LISTING_ATTEMPTS = 1000, 4
 
 
 @dataclass(frozen=True)
 class Dialect:
-    """The routes of a forge, and its names for fields. The defaults, and the keys of `renamed`, are GitHub's."""
+    """The URL routes and field names of one forge's API.
+
+    The defaults are those of GitHub. `renamed` maps GitHub's name for a field to this forge's name.
+    """
 
     api: str = "https://api.github.com"
     repositories: str = "/orgs/{owner}/repos?"
@@ -60,7 +63,7 @@ DIALECTS = {
 
 
 class Forge:
-    """One forge. Repositories are named `owner/name`. Every method raises AuthorError."""
+    """A client for one forge. Repositories are named `owner/name`. Any method may raise AuthorError."""
 
     def __init__(self, options: Mapping[str, Any], endpoint: Endpoint) -> None:
         self._dialect = DIALECTS[options["provider"]]
@@ -70,15 +73,15 @@ class Forge:
 
     def repositories(self, owner: str) -> list[Any]:
         """Return the repositories of an organization or group."""
-        return self._listing(self._dialect.repositories.format(owner=self._escaped(owner)), "full_name")
+        return self._listing(self._dialect.repositories.format(owner=self._escape(owner)), "full_name")
 
     def branches(self, repository: str, only: str | None) -> list[Any]:
-        """Return all branches, or `only` that one. An empty repository has none."""
+        """Return all branches, or just the branch named `only`. An empty repository has none."""
         route = self._route(repository) + self._dialect.branches
-        if only and (branch := self._optional(f"{route}/{self._escaped(only)}")):
+        if only and (branch := self._get_or_none(f"{route}/{self._escape(only)}")):
             return [branch]
         # A 404 does not prove that the branch is gone, since a forge in maintenance returns it too.
-        return [each for each in self._listing(f"{route}?", "name") if only in (None, self.field(each, "name", str))]
+        return [item for item in self._listing(f"{route}?", "name") if only in (None, self.field(item, "name", str))]
 
     def pull_requests(self, repository: str) -> list[Any]:
         """Return the open pull requests."""
@@ -86,11 +89,11 @@ class Forge:
 
     def has_path(self, repository: str, commit: str, path: str) -> bool:
         """Whether a commit has this file or directory."""
-        routes = (each.format(path=self._escaped(path.strip("/")), ref=quote(commit)) for each in self._dialect.paths)
-        return any(self._optional(self._route(repository) + route) for route in routes)
+        routes = (form.format(path=self._escape(path.strip("/")), ref=quote(commit)) for form in self._dialect.paths)
+        return any(self._get_or_none(self._route(repository) + route) for route in routes)
 
     def field(self, item: Any, name: str, kind: type[_T], default: _T | None = None) -> _T:
-        """Return a field of an answer, checked to be of `kind`."""
+        """Return the field with GitHub's dotted `name` from a response, after checking that its type is `kind`."""
         name = self._dialect.renamed.get(name, name)
         value = value_at(item, name)
         value = default if value is None else value
@@ -111,7 +114,7 @@ class Forge:
         labels = self.field(item, name, object, list[Any]())
         if not is_list(labels):
             raise self.unexpected(f"an item without a valid `{name}`")
-        return [each if isinstance(each, str) else self.field(each, "name", str) for each in labels]
+        return [label if isinstance(label, str) else self.field(label, "name", str) for label in labels]
 
     def unexpected(self, what: str) -> PlaysetError:
         """Return the error for an unexpected answer from the forge."""
@@ -120,11 +123,12 @@ class Forge:
     def _listing(self, route: str, key: str) -> list[Any]:
         """Return the items of all pages. `key` is the field that identifies an item.
 
-        If an item is deleted between two requests, another shifts to a page that was already read, and would seem
-        deleted too. So a listing with several pages is repeated until two readings agree.
+        If an item is deleted between two requests, another item shifts to a page that was already read, and would
+        appear to be deleted too. A listing with several pages is therefore fetched again until two results in a row
+        agree.
         """
         previous = None
-        for _ in range(_MAX_READINGS):
+        for _ in range(_MAX_LISTING_ATTEMPTS):
             items, pages = self._pages(route, key)
             if pages <= 1 or items.keys() == previous:
                 return list(items.values())
@@ -132,7 +136,10 @@ class Forge:
         raise self.unexpected("a list that keeps changing")
 
     def _pages(self, route: str, key: str) -> tuple[dict[str, Any], int]:
-        """Return the items by `key` and the number of pages. A short page is not the end: servers limit their size."""
+        """Return the items by `key`, and the number of pages.
+
+        Only an empty page marks the end, because a server may return fewer items per page than were requested.
+        """
         items: dict[str, Any] = {}
         previous = None
         for number in range(_MAX_PAGES):
@@ -146,14 +153,14 @@ class Forge:
         raise self.unexpected(f"more than {_MAX_PAGES} pages")
 
     def _route(self, repository: str) -> str:
-        return self._dialect.repository.format(name=self._escaped(repository))
+        return self._dialect.repository.format(name=self._escape(repository))
 
-    def _escaped(self, name: str) -> str:
+    def _escape(self, name: str) -> str:
         if ".." in name.split("/") or not name.isprintable():
             raise PlaysetError.of("playset-forge", f"{name!r} is not a valid name on a forge", help="correct it")
         return quote(name, safe=self._dialect.unescaped)
 
-    def _optional(self, route: str) -> Any:
+    def _get_or_none(self, route: str) -> Any:
         try:
             return self._get(route)
         except NotFoundError:

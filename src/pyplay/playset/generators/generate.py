@@ -1,4 +1,4 @@
-"""Running generators, and the generators that need no source: list, matrix and merge."""
+"""Run a generator of any kind. The generators `list`, `matrix` and `merge` are implemented here, too."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playset.definition.selector import parse_selector, value_at
 from pyplay.playset.errors import PlaysetError
-from pyplay.playset.generators.base import Context, Parameters, checked_sets
+from pyplay.playset.generators.base import Context, Parameters, validate_sets
 from pyplay.playset.generators.git import from_git
 from pyplay.playset.generators.inventory import from_inventory
 from pyplay.playset.generators.plugin import from_plugin
 from pyplay.playset.generators.scm import from_pull_requests, from_scm
 from pyplay.playset.limits import Limits
-from pyplay.playset.templates import holds_template
+from pyplay.playset.templates import contains_template
 from pyplay.playset.values import encode, shown
 from pyplay.source.combining import merge
 from pyplay.source.shapes import is_map
@@ -29,20 +29,23 @@ MAX_SETS = 100_000
 
 
 def kind_of(generator: Mapping[str, Any]) -> str:
-    """Return which generator this is."""
-    return next(key for key in generator if key in _KINDS)
+    """Return the generator's type, such as "git" or "matrix"."""
+    return next(key for key in generator if key in _GENERATORS)
 
 
 def generate(generator: Mapping[str, Any], context: Context) -> list[Parameters]:
-    """Return the parameter sets of a generator, with its `values`, filtered by its `selector`. Raises AuthorError."""
+    """Return a generator's parameter sets, after adding its `values` and applying its `selector`.
+
+    Raises AuthorError.
+    """
     kind, selector = kind_of(generator), parse_selector(generator.get("selector"))
     try:
-        sets = list(islice(_KINDS[kind](generator[kind], context), MAX_SETS + 1))
+        sets = list(islice(_GENERATORS[kind](generator[kind], context), MAX_SETS + 1))
         _check_count(kind, sets)
         if "values" in generator:
             render = context.templates.value
-            sets = [merge(each, {"values": render(generator["values"], context.outer | each)}) for each in sets]
-        return [each for each in sets if selector.matches(each)]
+            sets = [merge(params, {"values": render(generator["values"], context.outer | params)}) for params in sets]
+        return [params for params in sets if selector.matches(params)]
     except AuthorError as error:
         raise error.with_origin(origin_of(generator)) from error
 
@@ -59,26 +62,26 @@ def _check_count(kind: str, sets: Sequence[Parameters]) -> None:
 
 
 def _list(elements: Any, context: Context) -> list[Parameters]:
-    return checked_sets(context.templates.value(elements, context.outer), "`list`", Limits(trusted=True))
+    return validate_sets(context.templates.value(elements, context.outer), "`list`", Limits(trusted=True))
 
 
 def _matrix(generators: Sequence[Mapping[str, Any]], context: Context) -> list[Parameters]:
     product: list[Parameters] = [{}]
     for generator in generators:
         rows, product = product, []
-        constant = None if holds_template(generator) else generate(generator, context)
+        constant = None if contains_template(generator) else generate(generator, context)
         for row in rows:
             sets = generate(generator, replace(context, outer=context.outer | row)) if constant is None else constant
-            product += [_joined(row, each) for each in sets]
+            product += [_join(row, params) for params in sets]
             _check_count("matrix", product)
     return product
 
 
-def _joined(first: Parameters, second: Parameters, prefix: str = "") -> Parameters:
+def _join(first: Parameters, second: Parameters, prefix: str = "") -> Parameters:
     joined = first | second
     for key in (key for key in first if key in second):
         if is_map(first[key]) and is_map(second[key]):
-            joined[key] = _joined(first[key], second[key], f"{prefix}{key}.")
+            joined[key] = _join(first[key], second[key], f"{prefix}{key}.")
         elif first[key] != second[key] or isinstance(first[key], bool) != isinstance(second[key], bool):
             message = f"the matrix gives `{prefix}{key}` two values: {describe(first[key])} and {describe(second[key])}"
             hint = "rename one parameter; for two git generators, set `path_param_prefix`"
@@ -87,26 +90,28 @@ def _joined(first: Parameters, second: Parameters, prefix: str = "") -> Paramete
 
 
 def _merge(options: Mapping[str, Any], context: Context) -> list[Parameters]:
-    base, *overrides = (_by_keys(generator, options["merge_keys"], context) for generator in options["generators"])
+    base, *overrides = (
+        _index_by_keys(generator, options["merge_keys"], context) for generator in options["generators"]
+    )
     for override in overrides:
-        base = {key: merge(each, override.get(key, {})) for key, each in base.items()}
+        base = {key: merge(params, override.get(key, {})) for key, params in base.items()}
     return list(base.values())
 
 
-def _by_keys(generator: Mapping[str, Any], keys: Sequence[str], context: Context) -> dict[str, Parameters]:
+def _index_by_keys(generator: Mapping[str, Any], keys: Sequence[str], context: Context) -> dict[str, Parameters]:
     sets: dict[str, Parameters] = {}
-    for each in generate(generator, context):
-        values = {key: value_at(each, key) for key in keys}
+    for params in generate(generator, context):
+        values = {key: value_at(params, key) for key in keys}
         identity = json.dumps(shown(encode(values)), sort_keys=True)
         if None in values.values() or identity in sets:
             message = f"the merge keys {describe(values)} are {'not unique' if identity in sets else 'incomplete'}"
             hint = "each parameter set of a generator needs all merge keys, with a unique combination of values"
             raise PlaysetError.of("playset-collision", message, origin_of(generator), help=hint)
-        sets[identity] = each
+        sets[identity] = params
     return sets
 
 
-_KINDS: dict[str, Callable[[Any, Context], Iterable[Parameters]]] = {
+_GENERATORS: dict[str, Callable[[Any, Context], Iterable[Parameters]]] = {
     "list": _list,
     "git": from_git,
     "inventory": from_inventory,

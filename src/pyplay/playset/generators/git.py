@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playset.definition.selector import as_list
 from pyplay.playset.errors import PlaysetError
-from pyplay.playset.generators.base import Context, Parameters, checked_sets, normalized
+from pyplay.playset.generators.base import Context, Parameters, normalize, validate_sets
 from pyplay.playset.git import DIRECTORY, FILES, TreeEntry
 from pyplay.playset.limits import Limits
 from pyplay.source.shapes import is_map
@@ -21,24 +21,24 @@ _MAX_BYTES = 32 << 20
 
 
 def from_git(options: Mapping[str, Any], context: Context) -> Iterator[Parameters]:
-    """Yield a set for each matching directory, or the sets in each matching file."""
+    """Yield a parameter set for each matching directory, or the parameter sets that the matching files contain."""
     repository = context.repositories.get(context.templates.repository(options["repo"], context.outer))
     entries = repository.entries(repository.commit(context.text(options.get("revision", "HEAD"))))
     prefix = options.get("path_param_prefix")
     if "directories" in options:
         visible = [entry for entry in entries if entry.mode == DIRECTORY and "/." not in f"/{entry.path}"]
-        for directory in _matching(visible, options["directories"], context):
+        for directory in _select_entries(visible, options["directories"], context):
             yield _path_parameters(directory.path, prefix)
         return
-    files = _matching([entry for entry in entries if entry.mode in FILES], options["files"], context)
+    files = _select_entries([entry for entry in entries if entry.mode in FILES], options["files"], context)
     if sum(file.size for file in files) > _MAX_BYTES:
         message = f"the matching files in {repository.url} are larger than {_MAX_BYTES >> 20} MB"
         raise PlaysetError.of("playset-generator", message, help="narrow `files`")
     limits = Limits()
     for file, content in zip(files, repository.read(files), strict=True):
         parent, _, name = file.path.rpartition("/")
-        path = _path_parameters(parent or ".", prefix, filename=name, filename_normalized=normalized(name))
-        yield from ({**each, **path} for each in _sets_in(content, f"{file.path} in {repository.url}", limits))
+        path = _path_parameters(parent or ".", prefix, filename=name, filename_normalized=normalize(name))
+        yield from ({**params, **path} for params in _sets_in(content, f"{file.path} in {repository.url}", limits))
 
 
 def _sets_in(content: bytes, source: str, limits: Limits) -> list[Parameters]:
@@ -48,17 +48,17 @@ def _sets_in(content: bytes, source: str, limits: Limits) -> list[Parameters]:
         raise PlaysetError.of("playset-generator", f"{source} is not UTF-8 text", help="narrow `files`") from error
     except AuthorError as error:
         raise error.with_prefix(f"{source}:") from error
-    return checked_sets([{}] if document is None else as_list(document), source, limits)
+    return validate_sets([{}] if document is None else as_list(document), source, limits)
 
 
 def _path_parameters(directory: str, prefix: str | None, **more: str) -> Parameters:
     segments = directory.split("/")
-    names = {"basename": segments[-1], "basename_normalized": normalized(segments[-1])}
+    names = {"basename": segments[-1], "basename_normalized": normalize(segments[-1])}
     parameters = {"path": {"path": directory, "segments": segments, **names, **more}}
     return {str(prefix): parameters} if prefix else parameters
 
 
-def _matching(entries: Sequence[TreeEntry], written: Any, context: Context) -> list[TreeEntry]:
+def _select_entries(entries: Sequence[TreeEntry], written: Any, context: Context) -> list[TreeEntry]:
     """Return the entries that some pattern includes and none excludes."""
     included: set[str] = set()
     excluded: set[str] = set()
@@ -71,7 +71,7 @@ def _matching(entries: Sequence[TreeEntry], written: Any, context: Context) -> l
 
 
 def _matches(path: Sequence[str], pattern: Sequence[str]) -> bool:
-    """Whether the segments match: `*` stays within a segment, and `**` stands for any number of them."""
+    """Whether a path matches a pattern, both split at `/`. `*` stays within a segment, and `**` spans any number."""
     if pattern and pattern[0] == "**":
         return any(_matches(path[start:], pattern[1:]) for start in range(len(path) + 1))
     if not path or not pattern:

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.inventory.export import InventoryView
 from pyplay.inventory.patterns import select
 from pyplay.playset.definition.selector import as_list, parse_selector
-from pyplay.playset.generators.base import Context, Parameters, normalized
-from pyplay.playset.values import holds_decrypted
+from pyplay.playset.generators.base import Context, Parameters, normalize
+from pyplay.playset.values import contains_decrypted
 from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def from_inventory(options: Mapping[str, Any], context: Context) -> list[Parameters]:
-    """Return a set for each selected host or group, or with `flat_list` one set that lists them all."""
+    """Return a parameter set for each selected host or group. With `flat_list`, one set lists them all."""
     inventory = context.inventory(())
     view = InventoryView(inventory)
     if "hosts" in options:
@@ -32,16 +32,19 @@ def from_inventory(options: Mapping[str, Any], context: Context) -> list[Paramet
         }
     by_labels, by_vars = parse_selector(options.get("labels")), parse_selector(options.get("vars"))
     sets = [_parameters(name, values) for name, values in variables.items() if by_vars.matches(values)]
-    sets = [each for each in sets if by_labels.matches(each["labels"])]
+    sets = [params for params in sets if by_labels.matches(params["labels"])]
     return [{"members": sets}] if options.get("flat_list") and sets else sets
 
 
 def _parameters(name: str, variables: Mapping[str, Any]) -> Parameters:
-    """Return the set of a host or group. It is stored and shown, so it has no connection variables and no secrets."""
+    """Return the parameter set of a host or group.
+
+    Parameters are stored and displayed, so connection variables and secrets are left out.
+    """
     public = {
         key: value
         for key, value in variables.items()
-        if not str(key).startswith("ansible_") and not holds_decrypted(value)
+        if not str(key).startswith("ansible_") and not contains_decrypted(value)
     }
     labels = public.pop("labels") if is_map(public.get("labels")) else Parameters()
-    return {"name": str(name), "name_normalized": normalized(name), "labels": labels, "vars": public}
+    return {"name": str(name), "name_normalized": normalize(name), "labels": labels, "vars": public}

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.playset.definition.selector import value_at
 from pyplay.playset.errors import PlaysetError
-from pyplay.playset.generators.base import Context, Parameters, checked_sets
+from pyplay.playset.generators.base import Context, Parameters, validate_sets
 from pyplay.playset.limits import Limits
 from pyplay.playset.values import encode, shown
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def from_plugin(options: Mapping[str, Any], context: Context) -> list[Parameters]:
-    """Return the sets that the plugin answers with. It cannot set `generator` or `values`."""
+    """Return the parameter sets that the plugin responds with. It cannot set the keys `generator` or `values`."""
     arguments = {"input": {"parameters": context.templates.value(options.get("parameters", {}), context.outer)}}
     stored = encode(arguments)
     if '{"!vault":' in json.dumps(stored):
@@ -29,7 +29,9 @@ def from_plugin(options: Mapping[str, Any], context: Context) -> list[Parameters
     except (ValueError, RecursionError) as error:
         hint = 'it must return {"output": {"parameters": [...]}}'
         raise PlaysetError.of("playset-generator", "the plugin's response is not valid JSON", help=hint) from error
-    sets = checked_sets(
+    sets = validate_sets(
         value_at(document, "output.parameters"), "`output.parameters` in the plugin's response", Limits()
     )
-    return [{key: value for key, value in each.items() if key != "values"} | {"generator": arguments} for each in sets]
+    return [
+        {key: value for key, value in params.items() if key != "values"} | {"generator": arguments} for params in sets
+    ]

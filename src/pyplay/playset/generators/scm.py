@@ -1,11 +1,14 @@
-"""The generators `scm` and `pull_request`. All conditions of a filter must hold, and one filter is enough."""
+"""The generators `scm` (repositories on GitHub, GitLab or Gitea) and `pull_request`.
+
+An item is selected if it passes any one of the `filters`. To pass a filter, it must meet all its conditions.
+"""
 
 from __future__ import annotations
 
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.playset.generators.base import Context, Parameters, normalized
+from pyplay.playset.generators.base import Context, Parameters, normalize
 from pyplay.playset.generators.forges import Forge
 from pyplay.playset.templates import REMOTE_REPOSITORY
 
@@ -16,13 +19,15 @@ _NO_FILTER: tuple[Mapping[str, Any], ...] = ({},)
 
 
 def from_scm(options: Mapping[str, Any], context: Context) -> Iterator[Parameters]:
-    """Yield a set for each repository of an organization, or for each branch of each."""
+    """Yield a parameter set for each repository of an organization, or with `all_branches` for each branch."""
     forge = Forge(options, context.endpoint(options))
     for item in forge.repositories(context.text(options["organization"])):
         full_name, labels = forge.field(item, "full_name", str), forge.labels(item, "topics")
         owner, _, name = full_name.rpartition("/")
         filters = [
-            each for each in options.get("filters") or _NO_FILTER if _fits(each, repository=[name], label=labels)
+            rule
+            for rule in options.get("filters") or _NO_FILTER
+            if _matches_patterns(rule, repository=[name], label=labels)
         ]
         if not filters or forge.field(item, "empty", bool, default=False):
             continue
@@ -33,13 +38,18 @@ def from_scm(options: Mapping[str, Any], context: Context) -> Iterator[Parameter
         only = None if options.get("all_branches") else forge.field(item, "default_branch", str, "")
         for head in forge.branches(full_name, only):
             branch, sha = forge.field(head, "name", str), forge.commit(head, "commit.sha")
-            if any(_fits(each, branch=[branch]) and _has_paths(each, forge, full_name, sha) for each in filters):
-                names = {"branch": branch, "branch_normalized": normalized(branch)}
+            if any(
+                _matches_patterns(rule, branch=[branch]) and _has_paths(rule, forge, full_name, sha) for rule in filters
+            ):
+                names = {"branch": branch, "branch_normalized": normalize(branch)}
                 yield {**repository, **names, "sha": sha, "short_sha": sha[:8]}
 
 
 def from_pull_requests(options: Mapping[str, Any], context: Context) -> Iterator[Parameters]:
-    """Yield a set for each open pull request. Forks hold untrusted code, and are included only with `forks`."""
+    """Yield a parameter set for each open pull request.
+
+    Pull requests from forks contain untrusted code, so they are included only if `forks` is set.
+    """
     forge = Forge(options, context.endpoint(options))
     for item in forge.pull_requests(context.text(options["repository"])):
         is_fork = forge.field(item, "head.repo.id", int, -1) != forge.field(item, "base.repo.id", int)
@@ -49,13 +59,13 @@ def from_pull_requests(options: Mapping[str, Any], context: Context) -> Iterator
         title, branch, target = (forge.field(item, key, str) for key in ("title", "head.ref", "base.ref"))
         sha = forge.commit(item, "head.sha")
         filters = options.get("filters") or _NO_FILTER
-        if any(_fits(each, branch=[branch], target_branch=[target], title=[title]) for each in filters):
+        if any(_matches_patterns(rule, branch=[branch], target_branch=[target], title=[title]) for rule in filters):
             yield {
                 "number": forge.field(item, "number", int),
                 "title": title,
                 "author": forge.field(item, "user.login", str, ""),
                 "branch": branch,
-                "branch_slug": normalized(branch.replace(".", "-"), 50),
+                "branch_slug": normalize(branch.replace(".", "-"), 50),
                 "target_branch": target,
                 "head_sha": sha,
                 "head_short_sha": sha[:8],
@@ -63,8 +73,8 @@ def from_pull_requests(options: Mapping[str, Any], context: Context) -> Iterator
             }
 
 
-def _fits(rule: Mapping[str, Any], **texts: list[str]) -> bool:
-    """Whether each `NAME_match` of a filter is found in one of the texts given as NAME."""
+def _matches_patterns(rule: Mapping[str, Any], **texts: list[str]) -> bool:
+    """Whether the filter's patterns match. For example, `branch_match` must match one of the texts in `branch`."""
     patterns = ((rule[f"{name}_match"], values) for name, values in texts.items() if f"{name}_match" in rule)
     return all(any(re.search(pattern, value) for value in values) for pattern, values in patterns)
 

@@ -1,1 +1,5 @@
-"""The rollout as a state machine: values in, values out, with no clock and no input or output."""
+"""The rollout: a state machine that brings a playset's applications to their new revisions, step by step.
+
+Everything here is a pure function of immutable values, with no clock and no I/O. `state.py` defines the state, and
+`sync/controller.py` drives the machine.
+"""

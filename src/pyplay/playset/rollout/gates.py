@@ -1,6 +1,9 @@
-"""Which applications may be synced or removed now, and why the others wait.
+"""Decide which applications may be synced or removed now, and why the others must wait.
 
-Nothing here is stored. It is worked out again from the members after every event, so it cannot be out of date.
+A *member* is an application in the rollout. A *gate* is a reason that a step may not start yet: an earlier step is
+unhealthy or still *soaking* (staying healthy for a set time), or an operator has not promoted the step.
+
+Nothing here is stored. It is recomputed from the members after every event, so it cannot be out of date.
 """
 
 from __future__ import annotations
@@ -24,16 +27,16 @@ OUTSIDE_WINDOWS = "outside its sync windows"
 
 @dataclass(slots=True)
 class RolloutStatus:
-    """The status of a rollout.
+    """The status of a rollout at one moment. Steps are identified by index, and members by name.
 
     Attributes:
-        steps: The members of each step, and under None those that no step matches.
+        steps: The members of each step. Those that match no step are listed under None.
         admitted: The members whose sync or removal may start.
-        waits: Why each other pending member waits.
-        checks: When the health of members must next be checked for a gate.
-        soaking: The end time of each running soak.
+        waits: For each member that is queued but not admitted, the reason.
+        checks: For each member whose health a gate depends on, when its next health check is due.
+        soaking: For each step that is soaking, when the soak ends.
         current: The first step that is not complete.
-        unpromoted: Whether that step waits for `promote`.
+        unpromoted: Whether the current step is waiting for `pyplay rollout promote`.
     """
 
     steps: dict[int | None, list[Member]]
@@ -47,16 +50,16 @@ class RolloutStatus:
 
 def survey(rollout: Rollout, playset: Playset, now: float, only: Collection[str] | None = None) -> RolloutStatus:
     """Return the rollout's status at `now`. With `only`, no other applications are admitted."""
-    return _Surveyor(rollout, playset, now, only).run()
+    return _StatusBuilder(rollout, playset, now, only).run()
 
 
-def names_of(members: Sequence[Member]) -> str:
+def format_names(members: Sequence[Member]) -> str:
     """Return the first few names, and how many more there are."""
     more = f" and {len(members) - 3} more" if len(members) > 3 else ""
     return ", ".join(member.name for member in members[:3]) + more
 
 
-class _Surveyor:
+class _StatusBuilder:
     def __init__(self, rollout: Rollout, playset: Playset, now: float, only: Collection[str] | None) -> None:
         self.rollout, self.playset, self.only = rollout, playset, only
         self.windows = [(window, window.covers(now)) for window in playset.windows]
@@ -67,8 +70,8 @@ class _Surveyor:
 
     def run(self) -> RolloutStatus:
         self._admit_removals()
-        steps = [self._staying(index) for index in range(len(self.playset.steps))]
-        needed = [any(each.phase in _QUEUED and not each.override for each in members) for members in steps]
+        steps = [self._members_not_leaving(index) for index in range(len(self.playset.steps))]
+        needed = [any(member.phase in _QUEUED and not member.override for member in members) for members in steps]
         gate = ""
         for index, members in enumerate(steps):
             unpromoted = (
@@ -77,15 +80,15 @@ class _Surveyor:
             self._admit(
                 index, members, gate or (f"step {index + 1} is waiting for `pyplay rollout promote`" * unpromoted)
             )
-            if not gate and (gate := self._incomplete(index, members, is_gate=any(needed[index + 1 :]))):
+            if not gate and (gate := self._reason_incomplete(index, members, is_gate=any(needed[index + 1 :]))):
                 self.result.current, self.result.unpromoted = index, unpromoted
-        for member in self._staying(None):
+        for member in self._members_not_leaving(None):
             if member.phase in _QUEUED:
                 is_wanted = member.name in (self.only or ()) or member.is_rolled_back
-                self._decide(member, self._own_wait(member) if is_wanted else UNMATCHED)
+                self._decide(member, self._individual_wait(member) if is_wanted else UNMATCHED)
         return self.result
 
-    def _staying(self, index: int | None) -> list[Member]:
+    def _members_not_leaving(self, index: int | None) -> list[Member]:
         return [member for member in self.result.steps[index] if not member.removal]
 
     def _decide(self, member: Member, wait: str) -> None:
@@ -100,34 +103,34 @@ class _Surveyor:
             leaving = [member for member in members if member.removal == "destroy"]
             for member in leaving:
                 if member.phase in _QUEUED:
-                    self._decide(member, self._own_wait(member) or gate)
+                    self._decide(member, self._individual_wait(member) or gate)
             leaving = [member for member in leaving if member.override is not Override.SKIPPED]
-            self.leaving_hosts |= {host: each.name for each in leaving if each.live for host in each.live.hosts}
+            self.leaving_hosts |= {host: member.name for member in leaving if member.live for host in member.live.hosts}
             if leaving and self.playset.reverse_deletion and not gate:
-                gate = f"waiting for the removal of {names_of(leaving)}"
+                gate = f"waiting for the removal of {format_names(leaving)}"
 
     def _admit(self, index: int, members: Sequence[Member], gate: str) -> None:
         """Admit as many members of a step as `max_update` allows. A rollback passes every gate."""
         limit = max(1, self.playset.steps[index].max_update.of(len(members)))
-        busy = [member for member in self.result.steps[index] if _takes_a_place(member)]
-        holding = [member for member in members if self.playset.rolling and _holds_its_step(member)]
-        # Broken ones go first, so that a second bad revision hits the same applications as the first.
+        busy = [member for member in self.result.steps[index] if _counts_as_updating(member)]
+        blocking = [member for member in members if self.playset.rolling and _blocks_step(member)]
+        # Broken applications go first, so that a second bad revision does not reach any that are still healthy.
         queue = sorted(
             (member for member in members if member.phase in _QUEUED),
             key=lambda member: (not member.is_broken, member.phase is not Phase.PENDING),
         )
         for member in queue:
-            wait = self._own_wait(member)
+            wait = self._individual_wait(member)
             if not wait and not member.is_rolled_back:
-                wait = gate or (f"held by {_described(holding)}" if holding and not member.is_broken else "")
+                wait = gate or (f"held by {_describe(blocking)}" if blocking and not member.is_broken else "")
             if not wait and len(busy) >= limit:
-                wait = f"max_update is {limit}: waiting for {names_of(busy)}"
+                wait = f"max_update is {limit}: waiting for {format_names(busy)}"
             if not wait:
                 busy.append(member)
             self._decide(member, wait)
 
-    def _own_wait(self, member: Member) -> str:
-        """Return why a member waits regardless of its step."""
+    def _individual_wait(self, member: Member) -> str:
+        """Return why `member` must wait regardless of its step, or ""."""
         if self.only is not None and member.name not in self.only:
             return NOT_SELECTED
         if not member.is_rolled_back:
@@ -139,7 +142,8 @@ class _Surveyor:
                 return "the last reconcile failed"
         if not member.removal and not member.target.hosts:
             return "no host matches it; add one, or use `pyplay rollout skip`"
-        is_new = not member.live and not member.removal  # it may be a renamed one that still has the resources
+        # A new application may be a renamed one. It must not start until the old one's resources are removed.
+        is_new = not member.live and not member.removal
         if is_new and (shared := self.leaving_hosts.keys() & member.target.hosts):
             return f"waiting for the removal of {self.leaving_hosts[min(shared)]} from {min(shared)}"
         windows = [(window, covers) for window, covers in self.windows if window.match.matches(member.desired.labels)]
@@ -147,11 +151,14 @@ class _Surveyor:
         denied = any(covers for window, covers in windows if not window.allows)
         return OUTSIDE_WINDOWS if denied or (allowed and not any(allowed)) else ""
 
-    def _incomplete(self, index: int, members: Sequence[Member], *, is_gate: bool) -> str:
-        """Return why the steps after this one must wait, and note the health checks that would end the wait."""
+    def _reason_incomplete(self, index: int, members: Sequence[Member], *, is_gate: bool) -> str:
+        """Return why later steps must wait for this step, or "". Also schedule the health checks that are needed.
+
+        `is_gate` means that a later step has members waiting to be synced.
+        """
         members = [member for member in members if member.override is not Override.SKIPPED]
-        if behind := [member for member in members if member.phase is not Phase.HEALTHY or member.is_rolled_back]:
-            return f"waiting for step {index + 1}: {_described([*filter(_holds_its_step, behind)] or behind)}"
+        if unfinished := [member for member in members if member.phase is not Phase.HEALTHY or member.is_rolled_back]:
+            return f"waiting for step {index + 1}: {_describe([*filter(_blocks_step, unfinished)] or unfinished)}"
         soak = 0 if index in self.rollout.soaked else self.playset.steps[index].soak
         if soak and members:
             end = max(member.since for member in members) + soak
@@ -166,18 +173,20 @@ class _Surveyor:
         return ""
 
 
-def _takes_a_place(member: Member) -> bool:
-    """Whether it counts against `max_update`. A stalled member does not, but it holds its whole step."""
+def _counts_as_updating(member: Member) -> bool:
+    """Whether `member` counts against `max_update`. A stalled member does not, but blocks its whole step."""
     if member.job in (Job.SYNC, Job.RECOVER):
         return True
-    is_out = member.stalled or member.removal or member.override is Override.SKIPPED
-    return member.phase is Phase.PROGRESSING and not is_out
+    is_excluded = member.stalled or member.removal or member.override is Override.SKIPPED
+    return member.phase is Phase.PROGRESSING and not is_excluded
 
 
-def _holds_its_step(member: Member) -> bool:
+def _blocks_step(member: Member) -> bool:
     return member.is_rolled_back or (member.stalled and member.override is not Override.SKIPPED)
 
 
-def _described(members: Sequence[Member]) -> str:
-    states = dict.fromkeys(each.override or (each.health if each.stalled else each.phase) for each in members[:3])
-    return f"{names_of(members)} ({', '.join(states)})"
+def _describe(members: Sequence[Member]) -> str:
+    states = dict.fromkeys(
+        member.override or (member.health if member.stalled else member.phase) for member in members[:3]
+    )
+    return f"{format_names(members)} ({', '.join(states)})"

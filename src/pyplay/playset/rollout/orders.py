@@ -1,4 +1,7 @@
-"""Operator orders for a rollout. Each returns the next state, or raises PlaysetError if it does not apply."""
+"""The commands that an operator can give to a rollout, such as `pyplay rollout pause`.
+
+Each method returns the new state of the rollout, or raises PlaysetError if the command does not apply.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +10,7 @@ from typing import TYPE_CHECKING
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.rollout.gates import survey
 from pyplay.playset.rollout.state import Member, Override, Phase, Rollout
-from pyplay.playset.rollout.transitions import restarted
+from pyplay.playset.rollout.transitions import restart
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
@@ -18,7 +21,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Order:
-    """An order given at `now` for the applications `names`; by default, for all to which it applies."""
+    """An operator's command at the time `now`, for the applications `names` (default: all that it applies to)."""
 
     playset: Playset
     now: float
@@ -29,7 +32,7 @@ class Order:
         return replace(rollout, paused=True)
 
     def resume(self, rollout: Rollout) -> Rollout:
-        """Go on after a pause."""
+        """Resume a paused rollout."""
         if not rollout.paused:
             raise self._refusal("it is not paused; use `promote` to start a waiting step")
         return replace(rollout, paused=False, fresh_after=self.now)
@@ -45,16 +48,21 @@ class Order:
 
     def abort(self, rollout: Rollout) -> Rollout:
         """Abandon the current revisions: applications that do not have them yet will not get them."""
-        members = [each for each in rollout.members.values() if each.phase is not Phase.HEALTHY and not each.override]
-        chosen = self._chosen(rollout, members, "nothing is being rolled out")
-        return rollout.updated(replace(member, override=Override.ABORTED) for member in chosen)
+        members = [
+            member for member in rollout.members.values() if member.phase is not Phase.HEALTHY and not member.override
+        ]
+        selected = self._select(rollout, members, "nothing is being rolled out")
+        return rollout.updated(replace(member, override=Override.ABORTED) for member in selected)
 
     def retry(self, rollout: Rollout) -> Rollout:
-        """Sync failed applications again, and lift `abort`, `rollback` and `skip`."""
+        """Sync failed applications again, and cancel the effect of `abort`, `rollback` and `skip`."""
         members = [member for member in rollout.members.values() if member.stalled or member.override]
-        chosen = self._chosen(rollout, members, "nothing has failed or been aborted, rolled back or skipped")
-        retried = (replace(each, override=None, synced_at=None if each.stalled else each.synced_at) for each in chosen)
-        return rollout.updated((restarted(member, "retried", self.now) for member in retried), fresh_after=self.now)
+        selected = self._select(rollout, members, "nothing has failed or been aborted, rolled back or skipped")
+        retried = (
+            replace(member, override=None, synced_at=None if member.stalled else member.synced_at)
+            for member in selected
+        )
+        return rollout.updated((restart(member, "retried", self.now) for member in retried), fresh_after=self.now)
 
     def rollback(self, rollout: Rollout) -> Rollout:
         """Return the applications of the latest rollout to their last healthy revisions."""
@@ -63,36 +71,38 @@ class Order:
             for member in rollout.members.values()
             if member.generation == rollout.generation or member.phase is not Phase.HEALTHY
         ]
-        chosen = [member for member in self._chosen(rollout, members, "nothing was rolled out") if not member.removal]
-        if not any(member.fallback for member in chosen):
+        selected = [member for member in self._select(rollout, members, "nothing was rolled out") if not member.removal]
+        if not any(member.fallback for member in selected):
             raise self._refusal("there is no earlier healthy revision")
         return rollout.updated(
-            restarted(
+            restart(
                 replace(member, override=Override.ROLLED_BACK), f"rollback to {member.fallback.revision[:8]}", self.now
             )
             if member.fallback
             else replace(member, override=Override.ABORTED)
-            for member in chosen
+            for member in selected
         )
 
     def skip(self, rollout: Rollout) -> Rollout:
         """Continue the rollout without these applications."""
-        chosen = self._chosen(rollout, [], "name the applications to skip with --app")
-        skipped = (replace(member, override=Override.SKIPPED) for member in chosen)
-        return rollout.updated(each if each.is_current else restarted(each, "skipped", self.now) for each in skipped)
+        selected = self._select(rollout, [], "name the applications to skip with --app")
+        skipped = (replace(member, override=Override.SKIPPED) for member in selected)
+        return rollout.updated(
+            member if member.is_current else restart(member, "skipped", self.now) for member in skipped
+        )
 
     def sync(self, rollout: Rollout) -> Rollout:
         """Sync the named applications even if they have their target revision."""
         members = (member for name, member in rollout.members.items() if name in self.names)
         return rollout.updated(
-            restarted(replace(each, synced_at=None), "selected by --app", self.now) for each in members
+            restart(replace(member, synced_at=None), "selected by --app", self.now) for member in members
         )
 
-    def _chosen(self, rollout: Rollout, default: Sequence[Member], otherwise: str) -> Sequence[Member]:
-        chosen = [member for name, member in rollout.members.items() if name in self.names] if self.names else default
-        if not chosen:
-            raise self._refusal(otherwise)
-        return chosen
+    def _select(self, rollout: Rollout, default: Sequence[Member], error_if_empty: str) -> Sequence[Member]:
+        selected = [member for name, member in rollout.members.items() if name in self.names] if self.names else default
+        if not selected:
+            raise self._refusal(error_if_empty)
+        return selected
 
     def _refusal(self, reason: str) -> PlaysetError:
         hint = "run `pyplay rollout status` to see its state"

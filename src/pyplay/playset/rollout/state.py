@@ -1,4 +1,7 @@
-"""The state of a rollout."""
+"""The immutable state of a rollout: one `Rollout` per playset, with one `Member` per application.
+
+To *sync* an application is to plan and apply its playbook. *Drift* is a change on the hosts since the last sync.
+"""
 
 from __future__ import annotations
 
@@ -22,8 +25,8 @@ class Phase(StrEnum):
     """How far an application is on the way to its target revision."""
 
     WAITING = "Waiting"  # its turn has not come
-    PENDING = "Pending"  # it counts against `max_update`, and waits for a process, its hosts or its next attempt
-    PROGRESSING = "Progressing"  # its sync has started, and it is not healthy
+    PENDING = "Pending"  # admitted, but waiting for a free process, for its hosts or for its next attempt
+    PROGRESSING = "Progressing"  # its sync has started, and it is not healthy yet
     HEALTHY = "Healthy"
 
 
@@ -39,7 +42,7 @@ class Health(StrEnum):
 
 
 class Job(StrEnum):
-    """Work for one application. It has at most one job at a time."""
+    """The kinds of work that are done for an application. An application has at most one job at a time."""
 
     SYNC = "sync"
     CHECK = "check"
@@ -58,9 +61,10 @@ class Override(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """How a job ended: `HEALTHY` is success, `UNKNOWN` unreachable hosts, `DEGRADED` failure (of `DRIFT`: drift).
+    """How a job ended.
 
-    `hosts` has each host's status. A `final` failure is not tried again.
+    `health` is `HEALTHY` for success, `UNKNOWN` if hosts were unreachable, and `DEGRADED` for a failure. For a `DRIFT`
+    job, `DEGRADED` means that drift was found. `hosts` holds each host's status. A `final` failure is not retried.
     """
 
     health: Health = Health.HEALTHY
@@ -71,23 +75,25 @@ class Outcome:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Member:
-    """An application in a rollout.
+    """The state of one application in a rollout.
 
     Attributes:
-        desired: What the playset wants. `generation` is the rollout generation that introduced it.
-        live: What the last sync set out to apply. `synced_at` is when that succeeded, None if it did not.
-        fallback: The last revision before `desired` that was healthy.
-        phase: Its phase, with the `reason` and the time (`since`).
-        health: What the last job saw, with a status for each of the `hosts`.
-        job: What runs now, since `job_started`.
+        desired: The revision that the playset currently specifies.
+        generation: The rollout generation that introduced `desired`.
+        live: The revision that the last sync tried to apply.
+        synced_at: When the last sync succeeded. None if it did not.
+        fallback: The last healthy revision before `desired`, to which a rollback returns.
+        phase: The current phase. `reason` explains it, and `since` is when it began.
+        health: The health that the last job observed. `hosts` holds the status of each host.
+        job: The job that is running now. It began at `job_started`.
         checked_at: When the last health check of `live` began.
-        not_before: When the next attempt or check may start.
-        failures: How many attempts have failed in a row.
-        stalled: Its attempts or its progress deadline are used up.
-        due: The probes that a refresh asked for.
-        override: What an operator decided.
-        removal: It leaves the playset: "forget" or "destroy".
-        held: What the stage `compare` held back, and why.
+        not_before: The earliest time for the next attempt or health check.
+        failures: The number of consecutive failed attempts.
+        stalled: Whether the application has run out of retries, or missed its progress deadline.
+        due: The health and drift checks that `transitions.refresh` has requested.
+        override: An operator's decision to skip, abort or roll back the application.
+        removal: If the application is leaving the playset, whether to "forget" or "destroy" its resources.
+        held: The action that the `compare` stage held back, and why.
     """
 
     desired: Application
@@ -118,7 +124,7 @@ class Member:
 
     @property
     def is_rolled_back(self) -> bool:
-        """Whether its target is its fallback."""
+        """Whether an operator has rolled the application back, so that its target is `fallback`."""
         return self.override is Override.ROLLED_BACK
 
     @property
@@ -144,26 +150,26 @@ class Member:
         """Whether a sync has touched its hosts, and it is not known to be healthy."""
         return self.health not in (Health.HEALTHY, Health.MISSING)
 
-    def moved(self, phase: Phase, reason: str, now: float, **changes: Any) -> Member:
-        """Return the member in `phase`."""
+    def with_phase(self, phase: Phase, reason: str, now: float, **changes: Any) -> Member:
+        """Return a copy in `phase`, with other `changes` applied. `since` is reset only if the phase changes."""
         return replace(self, phase=phase, reason=reason, since=self.since if phase is self.phase else now, **changes)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Rollout:
-    """The state of one playset.
+    """The state of one playset. Steps are identified by their index.
 
     Attributes:
-        members: The applications that it owns, by name.
-        generation: Counts the reconciles that brought a new revision.
-        strategy: A hash of the steps, to which the indexes in `promoted` and `soaked` refer.
-        promoted: The steps that an operator let start.
-        soaked: The steps whose soak an operator cut short.
-        fresh_after: A gate trusts only health checks that began at this time or later.
-        paused: An operator paused it.
+        members: The applications that the playset owns, by name.
+        generation: The number of reconciles that have introduced a new revision.
+        strategy: A hash of the steps. If it changes, the indexes in `promoted` and `soaked` are no longer valid.
+        promoted: The steps that an operator has allowed to start.
+        soaked: The steps whose soak (waiting time) an operator has cut short.
+        fresh_after: Only health checks that began at or after this time can let the next step start.
+        paused: Whether an operator has paused the rollout.
         error: Why the last reconcile failed.
-        alarms: Conflicts of ownership, and removals that a guard holds back: the reasons by name.
-        released: The stacks of former members, which it may take back without `adopt`.
+        alarms: By application name, the ownership conflicts and the removals that a safety limit holds back.
+        released: The names of former members. The playset may take their resources back without `adopt`.
     """
 
     members: Mapping[str, Member] = field(default_factory=dict[str, Member])
@@ -182,7 +188,7 @@ class Rollout:
         return replace(self, members={**self.members, **{member.name: member for member in members}}, **changes)
 
     def without(self, *names: str) -> Rollout:
-        """Return the rollout with these members released."""
+        """Return the rollout with these members removed, and added to `released`."""
         gone = set(names)
         members = {name: member for name, member in self.members.items() if name not in gone}
         alarms = {name: reason for name, reason in self.alarms.items() if name not in gone}

@@ -27,9 +27,15 @@ if TYPE_CHECKING:
 
 
 def desire(rollout: Rollout, playset: Playset, applications: Iterable[Application], now: float) -> Rollout:
-    """Return the rollout with these applications desired. Any new revision starts it again at the first step."""
+    """Return the rollout with `applications` as the desired revisions of its members.
+
+    If any revision is new, the rollout starts again from the first step.
+    """
     generation = rollout.generation + 1
-    members = [_desired(rollout.members.get(each.name), each, generation, now) for each in applications]
+    members = [
+        _set_desired(rollout.members.get(application.name), application, generation, now)
+        for application in applications
+    ]
     strategy = digest(
         [[(c.key, c.operator, sorted(c.values)) for c in step.match.conditions] for step in playset.steps]
     )
@@ -40,48 +46,49 @@ def desire(rollout: Rollout, playset: Playset, applications: Iterable[Applicatio
     return rollout.updated(members)
 
 
-def _desired(member: Member | None, application: Application, generation: int, now: float) -> Member:
+def _set_desired(member: Member | None, application: Application, generation: int, now: float) -> Member:
     if member is None:
         return Member(desired=application, generation=generation, reason=NEW_APPLICATION, since=now)
     if member.removal:
-        member = restarted(replace(member, removal=""), "generated again", now)
+        member = restart(replace(member, removal=""), "generated again", now)
     if member.desired.revision == application.revision:
         if member.desired.hosts == application.hosts:
             return member
         member = replace(member, desired=application)
         if member.live and member.is_current and not member.job:
             return replace(member, live=member.target)
-        return member if member.phase is Phase.WAITING else restarted(member, "new hosts", now)
-    is_proven = member.health is Health.HEALTHY and member.live and member.live.revision != application.revision
-    fallback = member.live if is_proven else member.fallback
+        return member if member.phase is Phase.WAITING else restart(member, "new hosts", now)
+    is_live_healthy = member.health is Health.HEALTHY and member.live and member.live.revision != application.revision
+    fallback = member.live if is_live_healthy else member.fallback
     member = replace(member, desired=application, generation=generation, fallback=fallback, override=None)
-    return restarted(member, NEW_REVISION, now)
+    return restart(member, NEW_REVISION, now)
 
 
-def restarted(member: Member, reason: str, now: float) -> Member:
-    """Return the member reset to start towards its target again. A running sync finishes first."""
+def restart(member: Member, reason: str, now: float) -> Member:
+    """Reset the member's failures, and put it in the phase that its target requires. A running sync finishes first."""
     member = replace(member, failures=0, stalled=False, not_before=0, due=())
     if member.job in (Job.SYNC, Job.DESTROY, Job.RECOVER):
         return member
     if not member.is_current or member.synced_at is None or member.removal:
-        return member.moved(Phase.WAITING, reason, now)
-    return member.moved(Phase.HEALTHY if member.health is Health.HEALTHY else Phase.PROGRESSING, reason, now)
+        return member.with_phase(Phase.WAITING, reason, now)
+    return member.with_phase(Phase.HEALTHY if member.health is Health.HEALTHY else Phase.PROGRESSING, reason, now)
 
 
 def remove(rollout: Rollout, names: Iterable[str], now: float, *, destroy: bool, again: bool = False) -> Rollout:
-    """Return the rollout with these members marked to leave it. With `again`, failed removals start again."""
+    """Mark the members `names` for removal. With `again`, removals that have failed are restarted."""
     members: list[Member] = []
     for member in (rollout.members[name] for name in names):
         removal = "destroy" if destroy else "forget"
         if again or member.removal != removal:
-            members.append(restarted(replace(member, removal=removal, override=None), LEAVING, now))
+            members.append(restart(replace(member, removal=removal, override=None), LEAVING, now))
     return rollout.updated(members)
 
 
 def refresh(rollout: Rollout, playset: Playset) -> Rollout:
-    """Return the rollout with a health check due for each settled member, and with `self_heal` a probe for drift.
+    """Request a health check for each healthy or stalled member, and with `self_heal` also a drift check.
 
-    A sync that could not reach its hosts is queued again. It stays `stalled`, and so holds its step until it succeeds.
+    A sync that could not reach its hosts is queued again. The member stays `stalled`, and so blocks its step until the
+    sync succeeds.
     """
     rollout = rollout.updated(
         replace(member, phase=Phase.WAITING)
@@ -97,7 +104,11 @@ def refresh(rollout: Rollout, playset: Playset) -> Rollout:
 
 
 def recover(rollout: Rollout, now: float) -> Rollout:
-    """Return the rollout as a new controller takes it over. Interrupted syncs keep their place and their hosts."""
+    """Return the rollout as a new controller takes it over from one that was killed.
+
+    Interrupted checks are dropped. Other jobs become `RECOVER` jobs, which keep their hosts reserved until the old
+    processes have exited.
+    """
     members = [
         replace(member, job=None)
         if member.job in (Job.CHECK, Job.DRIFT)
@@ -113,26 +124,28 @@ def finish(rollout: Rollout, playset: Playset, name: str, outcome: Outcome, now:
     job, member = rollout.members[name].job, replace(rollout.members[name], job=None)
     succeeded = outcome.health is Health.HEALTHY
     if job is Job.DESTROY and member.removal:
-        return rollout.without(name) if succeeded else rollout.updated([_failed(member, playset, outcome, now)])
+        return rollout.without(name) if succeeded else rollout.updated([_after_failure(member, playset, outcome, now)])
     if job is Job.SYNC:
-        member = _synced(member, playset, outcome, now) if succeeded else _failed(member, playset, outcome, now)
+        member = (
+            _after_sync(member, playset, outcome, now) if succeeded else _after_failure(member, playset, outcome, now)
+        )
         if not member.is_current or member.removal:
-            member = restarted(member, "changed during its sync", now)
+            member = restart(member, "changed during its sync", now)
     elif job in (Job.RECOVER, Job.DESTROY):
-        member = member.moved(Phase.WAITING, "it was interrupted", now)
+        member = member.with_phase(Phase.WAITING, "it was interrupted", now)
     elif member.phase in (Phase.WAITING, Phase.PENDING):
-        pass  # it got a new target while it was probed
+        pass  # the member got a new target during the check, so the result is obsolete
     elif job is Job.CHECK:
-        member = _checked(member, playset, outcome, now)
+        member = _after_health_check(member, playset, outcome, now)
     else:
-        member = _probed(member, outcome, now)
+        member = _after_drift_check(member, outcome, now)
     return rollout.updated([member])
 
 
-def _probed(member: Member, outcome: Outcome, now: float) -> Member:
+def _after_drift_check(member: Member, outcome: Outcome, now: float) -> Member:
     """Return the member after a drift check. A failed check is reported, but does not affect health."""
     if outcome.health is Health.DEGRADED:
-        return restarted(replace(member, synced_at=None), outcome.reason, now)
+        return restart(replace(member, synced_at=None), outcome.reason, now)
     if outcome.health is Health.UNKNOWN and member.phase is Phase.HEALTHY:
         return replace(member, reason=f"{DRIFT_UNKNOWN}: {outcome.reason}", hosts=outcome.hosts)
     if member.reason.startswith(DRIFT_UNKNOWN):
@@ -140,28 +153,28 @@ def _probed(member: Member, outcome: Outcome, now: float) -> Member:
     return member
 
 
-def _synced(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
+def _after_sync(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
     member = replace(member, synced_at=now, failures=0, stalled=False, not_before=0, hosts=outcome.hosts)
     if playset.health:
-        return member.moved(Phase.PROGRESSING, outcome.reason, now, health=Health.PROGRESSING)
-    return member.moved(Phase.HEALTHY, outcome.reason, now, health=Health.HEALTHY, checked_at=now)
+        return member.with_phase(Phase.PROGRESSING, outcome.reason, now, health=Health.PROGRESSING)
+    return member.with_phase(Phase.HEALTHY, outcome.reason, now, health=Health.HEALTHY, checked_at=now)
 
 
-def _failed(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
+def _after_failure(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
     member = replace(member, failures=member.failures + 1, hosts=outcome.hosts)
     if outcome.final or member.failures > playset.retry.limit:
-        return member.moved(Phase.PROGRESSING, outcome.reason, now, health=outcome.health, stalled=True)
+        return member.with_phase(Phase.PROGRESSING, outcome.reason, now, health=outcome.health, stalled=True)
     delay = playset.retry.delay_after(member.failures)
     reason = f"{outcome.reason}; retry {member.failures} of {playset.retry.limit} in {delay:g}s"
-    return member.moved(Phase.PENDING, reason, now, not_before=now + delay)
+    return member.with_phase(Phase.PENDING, reason, now, not_before=now + delay)
 
 
-def _checked(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
+def _after_health_check(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
     member = replace(member, checked_at=member.job_started, not_before=now + playset.interval, hosts=outcome.hosts)
     if outcome.health is Health.HEALTHY:
         reason = member.reason if member.phase is Phase.HEALTHY else "its health checks passed"
-        return member.moved(Phase.HEALTHY, reason, now, health=Health.HEALTHY, stalled=False)
+        return member.with_phase(Phase.HEALTHY, reason, now, health=Health.HEALTHY, stalled=False)
     # The deadline counts from the sync, not from the last success, or a flapping application would never reach it.
     stalled = outcome.final or now >= (member.synced_at or 0) + playset.progress_deadline
     health = outcome.health if stalled or outcome.health is Health.UNKNOWN else Health.PROGRESSING
-    return member.moved(Phase.PROGRESSING, outcome.reason, now, health=health, stalled=stalled)
+    return member.with_phase(Phase.PROGRESSING, outcome.reason, now, health=health, stalled=stalled)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.playset.rollout.gates import UNMATCHED, RolloutStatus, names_of
+from pyplay.playset.rollout.gates import UNMATCHED, RolloutStatus, format_names
 from pyplay.playset.rollout.state import DRIFT_UNKNOWN, Override, Phase, Rollout
 
 if TYPE_CHECKING:
@@ -24,40 +24,40 @@ class OverallStatus(StrEnum):
 class Verdict(NamedTuple):
     """A rollout's status, and what it is waiting for."""
 
-    standing: OverallStatus
+    status: OverallStatus
     reason: str
 
 
 def verdict(rollout: Rollout, gates: RolloutStatus, only: Collection[str] | None = None) -> Verdict:
-    """Return the verdict on all applications, or `only` on some."""
+    """Return the overall status of all applications, or of those in `only`."""
     members = [member for step in gates.steps.values() for member in step if only is None or member.name in only]
     unmatched = [member for member in members if gates.waits.get(member.name) == UNMATCHED]
     skipped = [member for member in members if member.override is Override.SKIPPED]
     left_out = {member.name for member in (*unmatched, *skipped)}
     members = [member for member in members if member.name not in left_out]
     alarms = [f"{name}: {reason}" for name, reason in rollout.alarms.items() if only is None or name in only]
-    behind = [member for member in members if member.phase is not Phase.HEALTHY]
+    unfinished = [member for member in members if member.phase is not Phase.HEALTHY]
     if rollout.error:
         return Verdict(OverallStatus.FAILED, rollout.error)
     if stalled := [member for member in members if member.stalled]:
-        return Verdict(OverallStatus.FAILED, f"{names_of(stalled)}: {stalled[0].health}: {stalled[0].reason}")
-    if active := [member for member in behind if member.name not in gates.waits]:
-        return Verdict(OverallStatus.PROGRESSING, f"waiting for {names_of(active)}")
+        return Verdict(OverallStatus.FAILED, f"{format_names(stalled)}: {stalled[0].health}: {stalled[0].reason}")
+    if active := [member for member in unfinished if member.name not in gates.waits]:
+        return Verdict(OverallStatus.PROGRESSING, f"waiting for {format_names(active)}")
     if gates.soaking and only is None:
         return Verdict(OverallStatus.PROGRESSING, f"waiting for step {min(gates.soaking) + 1} to soak")
     if alarms:
         return Verdict(OverallStatus.FAILED, alarms[0] + f" (and {len(alarms) - 1} more)" * (len(alarms) > 1))
-    if behind:
-        wait = gates.waits[behind[0].name]
-        alike = [member for member in behind if gates.waits[member.name] == wait]
+    if unfinished:
+        wait = gates.waits[unfinished[0].name]
+        same_reason = [member for member in unfinished if gates.waits[member.name] == wait]
         return Verdict(
-            OverallStatus.PROGRESSING if gates.checks else OverallStatus.WAITING, f"{names_of(alike)}: {wait}"
+            OverallStatus.PROGRESSING if gates.checks else OverallStatus.WAITING, f"{format_names(same_reason)}: {wait}"
         )
-    others = {
-        "rolled back": [each for each in members if each.is_rolled_back],
-        DRIFT_UNKNOWN: [each for each in members if each.reason.startswith(DRIFT_UNKNOWN)],
+    exceptions = {
+        "rolled back": [member for member in members if member.is_rolled_back],
+        DRIFT_UNKNOWN: [member for member in members if member.reason.startswith(DRIFT_UNKNOWN)],
         "skipped": skipped,
         "in no step": unmatched,
     }
-    notes = "".join(f"; {word}: {names_of(group)}" for word, group in others.items() if group)
+    notes = "".join(f"; {word}: {format_names(group)}" for word, group in exceptions.items() if group)
     return Verdict(OverallStatus.COMPLETE, f"{len(members)} healthy{notes}" if rollout.members else "no applications")

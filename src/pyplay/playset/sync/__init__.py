@@ -1,1 +1,1 @@
-"""The stage `apply`: the controller, its state in the ledger, and the processes that work on hosts."""
+"""The `apply` stage: the playset controller, its state in the ledger, and the child processes that work on hosts."""

@@ -8,13 +8,13 @@ import threading
 import time
 from typing import IO, TYPE_CHECKING
 
-from pyplay.playset.programs import end_group
+from pyplay.playset.programs import terminate_group
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
     from pathlib import Path
 
-_TAIL = 1 << 20
+_TAIL_BYTES = 1 << 20
 _PLAIN_OUTPUT = {
     "ANSIBLE_STDOUT_CALLBACK": "default",
     "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
@@ -24,7 +24,7 @@ _PLAIN_OUTPUT = {
 
 
 class Children:
-    """Starts commands in separate sessions, so that Ctrl-C reaches the controller and not a half-done sync."""
+    """Starts each command in its own session, so that Ctrl-C reaches the controller but not a running sync."""
 
     def __init__(self, environ: Mapping[str, str]) -> None:
         self._environ = {**environ, **_PLAIN_OUTPUT}
@@ -41,10 +41,10 @@ class Children:
         environ: Mapping[str, str],
         out: IO[bytes] | None = None,
     ) -> tuple[int, str]:
-        """Run `pyplay WORDS`; return its exit code and the end of what it appended to `log`.
+        """Run `pyplay` with the arguments `words`. Return its exit code and the end of what it appended to `log`.
 
-        The child inherits the descriptor `lock`. Its standard output goes to `out`, if given. Raises OSError, also
-        when the time is up or the children are cancelled.
+        The child inherits the file descriptor `lock`. Its standard output goes to `out`, if given. Raises OSError if
+        the child cannot start or exceeds `timeout`, or if `cancel` was called earlier.
         """
         with log.open("ab+") as file:
             start = file.tell()
@@ -59,16 +59,19 @@ class Children:
             try:
                 code = process.wait(timeout)
             except subprocess.TimeoutExpired as error:
-                end_group(process)
+                terminate_group(process)
                 raise TimeoutError(f"`pyplay {words[0]}` took more than {timeout:g} s") from error
             finally:
                 with self._lock:
                     self._running.remove(process)
-            file.seek(max(start, log.stat().st_size - _TAIL))
+            file.seek(max(start, log.stat().st_size - _TAIL_BYTES))
             return code, file.read().decode(errors="replace")
 
     def pause(self, deadline: float) -> None:
-        """Wait a moment for another process. Raises OSError after the monotonic `deadline`, and once cancelled."""
+        """Sleep briefly between attempts to get a lock.
+
+        Raises OSError once the monotonic time `deadline` has passed, or `cancel` has been called.
+        """
         if self._cancelled.wait(0.1):
             raise InterruptedError("cancelled")
         if time.monotonic() > deadline:
@@ -80,4 +83,4 @@ class Children:
             self._cancelled.set()
             running = list(self._running)
         for process in running:
-            end_group(process)
+            terminate_group(process)

@@ -1,4 +1,4 @@
-"""Keeping two applications from managing one resource."""
+"""Prevent two applications from managing the same resource, such as one file on one host."""
 
 from __future__ import annotations
 
@@ -20,31 +20,37 @@ if TYPE_CHECKING:
 SHARED = "playset-shared-resource"
 
 
-class Claims:
-    """The resources that applications have in the ledger, and those of plans that are not applied yet."""
+class Reservations:
+    """Tracks which application manages each resource, including resources that are planned but not yet applied."""
 
     def __init__(self, ledger: Ledger) -> None:
         self._ledger, self._lock = ledger, threading.Lock()
         self._planned: dict[Key, str] = {}
 
     def take(self, name: str, plan: Mapping[str, Any], shared: Sequence[str]) -> None:
-        """Reserve the resources of a plan's document. Raises PlaysetError if another application has one."""
+        """Reserve the resources in the JSON document `plan` for the application `name`.
+
+        Resources that match a pattern in `shared` are exempt. Raises PlaysetError if another application manages one of
+        the rest.
+        """
         keys = {
-            key for key in _keys(plan) if not any(fnmatchcase(f"{key.kind}:{key.identity}", each) for each in shared)
+            key
+            for key in _keys(plan)
+            if not any(fnmatchcase(f"{key.kind}:{key.identity}", pattern) for pattern in shared)
         }
         with self._lock:
-            for key, other in self._others(name, keys):
+            for key, other in self._conflicts(name, keys):
                 message = f"{name} and {other} both manage {key.kind}:{key.identity} on {key.scope}"
                 hint = "manage it in only one of them, or list it in `shared_resources`"
                 raise PlaysetError.of(SHARED, message, help=hint)
             self._planned |= dict.fromkeys(keys, name)
 
     def release(self, name: str) -> None:
-        """Drop the reservations of an application. What it applied is in the ledger by now."""
+        """Drop the application's reservations. The ledger now records whatever it applied."""
         with self._lock:
             self._planned = {key: owner for key, owner in self._planned.items() if owner != name}
 
-    def _others(self, name: str, keys: set[Key]) -> Iterator[tuple[Key, str]]:
+    def _conflicts(self, name: str, keys: set[Key]) -> Iterator[tuple[Key, str]]:
         yield from ((key, self._planned[key]) for key in sorted(keys) if self._planned.get(key, name) != name)
         for scope in sorted({key.scope for key in keys}):
             entries = self._ledger.entries(scope)

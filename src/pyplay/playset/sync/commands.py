@@ -12,8 +12,8 @@ from typing import IO, TYPE_CHECKING, Any
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.programs import file_lock
 from pyplay.playset.rollout.state import Health, Outcome
-from pyplay.playset.snapshots import Snapshots, file_in, staged
-from pyplay.playset.sync.outcomes import of_plan, of_run
+from pyplay.playset.snapshots import Snapshots, file_in, staging_directory
+from pyplay.playset.sync.outcomes import plan_outcome, run_outcome
 from pyplay.playset.sync.variables import extra_variables
 from pyplay.playset.values import digest, to_yaml
 from pyplay.report.output import Output
@@ -31,14 +31,14 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Setup:
-    """What the commands of all applications share.
+    """The settings that the commands of all applications share.
 
     Attributes:
-        directory: Holds a directory for each playset, with its logs and snapshots.
+        directory: Contains one directory per playset, with its logs and snapshots.
         snapshots: Returns the snapshots of a playset.
-        inventory: Returns the sources for the `inventory` of a spec.
-        options: The command line's options of connections and passwords.
-        search_paths: Where roles and collections are searched, by environment variable.
+        inventory: Returns the inventory sources to use, given the `inventory` key of a spec.
+        options: The connection and password options from the command line, which are passed on.
+        search_paths: The directories to search for roles and collections, by environment variable.
     """
 
     directory: Path
@@ -58,7 +58,11 @@ class CommandError(Exception):
 
 @dataclass(frozen=True)
 class Commands:
-    """Runs commands for `application` under `lock`. Every method raises CommandError, AuthorError or OSError."""
+    """Runs pyplay commands for one application. Any method may raise CommandError, AuthorError or OSError.
+
+    `scratch` is a directory for temporary files. `lock` is the descriptor of the application's lock, which the child
+    processes inherit.
+    """
 
     setup: Setup
     children: Children
@@ -69,7 +73,7 @@ class Commands:
     lock: int
 
     def plan(self, *, save: bool = False) -> dict[str, Any]:
-        """Return the document of a complete plan, and with `save` keep the plan for `apply`."""
+        """Run `pyplay plan` and return its JSON document. With `save`, keep the plan file for `apply`."""
         words = ["plan", "--json", f"--stack={self.application.name}", *self._selection(), str(self._playbook)]
         words += [f"--out={self.scratch}/plan"] * save + ["--prune"] * self.playset.prune_resources
         with tempfile.TemporaryFile() as out:
@@ -78,24 +82,33 @@ class Commands:
             try:
                 document = json.load(out)
             except ValueError as error:
-                raise CommandError(of_run(code or 1, errors, ())) from error
+                raise CommandError(run_outcome(code or 1, errors, ())) from error
         with self.log.open("a", encoding="utf-8") as log:
             PlanText(Output(log.write, log.write)).write(document)
-        _checked(of_plan(document))
-        _checked(of_run(code, errors, ()))
+        _require_success(plan_outcome(document))
+        _require_success(run_outcome(code, errors, ()))
         return document
 
     def apply(self) -> Outcome:
         """Apply the saved plan."""
-        return self._on_hosts(["apply", self._patience, f"{self.scratch}/plan"], self._search_paths)
+        return self._on_hosts(["apply", self._lock_timeout_option, f"{self.scratch}/plan"], self._search_paths)
 
     def destroy(self) -> Outcome:
-        """Remove the resources of the application's stack."""
-        words = ["destroy", "--auto-approve", f"--stack={self.application.name}", self._patience, *self._inventory()]
+        """Remove all resources that the ledger records for the application."""
+        words = [
+            "destroy",
+            "--auto-approve",
+            f"--stack={self.application.name}",
+            self._lock_timeout_option,
+            *self._inventory(),
+        ]
         return self._on_hosts([*words, self._variables()], self._search_paths)
 
     def play(self, play: Mapping[str, Any], timeout: float | None = None) -> Outcome:
-        """Run a stored play on the hosts. It is written beside the playbook, to see the same roles and variables."""
+        """Run `play`, such as the health checks, on the application's hosts.
+
+        The play is written to a file next to the playbook, so that it finds the same roles and variables.
+        """
         plays = [{"hosts": "{{ playset_hosts }}", **play}]
         path = self._playbook.with_name(f".pyplay-{digest(plays)}.yml")
         (self.scratch / "play.yml").write_text(to_yaml(plays))
@@ -105,7 +118,7 @@ class Commands:
 
     def _on_hosts(self, words: list[str], environ: Mapping[str, str], timeout: float | None = None) -> Outcome:
         code, output = self._run([*words, *self.setup.options], environ, timeout)
-        return _checked(of_run(code, output, set(self.application.hosts)))
+        return _require_success(run_outcome(code, output, set(self.application.hosts)))
 
     def _run(
         self, words: list[str], environ: Mapping[str, str], timeout: float | None = None, out: IO[bytes] | None = None
@@ -114,7 +127,7 @@ class Commands:
         return self.children.run(words, self.log, lock=self.lock, timeout=timeout, environ=environ, out=out)
 
     @property
-    def _patience(self) -> str:
+    def _lock_timeout_option(self) -> str:
         return f"--lock-timeout={self.playset.timeout / 2:g}"
 
     def _inventory(self) -> list[str]:
@@ -123,13 +136,17 @@ class Commands:
     def _selection(self) -> list[str]:
         """Return the options for hosts and variables. Their values go through files, never the command line."""
         application = self.application
-        odd = [
+        unsafe_names = [
             host
             for host in application.hosts
             if not re.fullmatch(r"[\w.][\w.@/%+=-]*|[\da-fA-F]*:[\da-fA-F]*:[\w:.%]*", host)
         ]
-        if odd or not application.hosts:  # an empty limit would select every host
-            message = f"the host name {odd[0]!r} would be read as a pattern" if odd else "no host matches it"
+        if unsafe_names or not application.hosts:  # an empty limit would select every host
+            message = (
+                f"the host name {unsafe_names[0]!r} would be read as a pattern"
+                if unsafe_names
+                else "no host matches it"
+            )
             raise PlaysetError.of("playset-hosts", message, help="correct the inventory")
         (self.scratch / "hosts").write_text("\n".join(application.hosts), encoding="utf-8")
         return [*self._inventory(), f"--limit=@{os.path.relpath(self.scratch)}/hosts", self._variables()]
@@ -148,20 +165,23 @@ class Commands:
 
     @cached_property
     def _search_paths(self) -> dict[str, str]:
-        """The environment that finds the requirements. They are installed once for each snapshot."""
+        """The environment variables with which a child finds the application's required roles and collections.
+
+        The first use installs the requirements, once per snapshot.
+        """
         spec = self.application.spec
         if not spec["requirements"]:
             return {}
         target = self._snapshot.with_suffix(f".{digest(spec['requirements'])}")
         with file_lock(self._snapshot.with_suffix(".lock")):
             if not target.is_dir():
-                with staged(target) as staging:
+                with staging_directory(target) as staging:
                     words = ["install", f"--requirements={file_in(self._snapshot, spec, spec['requirements'])}"]
-                    _checked(of_run(*self._run([*words, f"--path={staging}"], {}), ()))
+                    _require_success(run_outcome(*self._run([*words, f"--path={staging}"], {}), ()))
         return {name: os.pathsep.join((str(target), *paths)) for name, paths in self.setup.search_paths.items()}
 
 
-def _checked(outcome: Outcome) -> Outcome:
+def _require_success(outcome: Outcome) -> Outcome:
     if outcome.health is not Health.HEALTHY:
         raise CommandError(outcome)
     return outcome

@@ -1,6 +1,7 @@
-"""The controller: it runs the jobs that the state machine starts, and feeds their outcomes back.
+"""The playset controller: the loop that runs the jobs that the rollout schedules, and records their outcomes.
 
-A job is in the ledger before it starts, so the next controller knows what a killed one was doing.
+Each job is written to the ledger before it starts. If the controller is killed, the next one can therefore tell what
+was in progress.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ if TYPE_CHECKING:
     from pyplay.playset.rollout.state import Member, Outcome, Rollout
     from pyplay.playset.sync.store import RolloutStore
 
-_POLL = 0.5  # seconds between checks of the ledger for operator orders
+_POLL_SECONDS = 0.5  # seconds between checks of the ledger for operator orders
 _MAX_THREADS = 1024
 
 
@@ -45,7 +46,14 @@ class Jobs(Protocol):
 
 @dataclass
 class ManagedPlayset:
-    """A controlled playset: its last `seen` and `announced` state, its `running` jobs, and its next wake-up time."""
+    """A playset, and the controller's working state for it.
+
+    Attributes:
+        seen: The rollout as it was last read or written.
+        announced: The overall status that was last reported as an event.
+        running: The names of the applications whose jobs are running.
+        wake_at: When the next job is due.
+    """
 
     playset: Playset
     store: RolloutStore
@@ -79,31 +87,35 @@ class Controller:
         self.stopping = True
 
     def redefine(self, playsets: Sequence[Playset]) -> None:
-        """Go on with new definitions of the same playsets."""
+        """Replace the definitions of the managed playsets with newly parsed ones."""
         by_name = {playset.name: playset for playset in playsets}
         for managed in self.managed:
             managed.playset = by_name[managed.playset.name]
 
     def change(self, managed: ManagedPlayset, transition: Callable[[Rollout], Rollout]) -> None:
-        """Store a transition, and emit the events since the last one."""
+        """Apply `transition` to the stored rollout, and emit events for all changes since it was last seen."""
         old, managed.seen = managed.seen, managed.store.change(transition)
         for event in events_between(old, managed.seen, managed.playset, self._clock()):
             managed.announced = None
             self._emit(managed.playset, event)
 
     def run(self, on_poll: Callable[[], None], *, forever: bool = False) -> None:
-        """Run jobs until none is left or due, or `forever`. Once `stopping`, running jobs end and none starts."""
+        """Run jobs until none is running or scheduled. With `forever`, keep going until `stop` is called.
+
+        `on_poll` is called regularly while the loop runs.
+        """
         with ThreadPoolExecutor(_MAX_THREADS) as threads:
             try:
                 while True:
                     on_poll()
                     for managed in () if self.stopping else self.managed:
                         self._advance(managed, threads)
-                    has_future = forever or any(each.wake_at is not None for each in self.managed)
-                    if not any(each.running for each in self.managed) and (self.stopping or not has_future):
+                    has_more_work = forever or any(managed.wake_at is not None for managed in self.managed)
+                    if not any(managed.running for managed in self.managed) and (self.stopping or not has_more_work):
                         return
                     self._wait(on_poll)
-            except KeyboardInterrupt:  # after any other error, such as a closed output, running syncs may finish
+            # After any other error, such as a closed stdout, running syncs are allowed to finish.
+            except KeyboardInterrupt:
                 self._jobs.cancel()
                 raise
 
@@ -120,11 +132,13 @@ class Controller:
         for name, member in managed.seen.members.items():
             if member.job and name not in managed.running:
                 managed.running.add(name)
-                threads.submit(self._jobs.run, playset, member).add_done_callback(partial(self._ended, managed, name))
+                threads.submit(self._jobs.run, playset, member).add_done_callback(
+                    partial(self._on_job_done, managed, name)
+                )
         if not managed.running:
             self._announce(managed, now)
 
-    def _ended(self, managed: ManagedPlayset, name: str, future: Future[Outcome]) -> None:
+    def _on_job_done(self, managed: ManagedPlayset, name: str, future: Future[Outcome]) -> None:
         def record() -> None:
             self.change(managed, lambda rollout: finish(rollout, managed.playset, name, future.result(), self._clock()))
             managed.running.remove(name)
@@ -136,19 +150,20 @@ class Controller:
         if current != managed.announced:
             managed.announced = current
             kinds = {OverallStatus.COMPLETE: EventKind.COMPLETED, OverallStatus.PROGRESSING: EventKind.PROGRESSING}
-            kind = EventKind.ERROR if managed.seen.error else kinds.get(current.standing, EventKind.HELD)
+            kind = EventKind.ERROR if managed.seen.error else kinds.get(current.status, EventKind.HELD)
             self._emit(managed.playset, Event(now, managed.playset.name, kind, current.reason))
 
     def _wait(self, on_poll: Callable[[], None]) -> None:
         """Wait for an event or a due job, but at most until the next full minute, when a window may open."""
-        alarms = [each.wake_at for each in self.managed if each.wake_at is not None and not self.stopping]
-        until = min([(self._clock() // 60 + 1) * 60, *alarms])
+        wake_times = [managed.wake_at for managed in self.managed if managed.wake_at is not None and not self.stopping]
+        until = min([(self._clock() // 60 + 1) * 60, *wake_times])
         while True:
             with suppress(queue.Empty):
-                self._inbox.get(timeout=max(0, min(_POLL, until - self._clock())))()
-                while not self._inbox.empty():  # a failure that is already known must count before anything starts
+                self._inbox.get(timeout=max(0, min(_POLL_SECONDS, until - self._clock())))()
+                # Record all finished jobs first, because a failure may stop other jobs from starting.
+                while not self._inbox.empty():
                     self._inbox.get()()
                 return
             on_poll()
-            if self._clock() >= until or any(each.store.read() is not each.seen for each in self.managed):
+            if self._clock() >= until or any(managed.store.read() is not managed.seen for managed in self.managed):
                 return

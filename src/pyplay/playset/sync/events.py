@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 def timestamp(moment: float) -> str:
-    """Return a moment in the form of RFC 3339."""
+    """Format seconds since the epoch as an RFC 3339 time in UTC."""
     return datetime.fromtimestamp(moment, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
@@ -33,7 +33,7 @@ class Event:
 
     @property
     def is_routine(self) -> bool:
-        """Whether it only repeats what the stage `compare` reported."""
+        """Whether the event only repeats what the `compare` stage has already reported."""
         return self.reason in (NEW_APPLICATION, NEW_REVISION, LEAVING, QUEUED)
 
     def document(self) -> dict[str, Any]:
@@ -45,7 +45,7 @@ def events_between(old: Rollout, new: Rollout, playset: Playset, now: float) -> 
     """Yield an event for each application that is gone, or whose phase or reason has changed."""
     for name, member in new.members.items():
         before = old.members.get(name)
-        if before is member or (before and _news(before) == _news(member)):
+        if before is member or (before and _event_key(before) == _event_key(member)):
             continue
         step = playset.step_of(member.desired.labels)
         application = member.live if member.job and member.live else member.target
@@ -69,6 +69,6 @@ def _kind(member: Member) -> EventKind:
     return EventKind((member.health if member.stalled else member.phase).lower())
 
 
-def _news(member: Member) -> tuple[EventKind, str]:
+def _event_key(member: Member) -> tuple[EventKind, str]:
     """Return the values whose change causes an event. A degraded application is announced only once."""
     return _kind(member), "" if member.stalled else member.reason

@@ -1,4 +1,4 @@
-"""Jobs, carried out by child processes: each application has its own variables, log and recap."""
+"""Run a rollout's jobs as child processes, so that each application has its own variables, log and recap."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.playset.errors import summary
 from pyplay.playset.programs import file_lock
 from pyplay.playset.rollout.state import Health, Job, Member, Outcome
-from pyplay.playset.sync.claims import SHARED, Claims
+from pyplay.playset.sync.claims import SHARED, Reservations
 from pyplay.playset.sync.commands import CommandError, Commands, Setup
-from pyplay.playset.sync.outcomes import drift_in
+from pyplay.playset.sync.outcomes import drift_outcome
 from pyplay.playset.sync.store import has_resources
 
 if TYPE_CHECKING:
@@ -39,25 +39,28 @@ class ProcessJobs:
     """Carries out jobs with `pyplay plan`, `apply`, `playbook` and `destroy`."""
 
     def __init__(self, setup: Setup, children: Children, ledger: Ledger) -> None:
-        self._setup, self._children, self._ledger, self._claims = setup, children, ledger, Claims(ledger)
+        self._setup, self._children, self._ledger, self._reservations = setup, children, ledger, Reservations(ledger)
 
     def run(self, playset: Playset, member: Member) -> Outcome:
         """Do the member's job."""
         try:
             with self._commands(playset, member.live or member.target, str(member.job)) as commands:
-                return self._do(member, commands)
+                return self._run_job(member, commands)
         except (CommandError, AuthorError, OSError) as error:
             outcome = _outcome_of(error)
             return replace(outcome, health=Health.UNKNOWN) if member.job is Job.DRIFT else outcome
         finally:
-            self._claims.release(member.name)
+            self._reservations.release(member.name)
 
     def preview(self, playset: Playset, application: Application) -> dict[str, Any]:
-        """Return an application's `plan`, or its `error`. Its resources stay reserved against further previews."""
+        """Plan `application` without applying it, and return `{"plan": …}` or `{"error": …}`.
+
+        Its resources stay reserved, so that the preview of another application detects a conflict.
+        """
         try:
             with self._commands(playset, application, "plan") as commands:
                 plan = commands.plan()
-            self._claims.take(application.name, plan, playset.shared_resources)
+            self._reservations.take(application.name, plan, playset.shared_resources)
         except (CommandError, AuthorError, OSError) as error:
             return {"error": _outcome_of(error).reason}
         return {"plan": plan}
@@ -66,13 +69,13 @@ class ProcessJobs:
         """End all running jobs now."""
         self._children.cancel()
 
-    def _do(self, member: Member, commands: Commands) -> Outcome:
+    def _run_job(self, member: Member, commands: Commands) -> Outcome:
         job, playset, application = member.job, commands.playset, commands.application
         if job is Job.SYNC:
-            self._claims.take(application.name, commands.plan(save=True), playset.shared_resources)
+            self._reservations.take(application.name, commands.plan(save=True), playset.shared_resources)
             return commands.apply()
         if job is Job.DRIFT:
-            return drift_in(commands.plan())
+            return drift_outcome(commands.plan())
         if job is Job.CHECK and application.spec["health"] and application.hosts:
             outcome = commands.play(application.spec["health"], max(_MIN_CHECK_TIMEOUT, playset.progress_deadline))
             return Outcome(hosts=dict.fromkeys(outcome.hosts, "ok"))
@@ -101,8 +104,10 @@ def _outcome_of(error: Exception) -> Outcome:
     if isinstance(error, CommandError):
         return error.outcome
     if isinstance(error, AuthorError):
-        fault = error.diagnostics[0]
+        diagnostic = error.diagnostics[0]
         return Outcome(
-            Health.DEGRADED, "; ".join(filter(None, (fault.message, fault.help))), final=fault.code == SHARED
+            Health.DEGRADED,
+            "; ".join(filter(None, (diagnostic.message, diagnostic.help))),
+            final=diagnostic.code == SHARED,
         )
     return Outcome(Health.DEGRADED, summary(error))

@@ -19,9 +19,10 @@ _DEFAULT_EVENTS = (EventKind.DEGRADED, EventKind.UNKNOWN, EventKind.HELD, EventK
 
 
 class Notifier:
-    """Sends events in order, with a thread for each receiver so that a slow one delays nothing else.
+    """Sends events in order. Each receiver has its own thread, so that a slow receiver delays nothing else.
 
-    The end of its `with` block waits for what is queued, but gives up on a receiver at its next failure.
+    Leaving the `with` block waits until all queued events are sent. If a receiver fails during that wait, its remaining
+    events are dropped.
     """
 
     def __init__(self, endpoint: Callable[[Mapping[str, Any]], Endpoint], warn: Callable[[str], None]) -> None:

@@ -1,4 +1,7 @@
-"""Reading the outcome of a job from what its command printed. Only the exit code can make a run a success."""
+"""Derive the outcome of a job from its command's output.
+
+Only the exit code decides whether a run succeeded. The output supplies the reason and the status of each host.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ _ERROR = re.compile(
 )
 
 
-def of_run(code: int, output: str, hosts: Collection[str]) -> Outcome:
+def run_outcome(code: int, output: str, hosts: Collection[str]) -> Outcome:
     """Return the outcome of a command from its exit code and the end of its output."""
     states = {
         host: "failed" if int(failed) else "unreachable" if int(unreachable) else "changed" if int(changed) else "ok"
@@ -30,8 +33,8 @@ def of_run(code: int, output: str, hosts: Collection[str]) -> Outcome:
     last_line = output.strip().rpartition("\n")[2]
     if code == 0:
         return Outcome(Health.HEALTHY, last_line[:_MAX_REASON], states)
-    if failures := [each for each in _FAILURE.finditer(output) if states.get(each[1]) in ("failed", "unreachable")]:
-        failure = min(reversed(failures), key=lambda each: each[1])
+    if failures := [match for match in _FAILURE.finditer(output) if states.get(match[1]) in ("failed", "unreachable")]:
+        failure = min(reversed(failures), key=lambda match: match[1])
         message = _MESSAGE.search(failure[0])
         return _failure(f"{failure[1]}: {message[1] if message else states[failure[1]]}", states)
     if "error[empty-limit]" in output:
@@ -40,7 +43,7 @@ def of_run(code: int, output: str, hosts: Collection[str]) -> Outcome:
     return _failure(error[1] or error[2] if error else f"exit code {code}: {last_line}", states)
 
 
-def of_plan(plan: Mapping[str, Any]) -> Outcome:
+def plan_outcome(plan: Mapping[str, Any]) -> Outcome:
     """Return the outcome of planning, from the plan's document."""
     states = {host: group["status"] for group in plan["groups"] for host in group["hosts"]}
     for group in plan["groups"]:
@@ -50,10 +53,13 @@ def of_plan(plan: Mapping[str, Any]) -> Outcome:
     return Outcome(hosts=states) if states else _failure("plan: no play of the playbook matches its hosts", states)
 
 
-def drift_in(plan: Mapping[str, Any]) -> Outcome:
-    """Return `DEGRADED` if a plan changes any resource. Actions run every time, so they are not drift."""
+def drift_outcome(plan: Mapping[str, Any]) -> Outcome:
+    """Return a `DEGRADED` outcome if `plan` would change any resource.
+
+    Commands and other actions run every time, so they do not count as drift.
+    """
     for group in plan["groups"]:
-        for resource in (each for step in group["steps"] for each in step["resources"] if each["change"] != "none"):
+        for resource in (item for step in group["steps"] for item in step["resources"] if item["change"] != "none"):
             return _failure(f"drift: {resource['kind']}:{resource['id']} on {group['hosts'][0]}", {})
     return Outcome()
 

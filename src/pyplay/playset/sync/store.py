@@ -1,6 +1,9 @@
-"""A rollout in the ledger: a document for the playset, and one for each application that names its owner.
+"""Store a rollout in the ledger, pyplay's database.
 
-Every write also rewrites the playset's document, so its version shows whether anything has changed.
+There is one document for the playset, and one for each application, which names the playset that owns it. Every write
+also rewrites the playset's document, so that document's version shows whether anything has changed.
+
+The ledger groups resources into *stacks*. Each application has a stack with the same name.
 """
 
 from __future__ import annotations
@@ -30,13 +33,16 @@ def lock_name(playset: str) -> str:
 
 
 def has_resources(ledger: Ledger, stack: str) -> bool:
-    """Whether a stack claims any resource."""
+    """Whether the ledger records any resource for `stack`."""
     entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
     return any(claim.stack == stack for entry in entries for claim in entry.claims)
 
 
 class RolloutStore:
-    """The rollout of the playset `name`. Several processes may change it at once. Every method raises AuthorError."""
+    """Reads and writes the rollout of the playset `name`.
+
+    Several processes may change the rollout at once. Any method may raise AuthorError.
+    """
 
     def __init__(self, ledger: Ledger, name: str) -> None:
         self._ledger, self._name = ledger, name
@@ -44,16 +50,16 @@ class RolloutStore:
         self._versions: dict[str, int] = {}
 
     def read(self) -> Rollout:
-        """Return the rollout: the same object as last time if it is unchanged."""
+        """Return the rollout. If it has not changed, this is the same object as last time."""
         head = self._ledger.document(PLAYSET, self._name)
         if head.version != self._version:
             if head.body and head.body["format"] != _FORMAT:
                 message = f"the state of the playset {self._name} was written by another version of pyplay"
                 raise PlaysetError.of("playset-state", message, help="upgrade pyplay")
-            owned = [each for each in self._ledger.documents(APPLICATION) if each.body["playset"] == self._name]
-            members = {each.name: _member(each.body["member"]) for each in owned}
+            owned = [doc for doc in self._ledger.documents(APPLICATION) if doc.body["playset"] == self._name]
+            members = {doc.name: _member(doc.body["member"]) for doc in owned}
             self._rollout = Rollout(**_with_tuples(head.body["rollout"] if head.body else {}), members=members)
-            self._version, self._versions = head.version, {each.name: each.version for each in owned}
+            self._version, self._versions = head.version, {doc.name: doc.version for doc in owned}
         return self._rollout
 
     def change(self, transition: Callable[[Rollout], Rollout]) -> Rollout:
@@ -74,7 +80,7 @@ class RolloutStore:
         if not names:
             return {}
         released = set(self.read().released)
-        owners = {each.name: f"the playset {each.body['playset']}" for each in self._ledger.documents(APPLICATION)}
+        owners = {doc.name: f"the playset {doc.body['playset']}" for doc in self._ledger.documents(APPLICATION)}
         return {
             name: owners.get(name, "a stack outside this playset")
             for name in names
@@ -82,15 +88,15 @@ class RolloutStore:
         }
 
     def adopt(self, name: str) -> None:
-        """Make `name` available to this playset, and take it from the playset that owns it."""
+        """Let this playset use the application name `name`, removing it from the playset that owns it now."""
 
-        def give_up(rollout: Rollout) -> Rollout:
+        def release(rollout: Rollout) -> Rollout:
             if name in rollout.members and rollout.members[name].job:
                 raise PlaysetError.of("playset-state", f"{name} is busy", help="wait for its sync to finish")
             return replace(rollout.without(name), released=rollout.released)
 
         if body := self._ledger.document(APPLICATION, name).body:
-            RolloutStore(self._ledger, body["playset"]).change(give_up)
+            RolloutStore(self._ledger, body["playset"]).change(release)
         self.change(lambda rollout: rollout.without(name))
 
     def _write(self, old: Rollout, new: Rollout) -> None:
@@ -117,7 +123,7 @@ class RolloutStore:
             )
         )
         self._rollout, self._version = new, self._version + 1
-        self._versions |= {each.name: each.version + 1 for each in put}
+        self._versions |= {doc.name: doc.version + 1 for doc in put}
         for name in gone:
             del self._versions[name]
 
@@ -131,12 +137,15 @@ def _with_tuples(body: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _application_body(application: Application) -> dict[str, Any]:
-    """Return an application with its spec as text: the ledger sorts keys, but their order matters to playbooks."""
+    """Return an application as JSON.
+
+    The spec is stored as a string, because the ledger sorts keys and their order matters to playbooks.
+    """
     return _fields(application) | {"spec": json.dumps(application.spec, separators=(",", ":"))}
 
 
 def _body(member: Member) -> dict[str, Any]:
-    """Return a member as JSON. `live` is left out where it equals `desired`, as it mostly does."""
+    """Return a member as JSON. `live` is omitted if it equals `desired`, which is the usual case."""
     body = {
         key: _application_body(value) if isinstance(value, Application) else value
         for key, value in _fields(member).items()

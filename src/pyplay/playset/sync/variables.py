@@ -1,4 +1,4 @@
-"""The extra variables of an application's runs, in the stored form of `values`."""
+"""Build the extra vars that are passed to an application's runs, encoded by `values.encode`."""
 
 from __future__ import annotations
 
@@ -14,15 +14,15 @@ if TYPE_CHECKING:
 
 
 def extra_variables(playset: str, application: Application) -> dict[str, Any]:
-    """Return the parameters, the template's `vars` over them, and the variables `playset_*`."""
+    """Return the application's parameters, overridden by the template's `vars`, plus the `playset_*` variables."""
     parameters = application.spec["parameters"]
-    hidden = parameters.keys() & {"vars"}  # playbooks look variables up in their own `vars`
+    hidden = parameters.keys() & {"vars"}  # a parameter named `vars` would hide Ansible's own `vars` variable
     variables = {
         # One member of a mapping may refer to another, unless a parameter has the mapping's name.
-        name: _bound(value, {name, *hidden} if name in parameters or isinstance(value, str) else hidden)
+        name: _bind_parameters(value, {name, *hidden} if name in parameters or isinstance(value, str) else hidden)
         for name, value in application.spec["vars"].items()
     }
-    own = {
+    playset_variables = {
         "playset_name": playset,
         "playset_application": application.name,
         "playset_revision": application.revision,
@@ -32,17 +32,20 @@ def extra_variables(playset: str, application: Application) -> dict[str, Any]:
     return {
         **{name: value for name, value in parameters.items() if name not in hidden},
         **variables,
-        **encode(own),
+        **encode(playset_variables),
         "playset_parameters": parameters,
     }
 
 
-def _bound(stored: Any, names: set[str]) -> Any:
-    """Bind `names` to the parameters in a value's templates: `port: "{{ port + 1 }}"` must not refer to itself."""
+def _bind_parameters(stored: Any, names: set[str]) -> Any:
+    """Make the templates in `stored` read `names` from the parameters, not from the extra vars.
+
+    Without this, `port: "{{ port + 1 }}"` in the template's `vars` would refer to itself.
+    """
     if is_map(stored) and not is_tagged(stored):
-        return {key: _bound(member, names) for key, member in stored.items()}
+        return {key: _bind_parameters(member, names) for key, member in stored.items()}
     if is_list(stored):
-        return [_bound(member, names) for member in stored]
+        return [_bind_parameters(member, names) for member in stored]
     if not (isinstance(stored, str) and has_template(stored)):
         return stored
     used = sorted(names.intersection(re.findall(r"(?<![\w.])[A-Za-z_]\w*", stored)))
