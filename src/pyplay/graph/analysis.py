@@ -163,7 +163,7 @@ def _reject_order(dependencies: Iterable[Dependency]) -> None:
     errors = [
         Diagnostic(
             "later-task", f"'{dep.task.label}' waits for '{dep.needs.label}', which cannot run first", dep.origin,
-            help="move that task up; tasks cannot be reorder out of an include or a block section, or past a "
+            help="move that task up; tasks cannot be reordered out of an include or a block section, or past a "
             "repeated role",
         )
         for dep in dependencies
