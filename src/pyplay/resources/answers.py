@@ -1,4 +1,7 @@
-"""Checking the resources that a call reports against what the controller knows of that call."""
+"""Cross-check the resources that a host reports against the module call that the worker sent.
+
+A compromised host could otherwise put resources into a plan or the ledger that the task never named.
+"""
 
 from __future__ import annotations
 
@@ -14,44 +17,47 @@ if TYPE_CHECKING:
     from pyplay.resources.declarations import Wish
     from pyplay.resources.model import Resource
 
-_COMPANIONS = ("path", "group")  # the kinds that other resources may imply
+_IMPLIED_KINDS = ("path", "group")  # any module may affect these, such as a new user's home and group
 
 
 def check_consistent(resources: Sequence[Resource], result: Mapping[str, Any], endpoint: str) -> None:
-    """Raise BadEntryError unless `resources` match the `result` and are in the scope of the call."""
-    for each in resources:
-        if each.changes and not result.get("changed") and not result.get("failed"):
+    """Raise BadEntryError unless `resources` agree with the module's `result` and belong to the call's `endpoint`."""
+    for resource in resources:
+        if resource.changes and not result.get("changed") and not result.get("failed"):
             raise BadEntryError("one of them changes, but the result says 'changed: false'")
-        if each.endpoint != endpoint:
+        if resource.endpoint != endpoint:
             raise BadEntryError("one of them has an endpoint that the task does not name")
 
 
 def check_kinds(resources: Sequence[Resource], kind: str) -> None:
-    """Raise BadEntryError if a module that manages `kind` (empty: nothing) claims something else."""
-    allowed = (kind, *_COMPANIONS) if kind else ()
-    if any(each.id.kind not in allowed and each.change is not Change.READ for each in resources):
+    """Raise BadEntryError if a module that manages resources of `kind` reports other kinds, except as reads.
+
+    An empty `kind` means that the module manages nothing.
+    """
+    allowed = (kind, *_IMPLIED_KINDS) if kind else ()
+    if any(resource.id.kind not in allowed and resource.change is not Change.READ for resource in resources):
         raise BadEntryError("one of them is of a kind that the module does not manage")
 
 
 def check_declared(resources: Sequence[Resource], wish: Wish) -> None:
-    """Raise BadEntryError unless the resources match what the declaration derives from the arguments."""
+    """Raise BadEntryError unless `resources` are the ones that a third-party module's arguments name."""
     check_kinds(resources, wish.kind)
     if wish.endpoint and not is_scope_name(wish.endpoint):
         raise BadEntryError("their endpoint is not a valid name")
-    for each in resources:
-        name = each.id.identity.partition("#")[2] if wish.file else each.id.identity
-        # Other hosts act on what is recorded for an endpoint, so implied resources are not allowed there.
-        is_shared = wish.endpoint and each.change is not Change.READ
-        must_be_named = is_shared or (each.id.kind == wish.kind != "path" and not each.implied)
-        if must_be_named and (each.id.kind != wish.kind or name not in (*wish.names, wish.file or None)):
+    for resource in resources:
+        name = resource.id.identity.partition("#")[2] if wish.file else resource.id.identity
+        # An endpoint, such as a database server, is shared with other hosts. Implied resources are not allowed there.
+        is_shared = wish.endpoint and resource.change is not Change.READ
+        must_be_named = is_shared or (resource.id.kind == wish.kind != "path" and not resource.implied)
+        if must_be_named and (resource.id.kind != wish.kind or name not in (*wish.names, wish.file or None)):
             raise BadEntryError("one of them is not named by the task")
 
 
 def check_unaltered(resources: Sequence[Resource], args: Mapping[str, Any]) -> None:
     """Raise BadEntryError if an attribute's new value differs from the option of the same name."""
-    for each in resources:
-        for name, value in (each.after or {}).items() if each.changes and not each.implied else ():
-            asked = args.get(name)
-            comparable = type(asked) is type(value) or (isinstance(asked, str) and isinstance(value, str))
-            if comparable and asked != value and name not in (*DIGESTS, *each.moving):
+    for resource in resources:
+        for name, value in (resource.after or {}).items() if resource.changes and not resource.implied else ():
+            requested = args.get(name)
+            comparable = type(requested) is type(value) or (isinstance(requested, str) and isinstance(value, str))
+            if comparable and requested != value and name not in (*DIGESTS, *resource.moving):
                 raise BadEntryError(f"the attribute '{name}' does not match the option's value")

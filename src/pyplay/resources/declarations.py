@@ -1,4 +1,8 @@
-"""The resources of third-party modules, declared in `resources.yml` or their OPTIONS. See `docs/resources.md`."""
+"""Declarations, which tell pyplay what resources a third-party module manages.
+
+Built-in modules report their resources themselves. For other modules, a declaration derives the resources from the
+call's arguments. It is written in a `resources.yml` file or in the module's OPTIONS. See `docs/resources.md`.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +34,18 @@ _THIS_MACHINE = re.compile(r"$|/|unix:|(\w+://)?(localhost|127\.0\.0\.1|::1)(:\d
 
 
 class Wish(NamedTuple):
-    """What the arguments of one call ask for. `paths` are the absolute paths among them."""
+    """The resources that one call of a declared module asks for.
+
+    Attributes:
+        kind: The kind of the resources.
+        names: Their identities.
+        endpoint: The server that they are on. Empty for the host itself.
+        present: Whether they should exist.
+        attributes: The attribute values that the arguments specify.
+        created: Keys of the result, each with a regular expression that shows that the call created the resource.
+        file: The file that contains the resources, if any.
+        paths: The absolute paths among the arguments.
+    """
 
     kind: str
     names: list[str]
@@ -58,17 +73,17 @@ class Declaration:
     undo: Any = None
 
     def wish(self, args: Mapping[str, Any]) -> Wish | None:
-        """Return what a call with `args` manages, or None if it is an action."""
-        file, (endpoint, instance) = _text(args, self.file), self._scope(args)
-        common = [_text(args, option) for option in self.identity]
+        """Return the resources that a call with `args` manages, or None if it only performs an action."""
+        file, (endpoint, instance) = _option_text(args, self.file), self._scope(args)
+        common = [_option_text(args, option) for option in self.identity]
         members: list[list[str]] = (
-            [[member.strip()] for member in _text(args, self.each).split(",") if member] if self.each else [[]]
+            [[member.strip()] for member in _option_text(args, self.each).split(",") if member] if self.each else [[]]
         )
         unnamed = not members or (self.file and not file) or (self.identity and not self.each and not any(common))
         if unnamed or _matches(args, self.actions):
             return None
         names = [(":".join((*common, *member)).strip(":") or "system") + instance for member in members]
-        attributes = {_spellings(option)[0]: _text(args, option) for option in self.attributes}
+        attributes = {_spellings(option)[0]: _option_text(args, option) for option in self.attributes}
         return Wish(
             kind=self.kind,
             names=list(dict.fromkeys(names)),
@@ -81,12 +96,16 @@ class Declaration:
         )
 
     def _scope(self, args: Mapping[str, Any]) -> tuple[str, str]:
-        """Return the endpoint, or for a local server, the values that distinguish it from the default instance."""
-        values = [_text(args, option) for option in self.endpoint]
+        """Return the endpoint, and a suffix for the resource's name.
+
+        A remote server is an endpoint, and needs no suffix. A local server is not an endpoint. Its suffix, such as
+        `@5433`, holds the options that differ from their defaults.
+        """
+        values = [_option_text(args, option) for option in self.endpoint]
         if values and not _THIS_MACHINE.match(values[0]):
             return ":".join(values), ""
         others = zip(self.endpoint[1:], values[1:], strict=True)
-        return "", "".join(f"@{value}" for option, value in others if value != _text({}, option))
+        return "", "".join(f"@{value}" for option, value in others if value != _option_text({}, option))
 
 
 class Declarations:
@@ -97,17 +116,20 @@ class Declarations:
 
     @classmethod
     def load(cls, directories: Iterable[str]) -> Declarations:
-        """Read the files in `directories`, the user's and the shipped one; the first wins. Raises PlaybookError."""
+        """Read `resources.yml` from `directories`, from the user's configuration and from pyplay itself.
+
+        The first declaration of a module wins. Raises PlaybookError.
+        """
         shipped = Path(__file__).with_name(FILE)
         return cls(_declarations(load_text(shipped.read_text(), str(shipped))) | own_declarations(directories))
 
     def get(self, module: str) -> Declaration | None:
-        """Return the declaration of a module, which has its full name if it is in a collection."""
+        """Return the declaration of `module`, if any. A module in a collection is looked up by its full name."""
         return self.by_module.get(module)
 
 
 def own_declarations(directories: Iterable[str]) -> dict[str, Declaration]:
-    """Return what the files in `directories` and the user's file declare. Raises PlaybookError."""
+    """Return the declarations from `directories` and the user's configuration. Raises PlaybookError."""
     config = outside.environ().get("XDG_CONFIG_HOME") or outside.expanduser("~/.config")
     by_module: dict[str, Declaration] = {}
     for path in (f"{directory}/{FILE}" for directory in (*directories, f"{config}/pyplay")):
@@ -119,33 +141,35 @@ def own_declarations(directories: Iterable[str]) -> dict[str, Declaration]:
 def _declarations(document: Mapping[str, Any]) -> dict[str, Declaration]:
     tables: Any = document[TOP_KEY] or {}
     if not is_map(tables):
-        raise _fault(
-            f"'{TOP_KEY}' must be a mapping", _place(document, TOP_KEY), "write each module's name as a key below it"
+        raise _error(
+            f"'{TOP_KEY}' must be a mapping",
+            _key_origin(document, TOP_KEY),
+            "write each module's name as a key below it",
         )
-    return {str(module): declaration_of(module, table, _place(tables, module)) for module, table in tables.items()}
+    return {str(module): declaration_of(module, table, _key_origin(tables, module)) for module, table in tables.items()}
 
 
 def declaration_of(module: str, table: Any, origin: Origin | None = None) -> Declaration:
     """Return the declaration that `table` makes for `module`. Raises PlaybookError."""
     if not is_map(table) or "kind" not in table:
-        raise _fault(f"the resource of {module} has no kind", origin, "write {kind: NAME, identity: [OPTION]}")
+        raise _error(f"the resource of {module} has no kind", origin, "write {kind: NAME, identity: [OPTION]}")
     for key, value in table.items():
         if key not in _SHAPES:
             hint = did_you_mean(str(key), _SHAPES) or f"the valid keys are {', '.join(_SHAPES)}"
-            raise _fault(f"the resource of {module} has the unknown key '{key}'", _place(table, key), hint)
-        fits, shape = _SHAPES[key]
-        if not fits(value):
-            raise _fault(f"invalid '{key}' in the resource of {module}", _place(table, key), f"write {shape}")
+            raise _error(f"the resource of {module} has the unknown key '{key}'", _key_origin(table, key), hint)
+        is_valid, shape = _SHAPES[key]
+        if not is_valid(value):
+            raise _error(f"invalid '{key}' in the resource of {module}", _key_origin(table, key), f"write {shape}")
     if table["kind"] == "path" and "file" not in table:
-        raise _fault(f"the path that {module} manages is not specified", origin, "add 'file: OPTION'")
+        raise _error(f"the path that {module} manages is not specified", origin, "add 'file: OPTION'")
     return Declaration(**table)
 
 
-def _place(mapping: Any, key: str) -> Origin | None:
+def _key_origin(mapping: Any, key: str) -> Origin | None:
     return mapping.key_origins.get(key) if isinstance(mapping, SourceMap) else None
 
 
-def _fault(message: str, origin: Origin | None, hint: str) -> PlaybookError:
+def _error(message: str, origin: Origin | None, hint: str) -> PlaybookError:
     return PlaybookError.of("bad-resource", message, origin, help=hint)
 
 
@@ -153,18 +177,18 @@ def _spellings(option: str) -> list[str]:
     return option.partition("=")[0].split("|")
 
 
-def _text(args: Mapping[str, Any], option: str) -> str:
+def _option_text(args: Mapping[str, Any], option: str) -> str:
     value = next((args[name] for name in _spellings(option) if args.get(name) is not None), option.partition("=")[2])
-    return ",".join(map(_word, value)) if is_list(value) else _word(value)
+    return ",".join(map(_normalize, value)) if is_list(value) else _normalize(value)
 
 
-def _word(value: Any) -> str:
+def _normalize(value: Any) -> str:
     text = str.__str__(str(value))
     return {"True": "true", "yes": "true", "False": "false", "no": "false"}.get(text, text)
 
 
 def _matches(args: Mapping[str, Any], values: Mapping[str, Sequence[Any]]) -> bool:
-    return any(_text(args, option) in map(_word, listed) for option, listed in values.items())
+    return any(_option_text(args, option) in map(_normalize, listed) for option, listed in values.items())
 
 
 def _is_path(value: Any) -> bool:

@@ -1,24 +1,27 @@
-"""Resources as they travel between host and controller. What a host sends is hostile, so every field is checked."""
+"""Convert resources to and from *entries*, the JSON mappings that hosts send and receive.
+
+A host may be compromised, so every field that it sends is validated.
+"""
 
 from __future__ import annotations
 
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
-from pyplay.resources.bounds import excess
-from pyplay.resources.kept import altered, checked
+from pyplay.resources.bounds import exceeded_bound
+from pyplay.resources.kept import altered_attributes, validate_undo_data
 from pyplay.resources.model import Change, Resource, ResourceId
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-MOST_RESOURCES = 25_000
-MOST_MEMBERS = 1_000
-LONGEST_TEXT = 8_192
-LONGEST_NAME = 64
+_MAX_RESOURCES = 25_000
+_MAX_MEMBERS = 1_000
+_MAX_TEXT = 8_192
+_MAX_NAME = 64
 
-_SIDES = {  # whether the resource exists before and after
+_VALID_EXISTENCE = {  # for each change, the valid pairs of (exists before, exists after)
     "none": ((True, True), (False, False)),
     "read": ((True, True), (False, False)),
     "create": ((False, True),),
@@ -27,15 +30,15 @@ _SIDES = {  # whether the resource exists before and after
     "create_then_remove": ((True, True),),
     "remove": ((True, False),),
 }
-_CHANGES = {each.value: each for each in Change}
+_CHANGES = {change.value: change for change in Change}
 
 
 class BadEntryError(ValueError):
-    """A host's report of resources cannot be true. The message quotes nothing from the host."""
+    """A host's report of resources is invalid. The message never quotes data from the host."""
 
 
 def entry_of(resource: Resource) -> dict[str, Any]:
-    """Return the fields of an approved resource that a guard compares."""
+    """Return a planned resource as an entry. During an apply, the host compares the entry with the current state."""
     return {
         "kind": resource.id.kind,
         "id": resource.id.identity,
@@ -48,17 +51,17 @@ def entry_of(resource: Resource) -> dict[str, Any]:
 
 def resources_of(entries: Any) -> tuple[Resource, ...]:
     """Return the resources that a host reported. Raises BadEntryError."""
-    if not is_list(entries) or len(entries) > MOST_RESOURCES:
-        raise BadEntryError(f"they must be a list of at most {MOST_RESOURCES}")
+    if not is_list(entries) or len(entries) > _MAX_RESOURCES:
+        raise BadEntryError(f"they must be a list of at most {_MAX_RESOURCES}")
     resources = tuple(map(_resource, entries))
-    if reason := excess(resources):
+    if reason := exceeded_bound(resources):
         raise BadEntryError(reason)
     return resources
 
 
 def is_name(value: Any) -> bool:
     """Whether `value` can name a kind or an attribute."""
-    return isinstance(value, str) and len(value) <= LONGEST_NAME and value.isascii() and value.isidentifier()
+    return isinstance(value, str) and len(value) <= _MAX_NAME and value.isascii() and value.isidentifier()
 
 
 def _resource(entry: Any) -> Resource:
@@ -66,39 +69,39 @@ def _resource(entry: Any) -> Resource:
         raise BadEntryError("each must be a mapping")
     change, before = entry.get("change"), _attributes(entry.get("before"))
     after = before if entry.get("after") == before else _attributes(entry.get("after"))
-    if not isinstance(change, str) or change not in _SIDES:
-        raise BadEntryError(f"'change' must be one of {', '.join(_SIDES)}")
-    if (before is not None, after is not None) not in _SIDES[change]:
+    if not isinstance(change, str) or change not in _VALID_EXISTENCE:
+        raise BadEntryError(f"'change' must be one of {', '.join(_VALID_EXISTENCE)}")
+    if (before is not None, after is not None) not in _VALID_EXISTENCE[change]:
         raise BadEntryError(f"'before' and 'after' do not match the change '{change}'")
     lists: dict[str, Any] = {name: _list(entry[name], member) for name, member in _LISTS.items() if name in entry}
     return Resource(
-        id=_named(entry.get("kind"), entry.get("id")),
+        id=_resource_id(entry.get("kind"), entry.get("id")),
         change=_CHANGES[change],
         endpoint=_text(entry["endpoint"]) if entry.get("endpoint") else "",
         before=before,
         after=after,
         opaque=bool(entry.get("opaque")),
         implied=bool(entry.get("implied")),
-        kept=checked(entry.get("kept")) | altered(before, after),
+        kept=validate_undo_data(entry.get("kept")) | altered_attributes(before, after),
         **lists,
     )
 
 
 def _list(value: Any, member: Callable[[Any], Any]) -> tuple[Any, ...]:
-    if not is_list(value) or len(value) > MOST_MEMBERS:
-        raise BadEntryError(f"expected a list of at most {MOST_MEMBERS} items")
+    if not is_list(value) or len(value) > _MAX_MEMBERS:
+        raise BadEntryError(f"expected a list of at most {_MAX_MEMBERS} items")
     return tuple(map(member, value))
 
 
 def _attributes(value: Any) -> dict[str, Any] | None:
     if value is None:
         return None
-    if not is_map(value) or len(value) > MOST_MEMBERS:
-        raise BadEntryError(f"'before' and 'after' must be null or mappings of at most {MOST_MEMBERS} attributes")
+    if not is_map(value) or len(value) > _MAX_MEMBERS:
+        raise BadEntryError(f"'before' and 'after' must be null or mappings of at most {_MAX_MEMBERS} attributes")
     _check_names(*value)
     return {
-        name: each if each.__class__ is str and len(each) <= LONGEST_TEXT else _attribute(each)
-        for name, each in value.items()
+        name: attribute if attribute.__class__ is str and len(attribute) <= _MAX_TEXT else _attribute(attribute)
+        for name, attribute in value.items()
     }
 
 
@@ -114,12 +117,12 @@ def _attribute(value: Any) -> Any:
 
 def _scalar(value: Any) -> Any:
     if isinstance(value, str):
-        fits = len(value) <= LONGEST_TEXT
+        is_valid = len(value) <= _MAX_TEXT
     else:
-        fits = value is None or (isinstance(value, (int, float)) and abs(value) < 1 << 64)
-    if not fits:
+        is_valid = value is None or (isinstance(value, (int, float)) and abs(value) < 1 << 64)
+    if not is_valid:
         raise BadEntryError(
-            f"an attribute must be a number, a string of up to {LONGEST_TEXT} characters, or a list of them"
+            f"an attribute must be a number, a string of up to {_MAX_TEXT} characters, or a list of them"
         )
     return value
 
@@ -131,8 +134,8 @@ def _name(value: Any) -> str:
 
 
 def _text(value: Any) -> str:
-    if not isinstance(value, str) or not 0 < len(value) <= LONGEST_TEXT or "\0" in value:
-        raise BadEntryError(f"an identity or a path must be a string of 1 to {LONGEST_TEXT} characters")
+    if not isinstance(value, str) or not 0 < len(value) <= _MAX_TEXT or "\0" in value:
+        raise BadEntryError(f"an identity or a path must be a string of 1 to {_MAX_TEXT} characters")
     return value
 
 
@@ -145,10 +148,10 @@ def _path(value: Any) -> str:
 def _id(pair: Any) -> ResourceId:
     if not is_list(pair) or len(pair) != 2:
         raise BadEntryError("a reference to a resource needs its kind and its identity")
-    return _named(*pair)
+    return _resource_id(*pair)
 
 
-def _named(kind: Any, identity: Any) -> ResourceId:
+def _resource_id(kind: Any, identity: Any) -> ResourceId:
     return ResourceId(kind, _path(identity)) if kind == "path" else ResourceId(_name(kind), _text(identity))
 
 

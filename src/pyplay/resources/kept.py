@@ -1,13 +1,17 @@
-"""The undo data of a change (`Resource.kept`). Only the host that saved it unpacks it.
+"""The undo data of a change (`Resource.kept`), which lets pyplay restore the previous state.
 
-- `altered`: the attributes that updates have set, as they set them; others may have changed by hand since;
-- `content`: the former content of a file, packed; false if it was too large;
-- `written`: the digest of what pyplay itself last wrote into the file;
-- `edits`: the lines that were replaced, packed, one member for each call;
-- `live`: the kernel's former value of a parameter;
-- `configured`: the package had left its configuration from an earlier installation;
-- `directory`: the directory of a working copy already existed;
-- `lost`: the members that are missing because they are sealed under another key.
+The host produces this mapping, and the ledger stores it. Packed values are unpacked only by the host that packed them.
+The keys are:
+
+- `altered`: the attributes that updates have set, with their new values. Other attributes may have been changed by hand
+  since.
+- `content`: the file's previous content, packed. False if it was too large.
+- `written`: the digest of the content that pyplay last wrote to the file.
+- `edits`: the lines that were replaced, packed, with one list item per module call.
+- `live`: the previous value of a kernel parameter.
+- `configured`: whether the package's configuration was left over from an earlier installation.
+- `directory`: set if the directory of a checkout already existed.
+- `lost`: the keys that are missing, because they were encrypted with a key that is not available.
 """
 
 from __future__ import annotations
@@ -20,27 +24,27 @@ from pyplay.source.shapes import is_list, is_map
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
-_LONGEST = {"content": 1_500_000, "written": 40, "live": 8_192, "configured": 0, "directory": 8}
-_LONGEST_EDITS = 1_500_000
-_MOST_EDITS = 100
+_MAX_LENGTHS = {"content": 1_500_000, "written": 40, "live": 8_192, "configured": 0, "directory": 8}
+_MAX_EDITS_LENGTH = 1_500_000
+_MAX_EDITS = 100
 
 
-def checked(sent: Any) -> dict[str, Any]:
+def validate_undo_data(reported: Any) -> dict[str, Any]:
     """Return the undo data from a host, dropping members with an unexpected name, type or size."""
-    if not is_map(sent):
+    if not is_map(reported):
         return {}
     kept: dict[str, Any] = {
         name: value
-        for name, most in _LONGEST.items()
-        if isinstance(value := sent.get(name), bool) or (isinstance(value, str) and len(value) <= most)
+        for name, max_length in _MAX_LENGTHS.items()
+        if isinstance(value := reported.get(name), bool) or (isinstance(value, str) and len(value) <= max_length)
     }
-    edits = sent.get("edits")
-    if is_list(edits) and all(isinstance(each, str) for each in edits) and sum(map(len, edits)) <= _LONGEST_EDITS:
-        kept["edits"] = list(edits[:_MOST_EDITS])
+    edits = reported.get("edits")
+    if is_list(edits) and all(isinstance(value, str) for value in edits) and sum(map(len, edits)) <= _MAX_EDITS_LENGTH:
+        kept["edits"] = list(edits[:_MAX_EDITS])
     return kept
 
 
-def altered(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> dict[str, Any]:
+def altered_attributes(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> dict[str, Any]:
     """Return the undo data for the attributes of an update."""
     if before is None or after is None or before == after:
         return {}
@@ -48,29 +52,32 @@ def altered(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -
 
 
 def without_secrets(kept: Mapping[str, Any], secret: Collection[str]) -> dict[str, Any]:
-    """Return the undo data that may be stored unencrypted, given the `secret` attributes. Contents never may."""
+    """Return the part of the undo data that may be stored unencrypted.
+
+    `secret` names the resource's secret attributes. File contents are always treated as secret.
+    """
     hidden = {"content", "edits", *(["written"] if "content" in secret else []), *(["live"] if secret else [])}
     rest = {name: value for name, value in kept.items() if name not in hidden}
     if "altered" in rest:
-        rest["altered"] = {name: each for name, each in rest["altered"].items() if name not in (*secret, *DIGESTS)}
+        rest["altered"] = {name: value for name, value in rest["altered"].items() if name not in (*secret, *DIGESTS)}
     lost = sorted(hidden.intersection(kept).union(kept.get("lost", ())))
     return {**rest, "lost": lost} if lost else rest
 
 
 def has_lost_original(kept: Mapping[str, Any]) -> bool:
-    """Whether a former content, or former lines, are sealed under another key."""
+    """Whether the file's previous content or lines are unavailable, because they could not be decrypted."""
     return not {"content", "edits"}.isdisjoint(kept.get("lost", ()))
 
 
 def merged(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[str, Any]:
     """Merge the undo data of two changes, so that it restores the state before the older one."""
     kept = {**newer, **older}
-    if "written" in older and "content" not in older:  # pyplay made the file
+    if "written" in older and "content" not in older:  # pyplay created the file, so there is no content to restore
         kept.pop("content", None)
     if "written" in newer:
         kept["written"] = newer["written"]
     if "altered" in newer:
         kept["altered"] = {**older.get("altered", {}), **newer["altered"]}
     if "edits" in older and "edits" in newer:
-        kept |= checked({"edits": list(dict.fromkeys((*older["edits"], *newer["edits"])))})
+        kept |= validate_undo_data({"edits": list(dict.fromkeys((*older["edits"], *newer["edits"])))})
     return kept

@@ -17,7 +17,7 @@ FILE_CONTENT = "file_content"
 The file's path is the first entry of the resource's `writes`.
 """
 DIGESTS = frozenset({"content", FILE_CONTENT, "password"})
-"""The attributes that are SHA-1 digests. They are never shown: a digest lets a short secret be guessed."""
+"""The attributes that hold SHA-1 digests. They are never shown, since a short secret can be guessed from one."""
 
 
 class Change(StrEnum):
@@ -32,11 +32,11 @@ class Change(StrEnum):
     REMOVE = "remove"
 
 
-_IDLE = Change.NONE, Change.READ
+_NO_CHANGE = Change.NONE, Change.READ
 
 
 class ResourceId(NamedTuple):
-    """A resource within its scope: its kind (`path`, `package`, `user` …) and its canonical identity."""
+    """Identifies a resource on its machine or endpoint, for example `("package", "nginx")`."""
 
     kind: str
     identity: str
@@ -44,29 +44,32 @@ class ResourceId(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Resource:
-    """What one call did to one resource, or would do.
+    """What one module call did to one resource, or would do to it.
 
     Attributes:
-        id: Which resource it is.
-        change: What happens to it.
-        endpoint: The cloud account, cluster or database that it is in; empty if it is on the machine that ran the call.
-        before: Its attributes before the call, None if it did not exist. `content` is a digest.
-        after: Its attributes after the call as far as they are known, None if it does not exist then.
-        unknown: The attributes that are known only after apply.
-        moving: The attributes whose wanted value changes with time: the version of `latest`, the head of a branch.
-        derived: The attributes of a predicted change that follow from the host's state, not from the arguments alone.
-        needs: Its dependencies: its parent directory, its owner, the file that it is a part of.
-        missing: Those of `needs` that did not exist when a plan examined it in check mode.
-        reads: The real paths whose state decides the change. A trailing `/` means the whole tree.
-        writes: The real paths that the change alters, written the same way.
-        opaque: Whether the change has further, unknown effects, such as those of a package's scripts.
-        edit: If it is part of a file and was changed: the digests of the whole file before and after.
-        secret: The attributes that the ledger encrypts ("seals").
-        cause: Why a plan changes it: the host has changed (`drift`), the playbook has (`wanted`), or `both`.
-            Empty if the ledger cannot tell.
-        implied: Whether the task affects it without naming it, like a parent directory or a dependency. Only the call
-            that changes it reports it; later calls do not.
-        kept: The data needed to undo the change (`resources.kept`). It is secret, and never compared with a plan.
+        id: Identifies the resource.
+        change: What happens to the resource.
+        endpoint: The cloud account, cluster or database that contains the resource. Empty if the resource is on
+            the machine that ran the call.
+        before: The attributes before the call, or None if the resource did not exist. `content` is a digest.
+        after: The known attributes after the call, or None if the resource does not exist then.
+        unknown: The attributes whose values are not known until the change is applied.
+        moving: The attributes whose desired value changes over time, such as the `latest` version of a package or
+            the head of a branch.
+        derived: In a predicted change, the attributes that depend on the host's state and not only on the arguments.
+        needs: The resources that this one depends on, such as its parent directory, its owner, or the file that it
+            is a part of.
+        missing: The members of `needs` that did not exist when a plan ran the call in check mode.
+        reads: The real paths whose state determines the change. A trailing `/` means the whole tree.
+        writes: The real paths that the change modifies, in the same notation.
+        opaque: Whether the change has further, unknown effects, such as those of a package's install scripts.
+        edit: For a changed part of a file, the digests of the whole file before and after the change.
+        secret: The attributes that the ledger stores encrypted.
+        cause: Why a plan changes the resource: the host has changed (`drift`), the playbook has changed (`wanted`),
+            or `both`. Empty if the ledger has no information.
+        implied: Whether the task affects the resource without naming it, like a parent directory or a package's
+            dependency. Only the call that changes such a resource reports it.
+        kept: The data needed to undo the change (see `kept.py`). It is secret, and is never compared with a plan.
     """
 
     id: ResourceId
@@ -91,4 +94,4 @@ class Resource:
     @property
     def changes(self) -> bool:
         """Whether the resource is altered."""
-        return self.change not in _IDLE
+        return self.change not in _NO_CHANGE

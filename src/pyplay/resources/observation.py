@@ -13,8 +13,9 @@ OBSERVE = "_ansible_observe"
 
 
 def request(ids: Iterable[ResourceId]) -> tuple[str, dict[str, Any]]:
-    """Return the module and the arguments of a call that observes `ids`.
+    """Return the module name and arguments of a call that reads the state of the resources `ids`.
 
-    If it is examined, it reports a read for each resource that can be observed, with its attributes as `after`.
+    The call must be sent with resource reporting turned on. The host then reports a `READ` for each resource that it
+    can observe, with the current attributes in `after`.
     """
-    return "ansible.builtin.ping", {OBSERVE: [list(each) for each in ids]}
+    return "ansible.builtin.ping", {OBSERVE: [list(resource_id) for resource_id in ids]}

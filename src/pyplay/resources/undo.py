@@ -12,22 +12,24 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
 PARTS = frozenset({"authorized_key", "cron", "known_host", "mount", "part", "sysctl", "yum_repository"})
-"""The kinds that live in the text of a file. Their identity begins with that file and `#`."""
+"""The kinds of resource that are part of a file's text. Their identity starts with the file's path and `#`."""
 
 SHAPE = "{remove: {state: absent}}; the other keys are restore, options and same (lists), roll_back, and data: true"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class UndoRule:
-    """How a module's changes are reverted. `{name}` in an option's value is replaced by the resource's own name.
+    """How to revert a module's changes. In an option's value, `{name}` is replaced by the resource's name.
 
     Attributes:
-        remove: The options with which the module removes a resource; true if pyplay does that itself.
-        restore: The attributes that it restores if they are given as options; true if pyplay does that itself.
-        roll_back: The options that restore a former version, with `{ATTRIBUTE}`. Only `pyplay undo` does that.
-        options: Those of the applied options that such a call repeats; None for all.
-        same: The attributes that distinguish the resource from a later one of the same name.
-        data: Whether it holds data, and is removed only with `--with-data`.
+        remove: The options that make the module remove a resource. True if pyplay has its own code for that.
+        restore: The attributes that the module can restore when they are passed as options. True if pyplay has its
+            own code for that.
+        roll_back: The options that restore an earlier version. `{ATTRIBUTE}` is replaced by the attribute's earlier
+            value. Only `pyplay undo` uses them.
+        options: The options of the original call that are repeated in the reverting call. None means all.
+        same: The attributes that distinguish the resource from a later one with the same name.
+        data: Whether the resource holds data, so that it is removed only with `--with-data`.
     """
 
     remove: bool | Mapping[str, Any] = False
@@ -43,7 +45,7 @@ def _are_names(value: Any) -> bool:
 
 
 def _are_options(value: Any) -> bool:
-    return is_map(value) and all(isinstance(each, str | int | None) for each in value.values())
+    return is_map(value) and all(isinstance(option, str | int | None) for option in value.values())
 
 
 _SHAPES: dict[str, Callable[[Any], bool]] = {
