@@ -92,7 +92,7 @@ def test_any_field_is_read_or_refused(key: str, value: Any) -> None:
 
 @pytest.mark.parametrize("lie", [{"id": "b"}, {"kind": "user"}])
 def test_only_declared_resources_are_believed(lie: dict[str, str]) -> None:
-    wish = Declaration(kind="note", identity=["name"]).wish({"name": "a"})
+    wish = Declaration(kind="note", identity=["name"]).desired_resources({"name": "a"})
     answers.check_declared(resources_of([ENTRY]), wish)
     with pytest.raises(BadEntryError):
         answers.check_declared(resources_of([ENTRY | lie]), wish)
@@ -114,7 +114,7 @@ def test_only_declared_resources_are_believed(lie: dict[str, str]) -> None:
     ],
 )
 def test_shipped_declarations(module: str, args: dict[str, Any], expected: Any) -> None:
-    wish = BUILDER.declarations.get(f"community.{module}").wish(args)
+    wish = BUILDER.declarations.get(f"community.{module}").desired_resources(args)
     assert (wish and (wish.names, wish.endpoint, wish.present)) == expected
 
 

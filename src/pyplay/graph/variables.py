@@ -110,13 +110,15 @@ class PlayVariables:
             groups.setdefault(tuple(map(_identity, values)), []).append(host)
         return list(groups.values())
 
-    def follow(self, text: str, task: Task | None, reads: Reads, *, bare: bool = False, sure: bool = False) -> None:
+    def follow(
+        self, text: str, task: Task | None, reads: Reads, *, bare: bool = False, always_rendered: bool = False
+    ) -> None:
         """Add to `reads` the variables that `text` reads on any host, directly or through other variables.
 
-        `bare` means that `text` is an expression without `{{ }}`. `sure` means that it is certain to be rendered, so
-        its variables may be added to `reads.required`.
+        `bare` means that `text` is an expression without `{{ }}`. If `text` is `always_rendered`, its variables may be
+        added to `reads.required`.
         """
-        pending = [(text, self._analyze(text, bare=bare), sure)]
+        pending = [(text, self._analyze(text, bare=bare), always_rendered)]
         while pending:
             source, reading, rendered = pending.pop()
             reads.opaque, reads.random = reads.opaque or reading.opaque, reads.random or reading.random

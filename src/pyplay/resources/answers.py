@@ -14,7 +14,7 @@ from pyplay.source.shapes import is_scope_name
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.resources.declarations import Wish
+    from pyplay.resources.declarations import DesiredResources
     from pyplay.resources.model import Resource
 
 _IMPLIED_KINDS = ("path", "group")  # any module may affect these, such as a new user's home and group
@@ -39,17 +39,17 @@ def check_kinds(resources: Sequence[Resource], kind: str) -> None:
         raise BadEntryError("one of them is of a kind that the module does not manage")
 
 
-def check_declared(resources: Sequence[Resource], wish: Wish) -> None:
+def check_declared(resources: Sequence[Resource], desired: DesiredResources) -> None:
     """Raise BadEntryError unless `resources` are the ones that a third-party module's arguments name."""
-    check_kinds(resources, wish.kind)
-    if wish.endpoint and not is_scope_name(wish.endpoint):
+    check_kinds(resources, desired.kind)
+    if desired.endpoint and not is_scope_name(desired.endpoint):
         raise BadEntryError("their endpoint is not a valid name")
     for resource in resources:
-        name = resource.id.identity.partition("#")[2] if wish.file else resource.id.identity
+        name = resource.id.identity.partition("#")[2] if desired.file else resource.id.identity
         # An endpoint, such as a database server, is shared with other hosts. Implied resources are not allowed there.
-        is_shared = wish.endpoint and resource.change is not Change.READ
-        must_be_named = is_shared or (resource.id.kind == wish.kind != "path" and not resource.implied)
-        if must_be_named and (resource.id.kind != wish.kind or name not in (*wish.names, wish.file or None)):
+        is_shared = desired.endpoint and resource.change is not Change.READ
+        must_be_named = is_shared or (resource.id.kind == desired.kind != "path" and not resource.implied)
+        if must_be_named and (resource.id.kind != desired.kind or name not in (*desired.names, desired.file or None)):
             raise BadEntryError("one of them is not named by the task")
 
 

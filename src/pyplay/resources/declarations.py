@@ -33,7 +33,7 @@ TOP_KEY = "pyplay_resources"
 _THIS_MACHINE = re.compile(r"$|/|unix:|(\w+://)?(localhost|127\.0\.0\.1|::1)(:\d+)?$")
 
 
-class Wish(NamedTuple):
+class DesiredResources(NamedTuple):
     """The resources that one call of a declared module asks for.
 
     Attributes:
@@ -72,7 +72,7 @@ class Declaration:
     created: Mapping[str, str] = field(default_factory=dict[str, str])
     undo: Any = None
 
-    def wish(self, args: Mapping[str, Any]) -> Wish | None:
+    def desired_resources(self, args: Mapping[str, Any]) -> DesiredResources | None:
         """Return the resources that a call with `args` manages, or None if it only performs an action."""
         file, (endpoint, instance) = _option_text(args, self.file), self._scope(args)
         common = [_option_text(args, option) for option in self.identity]
@@ -84,7 +84,7 @@ class Declaration:
             return None
         names = [(":".join((*common, *member)).strip(":") or "system") + instance for member in members]
         attributes = {_spellings(option)[0]: _option_text(args, option) for option in self.attributes}
-        return Wish(
+        return DesiredResources(
             kind=self.kind,
             names=list(dict.fromkeys(names)),
             endpoint=endpoint,

@@ -106,7 +106,7 @@ class Syncer:
         self._controller.run(self._poll, forever=self._interval is not None)
         if self._controller.stopping:
             return 0 if self._interval else INTERRUPTED
-        standings = {each.announced.standing for each in self._controller.managed if each.announced}
+        standings = {each.announced.status for each in self._controller.managed if each.announced}
         stalled = [
             each for managed in self._controller.managed for each in managed.seen.members.values() if each.stalled
         ]

@@ -36,7 +36,7 @@ def suspected_hosts(session: Session, plays: Sequence[Play]) -> set[str]:
         return targets()
     groups = [name for name, group in inventory.groups.items() if _named_in(group.vars)]
     groups += _named_in_files(session, "group_vars", inventory.groups.keys)
-    suspects = {host.name for host in inventory.hosts.held() if type(host) is Host and _named_in(host.vars)}
+    suspects = {host.name for host in inventory.hosts.entries() if type(host) is Host and _named_in(host.vars)}
     suspects.update(_named_in_files(session, "host_vars", targets), *map(inventory.hosts_in, groups))
     return suspects and suspects & targets()
 

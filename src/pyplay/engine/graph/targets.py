@@ -58,13 +58,13 @@ class Targets:
         return selects
 
     def _find(self, target: str) -> list[Task]:
-        tasks = [task for names in self._names for task in names.called(target)]
+        tasks = [task for names in self._names for task in names.find(target)]
         tasks = tasks or [task for task in self._tasks if task.address.startswith(target + SEPARATOR)]
         if tasks:
             return tasks
         if any(target.startswith(task.address + SEPARATOR) for task in self._closed):
             hint = "the tasks of that include are known only at run time: target the include"
-        elif "[" in target and any(names.called(target.rpartition("[")[0]) for names in self._names):
+        elif "[" in target and any(names.find(target.rpartition("[")[0]) for names in self._names):
             hint = "a single loop item cannot be a target: target the task"
         else:
             hint = did_you_mean(target, (name for names in self._names for name in names))

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import Remote
     from pyplay.plan.model import Call
-    from pyplay.resources.declarations import Wish
+    from pyplay.resources.declarations import DesiredResources
     from pyplay.resources.model import Resource
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
 
@@ -139,7 +139,7 @@ class _Examiner:
         self._table: dict[str, Any] = {}
         self._builtin = ""  # the name of the module, if it is built in
         self._secret_options: tuple[str, ...] = ()
-        self._wish: Wish | None = None
+        self._wish: DesiredResources | None = None
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
         self.expect(module)
@@ -163,7 +163,7 @@ class _Examiner:
             from pyplay.resources.declarations import declaration_of  # noqa: PLC0415  # it loads YAML
 
             declaration = declaration_of(module.name, self._table["resource"])
-        wish = self._wish = None if declaration is None else declaration.wish(self._args)
+        wish = self._wish = None if declaration is None else declaration.desired_resources(self._args)
         # a program that never looks at check mode would do its work in a probe
         knows = module.style == "pyplay" or any(b"check_mode" in part.source for part in (module.main, *module.parts))
         return self._sent() | {"wish": wish and wish._asdict(), "knows_check_mode": knows}

@@ -13,7 +13,7 @@ _ANYTHING = ["/"]
 
 
 class Declared:
-    """Made before the module runs. `terms["wish"]` is a `pyplay.resources.declarations.Wish`, or None."""
+    """Made before the module runs. `terms["wish"]` is a `pyplay.resources.declarations.DesiredResources`, or None."""
 
     def __init__(self, terms):
         self.wish, self.paths = terms["wish"], Paths(terms["predicted"])

@@ -58,7 +58,9 @@ def _watches(templar: Templar, task: Task, lineage: Lineage, directory: str) -> 
     watches: dict[Watch, str] = {}
     for reference in (reference_of(each, origin) for each in (value if is_list(value) else [value])):
         named = triggering_tasks(reference, task, lineage.names)
-        for other in (inner for each in named for inner in lineage.opened(each) if may_manage(inner.resolved_action)):
+        for other in (
+            inner for each in named for inner in lineage.with_included(each) if may_manage(inner.resolved_action)
+        ):
             key = (
                 "" if reference.item is None else loop_key(reference.item, other.role.path if other.role else directory)
             )

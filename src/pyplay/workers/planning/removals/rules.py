@@ -66,7 +66,7 @@ def _declared(declared: Declaration, entry: Entry, arguments: Mapping[str, Any])
     for option in arguments.keys() & declared.each.partition("=")[0].split("|"):
         value = arguments[option]
         for member in value if value.__class__ is list else str(value).split(","):
-            wish = declared.wish({**arguments, option: member})
+            wish = declared.desired_resources({**arguments, option: member})
             if wish is not None and wish.names[0] in (entry.key.identity, entry.key.identity.partition("#")[2]):
                 return replace(rule, remove={**rule.remove, option: member})
     return rule
