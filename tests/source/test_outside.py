@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import os
+from typing import TYPE_CHECKING
 
 import pytest
 
 from pyplay.source import outside
+
+if TYPE_CHECKING:
+    from pathlib import Path
 
 
 @pytest.mark.parametrize("path", ["/dev/zero", "/dev/urandom"])
@@ -17,3 +21,22 @@ def test_an_endless_device_is_not_opened(path: str) -> None:
 
 def test_the_null_device_is_an_empty_file() -> None:
     assert outside.read_bytes(os.devnull) == b""
+
+
+def test_a_pipe_is_read_only_if_a_user_named_it() -> None:
+    near, far = os.pipe()
+    os.write(far, b"text")
+    os.close(far)
+    with pytest.raises(OSError, match="it is a pipe"):
+        outside.read_bytes(f"/dev/fd/{near}")
+    assert outside.read_bytes(outside.named_by_user(f"/dev/fd/{near}")) == b"text"
+    os.close(near)
+
+
+@pytest.mark.slow
+def test_a_huge_file_is_not_read_into_memory(tmp_path: Path) -> None:
+    (tmp_path / "huge").touch()
+    os.truncate(tmp_path / "huge", 1 << 40)
+    for path in filter(os.path.exists, (tmp_path / "huge", "/proc/self/pagemap")):
+        with pytest.raises(OSError, match="larger than 256 MiB"):
+            outside.read_bytes(path)

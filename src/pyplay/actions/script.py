@@ -60,7 +60,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
             return {"changed": True}
         return {"skipped": True, "msg": "Check mode is not supported for this task."}
     path, words = _split(call, line)
-    content = read_bytes(call, path) if args["decrypt"] else _plain(path)
+    content = read_bytes(call, path, decrypt=args["decrypt"])
     executable = text(args, "executable")
     command = _RUN.format(
         size=len(content),
@@ -94,11 +94,6 @@ def _rest(line: str) -> str:
     lexer.whitespace_split, lexer.commenters = True, ""
     lexer.get_token()
     return stream.read().strip()
-
-
-def _plain(path: str) -> bytes:
-    with outside.open_bytes(path) as stream:
-        return stream.read()
 
 
 async def _unneeded(call: ActionCall) -> str:

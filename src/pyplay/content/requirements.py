@@ -14,6 +14,7 @@ from pyplay.content.names import Kind, Origins, Requirement, is_collection_name,
 from pyplay.content.versions import Range
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
 from pyplay.source.yaml import load_file
@@ -132,7 +133,7 @@ class _Reader:
         self.faults: list[Diagnostic] = []
 
     def file(self, path: Path, depth: int) -> Iterable[Requirement]:
-        data = load_file(path)
+        data = load_file(outside.named_by_user(str(path)))
         origin = origin_of(data) or Origin(str(path))
         if depth > _MAX_INCLUDES:
             self.fault("the requirements files include each other", origin, "remove one `include`")

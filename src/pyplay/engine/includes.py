@@ -42,6 +42,9 @@ _ROLE_OPTIONS = (
 _OF_HOSTS = frozenset(("missing-file", "missing-role", "missing-role-file", "two-loops"))
 """Include errors that fail only the requesting hosts, not the run. Source: observed with ansible-core."""
 
+MAX_ITEMS, MAX_INCLUDES = 5_000, 100_000
+"""The most includes of one host: in a loop over results or facts, and in a whole play. Other hosts wait for them."""
+
 
 class MissingIncludeError(PlaybookError):
     """An include's target is missing or is not a task list; the requesting hosts fail."""
@@ -68,6 +71,7 @@ class Includes:
         self._batch, self._results = batch, results
         self._shared: dict[tuple[int, Hashable], _Group] = {}
         self._on_load = on_load
+        self._counts: Counter[str] = Counter()
 
     def expand(self, task: Task, calls: Mapping[str, Sequence[IncludeCall]], *, keep: bool = False) -> None:
         """Load the targets of `calls` and queue them for their hosts, ordered by host and then by loop item.
@@ -75,7 +79,7 @@ class Includes:
         A missing file fails the hosts that requested it; an invalid one raises PlaybookError. `keep` caches the loaded
         blocks for hosts that reach the task later.
         """
-        groups = self._grouped(task, calls)
+        groups = self._grouped(task, {host: made for host, made in calls.items() if self._admit(task, host, len(made))})
         self._load(task, groups)
         if keep:
             self._shared.update({(task.id, key): group for key, group in groups.items() if group.block is not None})
@@ -90,6 +94,22 @@ class Includes:
                 routes.setdefault(host, []).append(len(whole.tasks) - 1)
         live = {host: tuple(route) for host, route in routes.items() if host in self._batch.live}
         self._batch.iterator.insert(whole, live)
+
+    def _admit(self, task: Task, host: str, count: int) -> bool:
+        """Count the includes that `host` asks for. If there are too many, fail the host and return False."""
+        self._counts[host] += count
+        if count > MAX_ITEMS and self._batch.renderer.reads_data((task.loop,), host, task):
+            message = f"this include loops over {count} items from a result or a fact; the limit is {MAX_ITEMS}"
+        elif self._counts[host] > MAX_INCLUDES:
+            message = f"this host has run more than {MAX_INCLUDES} includes in one play"
+        else:
+            return True
+        self._counts[host] -= count
+        hint = "put the loop on the included tasks instead"
+        error = MissingIncludeError.of("too-many-includes", message, task.origin, help=hint)
+        self._results.fail(task, host, error, counts=True)
+        self._batch.leave(host)
+        return False
 
     def _grouped(self, task: Task, calls: Mapping[str, Sequence[IncludeCall]]) -> dict[Hashable, _Group]:
         groups: dict[Hashable, _Group] = {}

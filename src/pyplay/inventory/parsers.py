@@ -65,7 +65,7 @@ def document(path: str, context: ParseContext) -> Any:
 def _text(path: str, context: ParseContext) -> tuple[str, bool]:
     """Return the text at `path`, read once per load, and whether it was encrypted. Raises PlaybookError."""
     if path not in context.texts:
-        context.texts[path] = read_text(path, vault=context.vault)
+        context.texts[path] = read_text(outside.named_by_user(path), vault=context.vault)
     return context.texts[path]
 
 

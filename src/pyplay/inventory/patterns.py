@@ -269,7 +269,7 @@ def _limit_parts(limit: str | Sequence[str]) -> list[str]:
 
 
 def _limit_file(path: str) -> list[str]:
-    """Return the patterns in the file at `path`; `#` starts a comment."""
+    """Return the patterns in the file at `path`; `#` starts a comment. A pipe is refused: it is read repeatedly."""
     try:
         with outside.open_text(outside.expanduser(path), encoding="utf-8") as file:
             lines = file.read().splitlines()

@@ -13,6 +13,7 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.mirror.address import Address, is_platform, read_address
 from pyplay.mirror.constraints import Constraint
 from pyplay.mirror.network import base_url
+from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
 from pyplay.source.yaml import load_file
@@ -57,7 +58,7 @@ class WantedProvider:
 
 def read_providers(path: Path) -> list[WantedProvider]:
     """Return the providers that the file at `path` wants. Raises ContentError with every fault, each with its place."""
-    data = load_file(path)
+    data = load_file(outside.named_by_user(str(path)))
     entries: Any = data.get(KEY) if is_map(data) else None
     if entries is None:
         return []

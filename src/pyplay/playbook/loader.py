@@ -60,7 +60,7 @@ class PlaybookLoader:
         Raises PlaybookError with every error found.
         """
         with self._space.collecting_errors():
-            return self._plays.parse_file(outside.abspath(path))
+            return self._plays.parse_file(outside.named_by_user(outside.abspath(path)))
         return []
 
     def read_file(self, path: str) -> Any:

@@ -30,6 +30,15 @@ Question = tuple[Any, ...]
 """The kind of question, followed by the values that its answer depends on."""
 PASSWORD = "password"  # noqa: S105  # a word, not a password
 """The kind of question whose answers never go into a plan file."""
+MAX_READ = 256 << 20
+"""The size in bytes of the largest file that is read into memory. A host may have chosen the file."""
+_PIECE = 1 << 16
+
+
+class Stream(str):
+    """The path of a pipe or terminal that a user named, as in `-e @<(command)`."""
+
+    __slots__ = ()
 
 
 class InputView:
@@ -195,17 +204,60 @@ def can_be_read(path: StrPath) -> bool:
     return S_ISREG(mode) or S_ISFIFO(mode)
 
 
+def named_by_user(path: str) -> str:
+    """Return `path`, which a user wrote. If it names a pipe or a terminal, mark it so that it may be read."""
+    mode = _mode(path)
+    return Stream(path) if S_ISFIFO(mode) or S_ISCHR(mode) else path
+
+
 def open_bytes(path: StrPath) -> BinaryIO:
-    """Open a file for reading. Raises OSError, also for a device such as /dev/zero: a host may have named it."""
+    """Open a file for reading. Raises OSError.
+
+    A host may have chosen `path`, so a pipe or a device is refused unless the path comes from `named_by_user`.
+    """
+    if not isinstance(path, Stream):
+        refuse_special(path)
     content = _view.content(path)
-    if isinstance(content, bytes):
-        return io.BytesIO(content)
-    file = open(content, "rb")  # noqa: SIM115  # the caller closes it
+    return io.BytesIO(content) if isinstance(content, bytes) else open_on_disk(content)
+
+
+def refuse_special(path: StrPath) -> None:
+    """Raise OSError if `path` is a pipe, a socket or a device other than /dev/null: reading it may never end."""
+    try:
+        status = os.stat(path)  # noqa: PTH116
+    except OSError:  # opening it will tell why, unless a plan has recorded the file
+        return
+    mode = status.st_mode
+    if not (S_ISREG(mode) or S_ISDIR(mode) or os.path.samestat(status, os.stat(os.devnull))):  # noqa: PTH116
+        raise OSError(errno.EINVAL, f"it is a {'pipe' if S_ISFIFO(mode) else 'device or socket'}, not a file", path)
+
+
+def open_on_disk(path: str) -> BinaryIO:
+    """Open `path` itself, whatever a plan has recorded. Raises OSError.
+
+    The kernel's files in /proc look regular, but some block and some are almost endless. So they are read at once,
+    without waiting and only up to `MAX_READ`. Devices get the same limit.
+    """
+    file = open(path, "rb")  # noqa: SIM115  # the caller closes it
     status = os.fstat(file.fileno())
-    if S_ISCHR(status.st_mode) and not file.isatty() and status.st_rdev != os.stat(os.devnull).st_rdev:  # noqa: PTH116
-        file.close()
-        raise OSError(errno.EINVAL, "it is a device, not a file", path)
-    return file
+    if status.st_size and (status.st_size <= MAX_READ or not os.path.realpath(path).startswith("/proc/")):
+        return file
+    with file:
+        if S_ISREG(status.st_mode):
+            os.set_blocking(file.fileno(), False)
+        return io.BytesIO(read_rest(file))
+
+
+def read_rest(file: BinaryIO) -> bytes:
+    """Return the rest of an open file. Raises OSError if that is more than `MAX_READ` bytes."""
+    pieces: list[bytes] = []
+    size = 0
+    while piece := file.read(_PIECE):
+        pieces.append(piece)
+        size += len(piece)
+        if size > MAX_READ:
+            raise OSError(errno.EFBIG, f"it is larger than {MAX_READ >> 20} MiB")
+    return b"".join(pieces)
 
 
 def open_text(path: StrPath, *, encoding: str, errors: str | None = None, newline: str | None = None) -> TextIO:
@@ -214,9 +266,9 @@ def open_text(path: StrPath, *, encoding: str, errors: str | None = None, newlin
 
 
 def read_bytes(path: StrPath) -> bytes:
-    """Return the content of a file. Raises OSError."""
+    """Return the content of a file. Raises OSError, also above `MAX_READ` bytes."""
     with open_bytes(path) as file:
-        return file.read()
+        return read_rest(file)
 
 
 def walk(top: str, *, followlinks: bool = False) -> Iterator[tuple[str, list[str], list[str]]]:

@@ -61,7 +61,7 @@ def load_file(
     expected in the file.
     """
     name = str(path)
-    text, secret = read_text(name, vault=vault)
+    text, secret = read_text(path if isinstance(path, str) else name, vault=vault)
     return load_text(
         text, name, vault=vault, on_warning=on_warning, duplicates=duplicates, secret=secret, scorer=scorer
     )
@@ -70,8 +70,7 @@ def load_file(
 def read_text(path: str, *, vault: VaultSecrets | None = None) -> tuple[str, bool]:
     """Return the text of the file at `path` and whether it was encrypted. Raises PlaybookError."""
     try:
-        with outside.open_bytes(path) as file:
-            data = file.read()
+        data = outside.read_bytes(path)
     except OSError as error:
         reason = error.strerror or str(error)
         raise PlaybookError.of("unreadable-file", f"cannot read {path}: {reason}", Origin(path)) from error

@@ -55,6 +55,7 @@ def lookup_call(templar: Renderer, *, wantlist: bool = True) -> LookupCall:
         read_bytes=environment.read_bytes,
         on_warning=templar.notices.append,
         wantlist=wantlist,
+        template=templar.environment.state.template,
         subdir=templar.subdir,
         **extra,
     )

@@ -18,7 +18,7 @@ from pyplay.diagnostics.suggest import nearest
 from pyplay.source import outside
 from pyplay.source.combining import add_vars
 from pyplay.source.reserved import reserved_variables
-from pyplay.source.text import SourceMap, origin_of
+from pyplay.source.text import SourceMap, may_be_evaluated, origin_of
 from pyplay.source.yaml import load_text, read_text
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.plain import type_name
@@ -205,7 +205,8 @@ def _ignored(name: str, patterns: list[str]) -> bool:
 
 def _load(call: ActionCall, path: str, read: _Read) -> Mapping[str, Any]:
     policy: Any = call.settings.duplicate_dict_key
-    content, encrypted = read_text(path, vault=call.vault)
+    is_users_choice = may_be_evaluated(call.args.get("file") or call.args.get("_raw_params"))
+    content, encrypted = read_text(outside.named_by_user(path) if is_users_choice else path, vault=call.vault)
     read.encrypted = read.encrypted or encrypted
     values = load_text(content, path, vault=call.vault, duplicates=policy, secret=encrypted)
     if values is None:

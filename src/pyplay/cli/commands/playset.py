@@ -11,6 +11,7 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.playsets.options import APP, DRY_RUN, FILE, HELP, HOSTS, JSON, SOURCES, WINDOWS
+from pyplay.source import outside
 
 
 @click.group(context_settings=HELP)
@@ -117,5 +118,5 @@ def from_argo(file: str) -> int:
     from pyplay.playset.argo.convert import convert
     from pyplay.source.yaml import read_text
 
-    click.echo(escape(convert(read_text(file)[0], file)), nl=False)
+    click.echo(escape(convert(read_text(outside.named_by_user(file))[0], file)), nl=False)
     return 0

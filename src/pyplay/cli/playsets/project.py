@@ -32,6 +32,7 @@ from pyplay.playset.sync.store import RolloutStore, lock_name
 from pyplay.playset.templates import Templates
 from pyplay.report.names import ReporterChoice
 from pyplay.report.shown import printable
+from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.source.yaml import load_file
@@ -81,7 +82,9 @@ class Project:
     def _read(self) -> list[Playset]:
         """Return the selected playsets, as the file has them now."""
         try:
-            document = load_file(self.params["file"], vault=self.session.vault, duplicates="error")
+            document = load_file(
+                outside.named_by_user(str(self.params["file"])), vault=self.session.vault, duplicates="error"
+            )
         except PlaybookError as error:
             raise PlaysetError(error.diagnostics) from error
         playsets, names = parse_playsets(document, self.params["file"]), self.params.get("playset")

@@ -71,7 +71,7 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
     if not word.strip():  # `-e "$NOTHING"`
         return {}
     if word.startswith("@"):
-        value = load_file(_existing(word[1:]), vault=vault)
+        value = load_file(outside.named_by_user(_existing(word[1:])), vault=vault)
     elif word.lstrip()[:1] in ("{", "["):
         value = _revived(load_text(word, PLACE, vault=vault), vault)
     else:

@@ -22,6 +22,7 @@ from pyplay.mirror.network import NetworkMirror, base_url
 from pyplay.mirror.registry import Registry
 from pyplay.mirror.services import read_services
 from pyplay.mirror.zips import ZipDirectory
+from pyplay.source import outside
 from pyplay.source.config.catalogue import Catalogue
 from pyplay.source.ownership import is_world_writable
 from pyplay.source.settings import Settings, load_settings
@@ -214,7 +215,7 @@ class InstallPlaces:
         path = Path(str(entry.value)).expanduser() if entry else None
         if path is None or not path.is_file():
             return ""
-        data = load_file(path)
+        data = load_file(outside.named_by_user(str(path)))
         return str(data.get("token") or "") if is_map(data) else ""
 
 

@@ -27,7 +27,7 @@ from pyplay.plan.snapshot.model import (
 )
 from pyplay.plan.snapshot.occasions import CURRENT, LIVE, NESTED
 from pyplay.plan.snapshot.view import SnapshotView
-from pyplay.source import paths
+from pyplay.source import outside, paths
 from pyplay.source.outside import PASSWORD
 from pyplay.startup.dataclass import replace
 
@@ -68,8 +68,8 @@ class Recorder(SnapshotView):
         return self.records[key]
 
     def _read(self, path: str) -> bytes | LargeFile:
-        with Path(path).open("rb") as file:
-            status = Status.of(os.fstat(file.fileno()))
+        with outside.open_on_disk(path) as file:
+            status = Status.of(Path(path).stat())
             if status.st_size > min(_AT_ONCE, MAX_TOTAL - self._size):
                 return LargeFile(status)
             self._size += status.st_size

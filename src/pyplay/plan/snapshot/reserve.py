@@ -11,7 +11,6 @@ import os
 import re
 import shlex
 from contextlib import suppress
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.plan.snapshot.model import CONTENT, records_of
@@ -84,7 +83,8 @@ class Reserve:
             return
         with suppress(OSError):
             if os.path.realpath(path) not in self._left_out:
-                content = Path(path).read_bytes()
+                with outside.open_on_disk(path) as file:
+                    content = file.read()
                 if b"PRIVATE KEY-----" not in content[:64]:
                     self._records[f"{CONTENT} {path}"] = content
                     self._room -= size

@@ -195,7 +195,7 @@ def read_config(path: str) -> dict[str, dict[str, str]]:
 
     parser = configparser.RawConfigParser(inline_comment_prefixes=(";",))
     try:
-        with outside.open_text(path, encoding="utf-8-sig") as file:
+        with outside.open_text(outside.named_by_user(path), encoding="utf-8-sig") as file:
             parser.read_string(file.read())
     except (configparser.Error, UnicodeDecodeError) as error:
         line = getattr(error, "lineno", None) or next((n for n, _ in getattr(error, "errors", ())), 0)

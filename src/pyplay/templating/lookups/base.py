@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.source import outside
+from pyplay.source.text import may_be_evaluated
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.errors import PluginError
 from pyplay.templating.lookups.search import find_file, find_in_role_tasks
@@ -104,6 +105,11 @@ class LookupCall:
     on_warning: Callable[[Diagnostic], None] = _silent
     wantlist: bool = False
     subdir: str = "files"
+    template: str = ""
+
+    def is_written(self, term: object) -> bool:
+        """Whether a user wrote `term`: as the value of a variable, or in quotes in the calling `template`."""
+        return may_be_evaluated(term) or f"'{term}'" in self.template or f'"{term}"' in self.template
 
     def deprecate(self, code: str, **words: str) -> None:
         """Record that the lookup is called with the deprecated spelling `code`; see `diagnostics.deprecated`."""
@@ -122,8 +128,7 @@ class LookupCall:
         try:
             if self.read_bytes is not None:
                 return self.read_bytes(path)
-            with outside.open_bytes(path) as stream:
-                return stream.read()
+            return outside.read_bytes(path)
         except OSError as error:
             raise LookupFailed(f"cannot read {path}: {error.strerror or error}") from error
 

@@ -30,8 +30,9 @@ def file(terms: Any, call: LookupCall, /, *, lstrip: Any = False, rstrip: Any = 
     warn_unknown(unknown, "file", call)
     texts: list[str] = []
     for term in as_terms(terms):
-        name = text(term, "file", "a file name")
-        contents = call.read_file(call.require_file("files", name, "file")).decode("utf-8", "surrogateescape")
+        path = call.require_file("files", text(term, "file", "a file name"), "file")
+        data = call.read_file(outside.named_by_user(path) if call.is_written(term) else path)
+        contents = data.decode("utf-8", "surrogateescape")
         if boolean(lstrip, "file", "lstrip"):
             contents = contents.lstrip()
         texts.append(contents.rstrip() if boolean(rstrip, "file", "rstrip") else contents)

@@ -11,6 +11,7 @@ import random
 import string
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.source.splitter import split_args, unquote
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.filters import passwords
@@ -109,7 +110,8 @@ def _answer(path: str, wish: PasswordSpec) -> str:
 @contextlib.contextmanager
 def _opened(path: str) -> Generator[int]:
     """Open or create the file and lock it, so that concurrent callers get the same password."""
-    descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
+    outside.refuse_special(path)
+    descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NONBLOCK | os.O_CLOEXEC, 0o600)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
         yield descriptor
@@ -122,7 +124,7 @@ def _opened(path: str) -> Generator[int]:
 def _kept(descriptor: int, wish: PasswordSpec) -> StoredPassword:
     """Return the stored password, first generating and saving any requested part that is missing."""
     with open(descriptor, "r+b", closefd=False) as stream:
-        line = stream.read().decode("utf-8", "surrogateescape")
+        line = outside.read_rest(stream).decode("utf-8", "surrogateescape")
         before = StoredPassword.parse(line) if line.strip("\n") else None
         after = _completed(before or StoredPassword(make_password(wish)), wish)
         if after != before:

@@ -135,8 +135,7 @@ class DataLoader:
         try:
             if self._call is not None:
                 return self._call.read_file(path)
-            with outside.open_bytes(path) as stream:
-                return stream.read()
+            return outside.read_bytes(path)
         except (LookupFailed, OSError) as error:
             raise AnsibleFileNotFound(str(error)) from error
 

@@ -6,13 +6,13 @@ import copy
 import os
 import re
 from contextlib import contextmanager
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import jinja2
 
 from pyplay.actions.files import VAULT_HEADER
 from pyplay.diagnostics.errors import AuthorError, UndefinedError
+from pyplay.source import outside
 from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.source.yaml import load_text
 from pyplay.templating.bases.vars import VarsLoader
@@ -60,7 +60,8 @@ class ActionLoader(DataLoader):
         """Return the path of a file, or of a decrypted copy if it is a vault file. Raises AnsibleFileNotFound."""
         path = self.path_dwim(os.fsdecode(file_path))
         try:
-            with Path(path).open("rb") as stream:
+            outside.refuse_special(path)
+            with outside.open_on_disk(path) as stream:
                 if not decrypt or stream.read(len(VAULT_HEADER)) != VAULT_HEADER:
                     return path
         except OSError as error:

@@ -23,6 +23,8 @@ if TYPE_CHECKING:
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.templating.secrets import SecretTexts
 
+_HEAD = 4096  # bytes that suffice to recognize a vault file
+
 
 class PluginServices:
     """Collections, user plugins, the template environment and the module search, each created on first use.
@@ -138,9 +140,10 @@ class PluginServices:
     def _read_bytes(self, path: str) -> bytes:
         """Return the contents of a file, decrypted if it is vaulted."""
         with outside.open_bytes(path) as stream:
-            data = stream.read()
-        if not is_vault_text(data):
-            return data
+            data = stream.read(_HEAD)
+            if not is_vault_text(data):
+                return data + outside.read_rest(stream)
+            data += stream.read()  # no limit: `copy` must decrypt a file of any size in memory
         plain = VaultText(data.decode(), Origin(path), self._vault).reveal_bytes()
         self._secrets.add(plain.decode("utf-8", "replace"))
         return plain
