@@ -308,7 +308,7 @@ def test_timeouts_and_pauses_of_waiting_for_a_host(args: dict[str, int], pause: 
 
     call: Any = SimpleNamespace(args=args, check_mode=False, remote=Remote())
     simulate(wait_for_connection.run(call))
-    limit = each + wait_for_connection._START
+    limit = each + wait_for_connection._RUNNER_START_SECONDS
     assert ends == [limit, limit + pause]
 
 

@@ -1,1 +1,1 @@
-"""The controller-side halves of tasks."""
+"""Actions: the part of a task that runs on the controller, such as rendering a template before it is copied."""

@@ -16,7 +16,7 @@ from pyplay.source import outside
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
 
-_OURS = ("remote_src", "regexp", "delimiter", "ignore_hidden", "decrypt", "src")
+_CONTROLLER_OPTIONS = ("remote_src", "regexp", "delimiter", "ignore_hidden", "decrypt", "src")
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
@@ -30,9 +30,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
     folder = search(call, "files", src)
     if not outside.is_dir(folder):
         raise ActionFailed(f"Source ({folder}) is not a directory")
-    data = await call.render(_assembled, call, folder)
+    data = await call.render(_join_fragments, call, folder)
     content = Content.of(data)
-    module_args = {name: value for name, value in args.items() if name not in _OURS}
+    module_args = {name: value for name, value in args.items() if name not in _CONTROLLER_OPTIONS}
     result = await put_content(call, module_args, content, name="", source=folder)
     if result.get("failed"):
         return result
@@ -43,12 +43,17 @@ def _as_assemble_result(result: dict[str, Any], data: bytes, src: str, folder: s
     """Convert copy's result to assemble's: a single, content-only diff, and always an MD5 sum."""
     diff: Any = result.pop("diff", None)
     converted = {**result, "src": src}
-    same = converted.pop("path", None)  # the content was there already
+    unchanged_path = converted.pop("path", None)  # copy sets `path` only if the content was already correct
     if isinstance(diff, list) and diff:
         converted["diff"] = diff[0]
-    elif same and diff:
-        shown = data.decode("utf-8", "backslashreplace")
-        converted["diff"] = {"before_header": same, "before": shown, "after_header": folder, "after": shown}
+    elif unchanged_path and diff:
+        content_text = data.decode("utf-8", "backslashreplace")
+        converted["diff"] = {
+            "before_header": unchanged_path,
+            "before": content_text,
+            "after_header": folder,
+            "after": content_text,
+        }
     try:
         converted.setdefault("md5sum", hashlib.md5(data, usedforsecurity=False).hexdigest())
     except ValueError:  # this machine's security policy may forbid MD5
@@ -56,8 +61,8 @@ def _as_assemble_result(result: dict[str, Any], data: bytes, src: str, folder: s
     return converted
 
 
-def _assembled(call: ActionCall, folder: str) -> bytes:
-    """Return the fragments one after the other, `delimiter` on a line of its own between them."""
+def _join_fragments(call: ActionCall, folder: str) -> bytes:
+    """Return the concatenated fragments in `folder`, with `delimiter` on a line of its own between them."""
     args = call.args
     regexp = text(args, "regexp")
     try:
@@ -65,13 +70,13 @@ def _assembled(call: ActionCall, folder: str) -> bytes:
     except re.error as error:
         raise ActionFailed(f"Invalid Regexp: {error}") from None
     delimiter = (text(args, "delimiter") or "").replace("\\n", "\n").encode()
-    hidden = not boolean(args, "ignore_hidden")
+    include_hidden = not boolean(args, "ignore_hidden")
     decrypt = boolean(args, "decrypt", default=True)
     pieces: list[bytes] = []
     for name in sorted(outside.listdir(folder)):
         path = os.path.join(folder, name)  # noqa: PTH118  # plain strings
-        wanted = (pattern is None or pattern.search(name)) and (hidden or not name.startswith("."))
-        if not wanted or not outside.is_file(path):
+        is_selected = (pattern is None or pattern.search(name)) and (include_hidden or not name.startswith("."))
+        if not is_selected or not outside.is_file(path):
             continue
         if pieces:
             if delimiter and not pieces[-1].endswith(b"\n"):

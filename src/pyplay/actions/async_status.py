@@ -21,5 +21,5 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def _directory(call: ActionCall) -> str | None:
-    named = read_option(call.templar, "ansible_async_dir")
-    return call.settings.async_dir if named is None else str(named)
+    variable = read_option(call.templar, "ansible_async_dir")
+    return call.settings.async_dir if variable is None else str(variable)

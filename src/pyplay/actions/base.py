@@ -1,4 +1,9 @@
-"""The action interface. An action is the controller side of a task, run by the worker that owns the host."""
+"""The interface between actions and the worker that runs them.
+
+An action is the controller side of a task. It is an async function that receives an `ActionCall` and returns the task's
+result. It runs in the worker process that is responsible for the host, and reaches the host through `Remote`. On the
+host, modules are run by a *Runner*: a small Python program that stays there while the host is connected.
+"""
 
 from __future__ import annotations
 
@@ -18,20 +23,26 @@ if TYPE_CHECKING:
 
 
 ASKS = "_ansible_asks"
-"""Names the result key that holds a request to the controller: `add_host`, `add_group` or `stats`.
+"""The result key with which an action asks the controller for a change: "add_host", "add_group" or "stats".
 
 Only built-in actions can set it, because `_ansible_` keys are stripped from host results (`shipping.sanitizer`).
 """
 
 HIDES = "_ansible_no_log"
-"""Set by a built-in action to hide its result as `no_log` does. The result is still registered in full."""
+"""The result key with which a built-in action hides its result, as `no_log` does. `register` still gets all of it."""
 
 NO_JOB = "_ansible_no_job"
-"""Whether the result of an action plugin is final although its task is `async`: there is no job to wait for."""
+"""The result key that marks an action plugin's result as final, although the task has `async`.
+
+The worker then does not poll for a background job.
+"""
 
 
-class ActionFailed(Exception):  # noqa: N818  # it is the task that failed
-    """The task failed: `msg` says why, `result` holds further keys of its result. Caught where the task is run."""
+class ActionFailed(Exception):  # noqa: N818  # named after the task's outcome
+    """Raised by an action to fail its task. The worker turns it into a failed result.
+
+    `msg` is the result's message, and `result` holds its other keys.
+    """
 
     def __init__(self, /, msg: Any, **result: Any) -> None:
         self.msg, self.result = msg, result
@@ -39,7 +50,10 @@ class ActionFailed(Exception):  # noqa: N818  # it is the task that failed
 
 
 class ActionRefused(ActionFailed):
-    """The action cannot begin with these arguments: there is no result for `failed_when` or `until` to judge."""
+    """The action's arguments are invalid, so it did not run.
+
+    Unlike with `ActionFailed`, `failed_when` and `until` are not evaluated, because there is no result.
+    """
 
 
 class Prompter(Protocol):
@@ -70,7 +84,7 @@ class Prompter(Protocol):
 
 
 class Remote(Protocol):
-    """The host (or delegate) that a task talks to, as the actions see it. Implemented in `workers`."""
+    """An action's access to the host that the task runs on, which may be a delegate. Implemented in `workers`."""
 
     async def module(
         self,
@@ -82,13 +96,20 @@ class Remote(Protocol):
         sink: Callable[[bytes], None] | None = None,
         main: bool = False,
     ) -> dict[str, Any]:
-        """Run module `name` on the host with rendered `args` and return its result.
+        """Run the module `name` on the host with the rendered `args`, and return its result.
 
-        `blobs` are contents the module may ask for by name (bytes, or the path of a local file to stream): nothing is
-        sent unless it asks. `sink` receives the bytes that the module streams back (fetch). Environment, become, module
-        search, timeout and check mode (unless `check_mode` says otherwise) come from the task. `main`: this is the
-        task's own work, which goes to the background if the task says `async`.
-        Raises HostUnreachable, BecomeError, RunnerError.
+        The environment, become settings, module search path and timeout come from the task. Raises HostUnreachable,
+        BecomeError, RunnerError.
+
+        Args:
+            name: The module's name.
+            args: The module's arguments.
+            blobs: Contents that the module may request by name, each as bytes or as the path of a local file. A blob is
+            sent only if the module requests it.
+            check_mode: Overrides the task's check mode, unless it is None.
+            sink: Receives the bytes that the module streams back, as fetch does.
+            main: Whether this call does the task's real work, as opposed to a helper call such as gathering a fact.
+            Only such a call runs in the background if the task has `async`.
         """
         ...
 
@@ -97,11 +118,11 @@ class Remote(Protocol):
         ...
 
     async def reset(self, connect_timeout: float | None = None) -> None:
-        """Close the connection and its Runners; the next call makes them again, within `connect_timeout` seconds."""
+        """Close the connection and its Runners. The next call reconnects, with `connect_timeout` if it is given."""
         ...
 
     async def route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
-        """Return how the host is reached and as whom the task runs there, None for the user that logs in."""
+        """Return the host's connection options, and the task's become options (None without become)."""
         ...
 
     def action_plugin(self) -> Action | None:
@@ -115,7 +136,7 @@ class Remote(Protocol):
 
 @dataclass(slots=True, kw_only=True)
 class ActionCall:
-    """One call of an action: one host, one loop item, templates rendered."""
+    """Everything that an action needs to run for one host and one loop item. `args` is already rendered."""
 
     task: Task
     host: str  # the host the task is for (not the delegate)
@@ -130,15 +151,19 @@ class ActionCall:
     settings: Settings
     prompter: Prompter
     vault: VaultSecrets | None
-    defaults: Callable[[str], dict[str, Any]]  # module_defaults of another module that the action calls, rendered
-    render: Callable[..., Awaitable[Any]]  # render(function, *args): calls that render templates, or may block
+    # Returns the rendered `module_defaults` for a module that the action calls, given that module's name.
+    defaults: Callable[[str], dict[str, Any]]
+    # `await render(function, *args)` runs a function that renders templates. If the function reaches a lookup that
+    # would block the event loop, it is run again in a thread.
+    render: Callable[..., Awaitable[Any]]
+    # Variables that an action plugin sets, as {layer: {host: {name: value}}}.
     store: dict[str, dict[str, dict[str, Any]]] = field(default_factory=dict[str, dict[str, dict[str, Any]]])
 
 
 class Action(Protocol):
-    """The controller-side half of one module; returns the result with Ansible's keys.
+    """The controller side of one module. It returns the task's result, with Ansible's keys.
 
-    A failure of the task is a result with `failed: True`, not an exception.
+    To fail the task, an action returns `failed: True` or raises `ActionFailed`.
     """
 
     def __call__(self, call: ActionCall) -> Awaitable[dict[str, Any]]:

@@ -1,7 +1,7 @@
-"""Finding out which of several modules suits a host: from its facts, or by asking it.
+"""Find the fact that decides which module to run on a host, such as `pkg_mgr` for the package action.
 
-A host's answer is untrusted, so callers look it up in their own table. Only a `Trusted` value, from a user's own
-variable, may name an arbitrary module.
+A host could report any text, so callers must look the value up in a table of their own. Only a `Trusted` value, which
+is text that the user wrote in a playbook or inventory, may name an arbitrary module.
 """
 
 from __future__ import annotations
@@ -18,33 +18,38 @@ if TYPE_CHECKING:
 
 
 async def host_fact(call: ActionCall, name: str) -> str | None:
-    """Return the fact `name` (without `ansible_`) of the host the task runs on; None if it is unavailable."""
-    known = await call.render(_known, call, name)
-    if known:
-        return known if isinstance(known, Trusted) else str(known)
-    answer = await call.remote.module(
+    """Return the fact `name` (without `ansible_`) of the host that the task runs on, or None if it is unavailable.
+
+    If the fact is not known yet, the setup module is run to gather it.
+    """
+    existing = await call.render(_fact_from_variables, call, name)
+    if existing:
+        return existing if isinstance(existing, Trusted) else str(existing)
+    result = await call.remote.module(
         "setup", {"gather_subset": ["!all", name], "filter": [f"ansible_{name}"]}, check_mode=False
     )
-    facts: dict[str, Any] = answer["ansible_facts"] if is_map(answer.get("ansible_facts")) else {}
+    facts: dict[str, Any] = result["ansible_facts"] if is_map(result.get("ansible_facts")) else {}
     value = facts.get(f"ansible_{name}")
     return None if not value else str(value)
 
 
-def _known(call: ActionCall, name: str) -> Any:
-    """Return the fact if it was gathered before, or is set as a variable; a delegate's from its own variables."""
+def _fact_from_variables(call: ActionCall, name: str) -> Any:
+    """Return the fact from earlier gathering or from a variable. With a delegate, use the delegate's."""
     if call.delegate:
-        where = f"hostvars[{call.delegate!r}]"
-        return _value(call, f"{where}.ansible_facts.{name} | default({where}.ansible_{name}) | default('')")
+        delegate_vars = f"hostvars[{call.delegate!r}]"
+        return _evaluate_or_none(
+            call, f"{delegate_vars}.ansible_facts.{name} | default({delegate_vars}.ansible_{name}) | default('')"
+        )
     scope = call.templar.scope
     value = None
     if scope.get("ansible_facts") is not MISSING:
-        value = _value(call, f"ansible_facts.{name} | default('')")
+        value = _evaluate_or_none(call, f"ansible_facts.{name} | default('')")
     if not value and scope.get(f"ansible_{name}") is not MISSING:
-        value = _value(call, f"ansible_{name}")
+        value = _evaluate_or_none(call, f"ansible_{name}")
     return value
 
 
-def _value(call: ActionCall, expression: str) -> Any:
+def _evaluate_or_none(call: ActionCall, expression: str) -> Any:
     try:
         return call.templar.evaluate(expression)
     except AuthorError:

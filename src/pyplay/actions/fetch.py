@@ -25,72 +25,74 @@ OPTIONS = {
 }
 _OPTIONS = Options("fetch", with_module_options(OPTIONS))
 
-_CHUNK = 1 << 20
+_CHUNK_SIZE = 1 << 20
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Fetch `src` into `dest`, below the host's name and the file's path unless `flat`."""
+    """Fetch `src` and save it as `dest/HOST/SRC`, or directly at `dest` if `flat` is set."""
     src, dest = text(call.args, "src"), text(call.args, "dest")
     if not src or not dest:
         raise ActionFailed("src and dest are required")
     args = _OPTIONS.check(call.args)
     if call.check_mode:
         return {"skipped": True, "msg": "check mode not (yet) supported for this module"}
-    target = _target(call, src, dest, flat=args["flat"])
-    have = _digest(target, hashlib.sha1(usedforsecurity=False)) if is_file(target) else None
-    wanted = {
+    target = _local_path(call, src, dest, flat=args["flat"])
+    local_checksum = _digest(target, hashlib.sha1(usedforsecurity=False)) if is_file(target) else None
+    module_args = {
         "src": src,
         "dest": dest,
-        "_have": have,
+        "_have": local_checksum,
         "fail_on_missing": args["fail_on_missing"],
     }
-    incoming = _Incoming(target)
+    incoming = _IncomingFile(target)
     try:
-        answer = await call.remote.module("fetch", wanted, sink=incoming.write)
-        if answer.get("failed") or answer.get("missing"):
-            return {key: value for key, value in answer.items() if key not in ("missing", "sent")}
-        return _finish(answer, incoming, target, src, validate=args["validate_checksum"])
+        module_result = await call.remote.module("fetch", module_args, sink=incoming.write)
+        if module_result.get("failed") or module_result.get("missing"):
+            return {key: value for key, value in module_result.items() if key not in ("missing", "sent")}
+        return _finish(module_result, incoming, target, src, validate=args["validate_checksum"])
     finally:
         incoming.discard()
 
 
-def _finish(answer: dict[str, Any], incoming: _Incoming, target: Path, src: str, *, validate: bool) -> dict[str, Any]:
+def _finish(
+    module_result: dict[str, Any], incoming: _IncomingFile, target: Path, src: str, *, validate: bool
+) -> dict[str, Any]:
     result = {
-        "changed": bool(answer.get("changed")),
-        "checksum": answer.get("checksum"),
+        "changed": bool(module_result.get("changed")),
+        "checksum": module_result.get("checksum"),
         "dest": str(target),
         "file": src,
     }
-    if answer.get("sent"):
-        if validate and incoming.checksum() != answer.get("checksum"):
+    if module_result.get("sent"):
+        if validate and incoming.checksum() != module_result.get("checksum"):
             raise ActionFailed("checksum mismatch", file=src, dest=str(target), checksum=incoming.checksum(),
-                               remote_checksum=answer.get("checksum"))  # fmt: skip
+                               remote_checksum=module_result.get("checksum"))  # fmt: skip
         incoming.commit()
-        result.update(remote_checksum=answer.get("checksum"), remote_md5sum=None)
+        result.update(remote_checksum=module_result.get("checksum"), remote_md5sum=None)
     elif not is_file(target):
         raise ActionFailed(f"the host did not send {src}", file=src, dest=str(target))
     result["md5sum"] = _md5(target)
     return result
 
 
-def _target(call: ActionCall, src: str, dest: str, *, flat: bool) -> Path:
+def _local_path(call: ActionCall, src: str, dest: str, *, flat: bool) -> Path:
     """Return the local file: `dest` itself, `dest/NAME`, or `dest/HOST/PATH`."""
     base = Path(call.templar.basedir or ".").absolute()
-    place = Path(dest).expanduser()
-    place = place if place.is_absolute() else base / place
+    dest_path = Path(dest).expanduser()
+    dest_path = dest_path if dest_path.is_absolute() else base / dest_path
     if flat:
         if dest.endswith("/"):
-            return place / os.path.basename(src)  # noqa: PTH119  # a path of another host
-        if is_dir(place):
+            return dest_path / os.path.basename(src)  # noqa: PTH119  # a path of another host
+        if is_dir(dest_path):
             raise ActionFailed(
                 "dest is an existing directory, use a trailing slash if you want to fetch src into that directory"
             )
-        return place
-    inside = posixpath.normpath("/" + src.replace("\\", "/"))  # `..` cannot climb above the root
-    return place.joinpath(*_below(call.delegate or call.host), *_below(inside))
+        return dest_path
+    remote_path = posixpath.normpath("/" + src.replace("\\", "/"))  # `..` cannot climb above the root
+    return dest_path.joinpath(*_safe_parts(call.delegate or call.host), *_safe_parts(remote_path))
 
 
-def _below(path: str) -> list[str]:
+def _safe_parts(path: str) -> list[str]:
     """Return the parts of a path, or of a host's name, which may hold slashes. Raises ActionFailed for `..`."""
     parts = [part for part in path.split("/") if part not in ("", ".")]
     if ".." in parts:
@@ -98,7 +100,7 @@ def _below(path: str) -> list[str]:
     return parts
 
 
-class _Incoming:
+class _IncomingFile:
     """A temporary file next to the destination, created when the first chunk arrives."""
 
     def __init__(self, target: Path) -> None:
@@ -130,7 +132,7 @@ class _Incoming:
             if self._stream is not None:
                 self._stream.close()
                 os.chmod(self._name, _mode_for(self._target))  # noqa: PTH101  # a temporary file that pyplay created
-                os.replace(self._name, self._target)  # noqa: PTH105  # as above
+                os.replace(self._name, self._target)  # noqa: PTH105  # a plain string from mkstemp
                 self._name = ""
         except OSError as error:
             raise ActionFailed(f"cannot write {self._target}: {error.strerror or error}") from error
@@ -149,7 +151,7 @@ class _Incoming:
 
 
 def _mode_for(target: Path) -> int:
-    """Return the default permissions, without those that the file being replaced denies."""
+    """Return the mode for a fetched file: the default for new files, but no wider than that of the file it replaces."""
     umask = os.umask(0o077)
     os.umask(umask)
     return 0o666 & ~umask & (target.stat().st_mode if is_file(target) else 0o666)
@@ -157,7 +159,7 @@ def _mode_for(target: Path) -> int:
 
 def _digest(path: Path, digest: Any) -> str:
     with path.open("rb") as stream:
-        while data := stream.read(_CHUNK):
+        while data := stream.read(_CHUNK_SIZE):
             digest.update(data)
     return digest.hexdigest()
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
 
 VAULT_HEADER = b"$ANSIBLE_VAULT;"
-_CHUNK = 1 << 20
+_CHUNK_SIZE = 1 << 20
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,14 +42,17 @@ def search(call: ActionCall, subdir: str, name: str) -> str:
 
 
 def read_content(call: ActionCall, path: str, *, decrypt: bool) -> Content:
-    """Return the content of a local file; a vault file is decrypted in memory. Raises ActionFailed. May take long."""
+    """Return the `Content` of a local file. A vault file is decrypted in memory. Raises ActionFailed.
+
+    This reads the whole file to compute its checksum, so it can be slow.
+    """
     try:
         with outside.open_bytes(path) as stream:
             start = stream.read(len(VAULT_HEADER))
             if decrypt and start == VAULT_HEADER:
                 return Content.of(read_bytes(call, path))
             digest, size = hashlib.sha1(start, usedforsecurity=False), len(start)
-            while data := stream.read(_CHUNK):
+            while data := stream.read(_CHUNK_SIZE):
                 digest.update(data)
                 size += len(data)
     except OSError as error:

@@ -24,50 +24,50 @@ OPTIONS = {
     "returns": {"ansible_facts": "The facts."},
 }
 
-_GATHERED = "_ansible_facts_gathered"
+_GATHERED_FACT = "_ansible_facts_gathered"
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Run the modules listed in `ansible_facts_modules`, or else in the setting (`smart` means setup)."""
+    """Run the modules in `ansible_facts_modules`, or else in the `facts_modules` setting. `smart` means setup."""
     args = {name: value for name, value in call.args.items() if value is not None and name != "parallel"}
-    named = await call.render(_named, call)
-    modules = list(dict.fromkeys("setup" if name == "smart" else name for name in named)) or ["setup"]
+    names = await call.render(_module_names, call)
+    modules = list(dict.fromkeys("setup" if name == "smart" else name for name in names)) or ["setup"]
     calls = [_gather(call, name, args) for name in modules]
     if boolean(call.args, "parallel", default=len(calls) > 1):
         results = await asyncio.gather(*calls)
     else:
-        results = [await each for each in calls]
-    return _together(dict(zip(modules, results, strict=True)))
+        results = [await pending for pending in calls]
+    return _merge_results(dict(zip(modules, results, strict=True)))
 
 
-def _named(call: ActionCall) -> list[str]:
-    named = read_option(call.templar, "ansible_facts_modules")
-    if named is None:
+def _module_names(call: ActionCall) -> list[str]:
+    names = read_option(call.templar, "ansible_facts_modules")
+    if names is None:
         return list(call.settings.facts_modules)
-    return strings({"ansible_facts_modules": named}, "ansible_facts_modules")
+    return strings({"ansible_facts_modules": names}, "ansible_facts_modules")
 
 
 async def _gather(call: ActionCall, name: str, args: dict[str, Any]) -> dict[str, Any]:
-    own = args if name.rpartition(".")[2] == "setup" else {}
-    return await call.remote.module(name, {**call.defaults(name), **own}, check_mode=False)
+    task_args = args if name.rpartition(".")[2] == "setup" else {}
+    return await call.remote.module(name, {**call.defaults(name), **task_args}, check_mode=False)
 
 
 def _full_name(module: str) -> str:
     return "ansible.legacy.setup" if module == "setup" else module
 
 
-def _together(results: dict[str, dict[str, Any]]) -> dict[str, Any]:
+def _merge_results(results: dict[str, dict[str, Any]]) -> dict[str, Any]:
     facts: dict[str, Any] = {}
     warnings: list[Any] = []
     failed = {_full_name(name): result for name, result in results.items() if result.get("failed")}
     for result in results.values():
-        if is_map(result.get("ansible_facts")):  # a list of pairs has not been checked as facts
+        if is_map(result.get("ansible_facts")):  # other types have not been sanitized as facts
             facts.update(result["ansible_facts"])
         warnings += result.get("warnings") or []
-    together: dict[str, Any] = {"ansible_facts": {**facts, _GATHERED: True}}
+    merged: dict[str, Any] = {"ansible_facts": {**facts, _GATHERED_FACT: True}}
     if warnings:
-        together["warnings"] = warnings
+        merged["warnings"] = warnings
     if failed:
         reasons = "; ".join(f"{name}: {result.get('msg')}" for name, result in failed.items())
-        together.update(failed=True, failed_modules=failed, msg=f"The following modules failed to execute: {reasons}")
-    return together
+        merged.update(failed=True, failed_modules=failed, msg=f"The following modules failed to execute: {reasons}")
+    return merged

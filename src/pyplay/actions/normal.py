@@ -1,4 +1,4 @@
-"""The action of most modules: ship the module with the task's arguments."""
+"""The default action, used by most modules: run the module on the host with the task's arguments."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ if TYPE_CHECKING:
 
 
 def module_name(task: Task) -> str:
-    """Return the name to search the module by.
+    """Return the name under which the task's module is looked up.
 
-    A bare name stays bare, so that `library/NAME.py` may override the built-in; a redirected name is replaced by its
-    target.
+    A short name such as `ping` stays short, so that `library/ping.py` can override the built-in module. Other names
+    become their fully resolved form, after any redirects.
     """
     short = task.resolved_action.rpartition(".")[2]
     return short if task.action in (short, LEGACY_PREFIX + short) else task.resolved_action

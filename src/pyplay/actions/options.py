@@ -1,4 +1,4 @@
-"""Checking the options of actions that never reach the host. Shipped modules check theirs on the host."""
+"""Validate and read the options of actions. Modules validate their own options on the host."""
 
 from __future__ import annotations
 
@@ -16,51 +16,51 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
 
-_EXACT: Mapping[object, type] = MappingProxyType({"raw": object, "str": str, "bool": bool, "int": int})
+_PYTHON_TYPES: Mapping[object, type] = MappingProxyType({"raw": object, "str": str, "bool": bool, "int": int})
 """For each option type, the Python type of the values that need no conversion."""
 
-_LOOKED_INTO = frozenset({"choices", "elements", "options", "blank_unset"})
+_CONSTRAINT_KEYS = frozenset({"choices", "elements", "options", "blank_unset"})
 """Option attributes that need more than a type check."""
 
 _RULES = ("required_together", "required_one_of", "required_by", "required_if")
 
 
 class Options:
-    """Checks the arguments of one action. The table is prepared once, because this runs for every host and task.
+    """Checks the arguments of one action. The table is prepared once, because `check` runs for every host and task.
 
-    `table` has the same form as a module's (see `remote.module_utils.options`), with two extra keys. `others` says
-    whether unlisted options are `taken` (used by the action) or `ignored`. `also` lists names that are accepted
-    silently.
+    `table` has the same form as a module's OPTIONS (see `remote.module_utils.options`), with two extra keys. `others`
+    allows options that the table does not list: it is "taken" if the action uses them, and "ignored" if it does not.
+    `also` lists single names that are accepted without being checked.
     """
 
     def __init__(self, name: str, table: Mapping[str, Any]) -> None:
         self._name, self._table = name, table
         self._options = options_in(table)
-        self._known = names_in(self._options)
+        self._canonical_names = names_in(self._options)
         self._defaults = _constant_defaults(table, self._options)
-        self._plain = {} if self._defaults is None else _plain_types(table, self._options)
+        self._fast_types = {} if self._defaults is None else _fast_path_types(table, self._options)
 
     def check(self, args: Mapping[str, Any]) -> dict[str, Any]:
         """Return `args` with canonical names, converted values and defaults.
 
-        Raises ActionRefused naming every fault.
+        Raises ActionRefused with a message that lists all errors.
         """
-        known = self._known
+        canonical_names = self._canonical_names
         known_args: dict[str, Any] = {}
         others: dict[str, Any] = {}
         for key, value in args.items():
-            (known_args if key in known else others)[key] = value
+            (known_args if key in canonical_names else others)[key] = value
         if others and "others" not in self._table:
             unknown = sorted(str(key) for key in others if key not in self._table.get("also", ()))
             if unknown:
-                raise ActionRefused(_unsupported(self._name, unknown, known))
-        checked = self._as_given(known_args) or self._validated(known_args)
+                raise ActionRefused(_unsupported_message(self._name, unknown, canonical_names))
+        checked = self._check_fast(known_args) or self._check_fully(known_args)
         for key, value in (self._defaults or {}).items():
             if key not in checked:
                 checked[key] = deepcopy(value) if value.__class__ in (list, dict) else value
         return checked | others
 
-    def _as_given(self, known_args: Mapping[str, Any]) -> dict[str, Any] | None:
+    def _check_fast(self, known_args: Mapping[str, Any]) -> dict[str, Any] | None:
         """Fast path for the common call with one argument that already has the right type.
 
         Returns None if full validation is needed.
@@ -68,53 +68,63 @@ class Options:
         if len(known_args) != 1:
             return None
         for key, value in known_args.items():
-            kind = self._plain.get(key)
+            kind = self._fast_types.get(key)
             if kind is None or value is None or (kind is not object and type(value) is not kind):
                 return None
-        return {self._known[key]: value for key, value in known_args.items()}
+        return {self._canonical_names[key]: value for key, value in known_args.items()}
 
-    def _validated(self, known_args: Mapping[str, Any]) -> dict[str, Any]:
+    def _check_fully(self, known_args: Mapping[str, Any]) -> dict[str, Any]:
         """Validate against all rules of the table and return the arguments that are set. Raises ActionRefused."""
-        checked = validated(self._table, known_args, None if self._defaults is None else _never)
+        checked = validated(self._table, known_args, None if self._defaults is None else _is_never_unknown)
         if checked.faults:
             raise ActionRefused("; ".join(str(fault) for fault in checked.faults))
-        known = self._known
-        explicit = {known[key] for key, value in known_args.items() if not is_unset(value, self._options[known[key]])}
+        canonical_names = self._canonical_names
+        explicit = {
+            canonical_names[key]
+            for key, value in known_args.items()
+            if not is_unset(value, self._options[canonical_names[key]])
+        }
         return {key: value for key, value in checked.args.items() if value is not None or key in explicit}
 
 
 def _constant_defaults(table: Mapping[str, Any], options: Mapping[str, Any]) -> dict[str, Any] | None:
-    """Return the defaults of a table, converted once for all calls; None if they depend on more than the table."""
+    """Return the table's converted defaults, or None if they cannot be computed once for all calls.
+
+    That is the case if an option falls back to an environment variable or has suboptions.
+    """
     if any(option.get("env") or option.get("options") for option in options.values()):
         return None
     return {key: value for key, value in validated(table, {}).args.items() if value is not None}
 
 
-def _plain_types(table: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]]) -> dict[str, type]:
+def _fast_path_types(table: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]]) -> dict[str, type]:
     """Map the names of unconstrained options to the Python type that makes a value valid."""
     if any(table.get(rule) for rule in _RULES) or any(option.get("required") for option in options.values()):
         return {}
     kinds = {
-        own: kind
-        for own, option in options.items()
-        if (kind := _EXACT.get(option.get("type", "str"))) is not None and _LOOKED_INTO.isdisjoint(option)
+        canonical: kind
+        for canonical, option in options.items()
+        if (kind := _PYTHON_TYPES.get(option.get("type", "str"))) is not None and _CONSTRAINT_KEYS.isdisjoint(option)
     }
-    return {name: kinds[own] for name, own in names_in(options).items() if own in kinds}
+    return {name: kinds[canonical] for name, canonical in names_in(options).items() if canonical in kinds}
 
 
-def _never(_value: object) -> bool:
-    """Return False: all templates have been rendered by now."""
+def _is_never_unknown(_value: object) -> bool:
+    """Return False, because all templates have been rendered by now.
+
+    Passing any such function to the validator also keeps it from filling in defaults, which `check` does faster.
+    """
     return False
 
 
-def _unsupported(name: str, unknown: list[str], known: Collection[str]) -> str:
-    guess = nearest(unknown[0], known)
+def _unsupported_message(name: str, unknown: list[str], canonical_names: Collection[str]) -> str:
+    guess = nearest(unknown[0], canonical_names)
     hint = f" Did you mean {guess}?" if guess else ""
     if traits_of(name).terse_errors:
         return f"Invalid options for {name}: {', '.join(unknown)}{'.' if hint else ''}{hint}"
     return (
         f"Unsupported parameters for ({name}) module: {', '.join(unknown)}.{hint} "
-        f"Supported parameters include: {', '.join(sorted(known))}."
+        f"Supported parameters include: {', '.join(sorted(canonical_names))}."
     )
 
 
@@ -123,10 +133,10 @@ def boolean(args: Mapping[str, Any], option: str, *, default: bool = False) -> b
     value = args.get(option)
     if value is None:
         return default
-    meant = read_boolean(value)
-    if meant is None:
+    parsed = read_boolean(value)
+    if parsed is None:
         raise ActionRefused(f"argument '{option}' is not a boolean: {value!r}")
-    return meant
+    return parsed
 
 
 def integer(args: Mapping[str, Any], option: str, default: int = 0) -> int:

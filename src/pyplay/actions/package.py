@@ -41,7 +41,7 @@ MANAGERS = frozenset((
 ))  # fmt: skip
 """The package managers that facts may name; each is also the name of its module."""
 
-_RENAMED = {"yum": "dnf", "dnf4": "dnf"}
+_MODULE_FOR_MANAGER = {"yum": "dnf", "dnf4": "dnf"}
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
@@ -50,7 +50,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     if manager == "auto":
         manager = str(await call.render(read_option, call.templar, "ansible_package_use") or "auto")
     if manager == "auto":
-        manager = await _managed_by(call)
+        manager = await _detect_manager(call)
     if manager in ("auto", "unknown"):
         raise ActionFailed("Could not detect which package manager to use. Gather facts, or set the 'use' option.")
     if manager == "atomic_container":
@@ -58,12 +58,12 @@ async def run(call: ActionCall) -> dict[str, Any]:
             "The host was booted from an image, which a package manager cannot change in place. Use "
             "community.general.rpm_ostree_pkg, or name a module in the 'use' option."
         )
-    name = _RENAMED.get(manager, manager)
+    name = _MODULE_FOR_MANAGER.get(manager, manager)
     args = {option: value for option, value in call.args.items() if option != "use"}
     return await call.remote.module(name, {**call.defaults(name), **args}, main=True)
 
 
-async def _managed_by(call: ActionCall) -> str:
+async def _detect_manager(call: ActionCall) -> str:
     """Return the host's package manager. Raises ActionFailed if the host names one outside `MANAGERS`."""
     manager = await host_fact(call, "pkg_mgr") or "unknown"
     if not isinstance(manager, Trusted) and manager not in MANAGERS:

@@ -12,7 +12,7 @@ from pyplay.actions.options import boolean
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
 
-_BLOB = "patch"
+_BLOB_NAME = "patch"
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
@@ -25,10 +25,10 @@ async def run(call: ActionCall) -> dict[str, Any]:
         path = search(call, "files", str(src))
     except ActionFailed as error:
         raise ActionFailed(error.msg, changed=False) from error
-    content = await call.render(_content, call, path)
-    module_args = {**call.args, "_content": _BLOB}
-    return await call.remote.module(name, module_args, blobs={_BLOB: content.source}, main=True)
+    content = await call.render(_read_patch, call, path)
+    module_args = {**call.args, "_content": _BLOB_NAME}
+    return await call.remote.module(name, module_args, blobs={_BLOB_NAME: content.source}, main=True)
 
 
-def _content(call: ActionCall, path: str) -> Any:
+def _read_patch(call: ActionCall, path: str) -> Any:
     return read_content(call, path, decrypt=True)

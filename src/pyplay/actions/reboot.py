@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options
-from pyplay.actions.reconnect import LEAST, StillAwayError, wait_until
+from pyplay.actions.reconnect import MIN_ATTEMPT_SECONDS, StillAwayError, wait_until
 from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 
 if TYPE_CHECKING:
@@ -63,8 +63,8 @@ OPTIONS = {
 }
 _OPTIONS = Options("reboot", OPTIONS)
 
-_EACH = 30.0
-_PAUSE = 2.0
+_ATTEMPT_SECONDS = 30.0
+_RETRY_DELAY = 2.0
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
@@ -77,12 +77,12 @@ async def run(call: ActionCall) -> dict[str, Any]:
     if call.check_mode:
         return {"changed": True, "elapsed": 0, "rebooted": True}
     started = time.monotonic()
-    boot_id: str = args["boot_time_command"]
-    before = await _command_output(call, boot_id, max(args["reboot_timeout"], LEAST))
+    boot_id_command: str = args["boot_time_command"]
+    old_boot_id = await _command_output(call, boot_id_command, max(args["reboot_timeout"], MIN_ATTEMPT_SECONDS))
     await _shut_down(call, args)
     await asyncio.sleep(args["post_reboot_delay"])
     try:
-        await _wait(call, args, before)
+        await _wait_for_new_boot(call, args, old_boot_id)
     except StillAwayError as error:
         elapsed = int(time.monotonic() - started)
         raise ActionFailed(
@@ -94,28 +94,28 @@ async def run(call: ActionCall) -> dict[str, Any]:
 async def _command_output(call: ActionCall, command: str, seconds: float) -> str:
     try:
         async with asyncio.timeout(seconds):
-            answer = await call.remote.raw(command)
+            result = await call.remote.raw(command)
     except TimeoutError:
         raise ActionFailed(f"{command}: no answer within {seconds:g} seconds", rebooted=False) from None
-    if answer["rc"]:
-        raise ActionFailed(f"{command}: {answer['stderr'].strip()}", reboot=False)
-    return str(answer["stdout"]).strip()
+    if result["rc"]:
+        raise ActionFailed(f"{command}: {result['stderr'].strip()}", reboot=False)
+    return str(result["stdout"]).strip()
 
 
 async def _shut_down(call: ActionCall, args: dict[str, Any]) -> None:
     """Run the shutdown command. Losing the connection is expected."""
     delay = max(0, args["pre_reboot_delay"])
     minutes = int(delay // 60)
-    command = args.get("reboot_command") or _shutdown(args["search_paths"], minutes, args["msg"])
+    command = args.get("reboot_command") or _shutdown_command(args["search_paths"], minutes, args["msg"])
     start = datetime.now(UTC).isoformat()
     try:
         async with asyncio.timeout(args["reboot_timeout"]):  # detecting a dead connection can take minutes
-            answer = await call.remote.raw(command)
+            result = await call.remote.raw(command)
     except (HostUnreachable, RunnerError, TimeoutError):
         return
-    if answer["rc"] > 0 and not (answer["rc"] == 255 and not answer["stderr"].strip()):
+    if result["rc"] > 0 and not (result["rc"] == 255 and not result["stderr"].strip()):
         raise ActionFailed(
-            f"Reboot command failed, error was: {answer['stdout']} {answer['stderr']}".strip(),
+            f"Reboot command failed, error was: {result['stdout']} {result['stderr']}".strip(),
             rebooted=False,
             start=start,
             elapsed=0,
@@ -123,24 +123,29 @@ async def _shut_down(call: ActionCall, args: dict[str, Any]) -> None:
     await asyncio.sleep(minutes * 60)
 
 
-def _shutdown(paths: list[str], minutes: int, message: str) -> str:
-    """Return the line that runs shutdown from `paths`. It keeps the host's PATH, since shutdown may be a script."""
-    complaint = shlex.quote(f"shutdown not found in {', '.join(paths)}")
+def _shutdown_command(paths: list[str], minutes: int, message: str) -> str:
+    """Return a shell line that finds shutdown in `paths` and runs it.
+
+    PATH is changed only for the search, because shutdown may be a script that needs the host's own PATH.
+    """
+    error_message = shlex.quote(f"shutdown not found in {', '.join(paths)}")
     program = f"$(PATH={shlex.quote(':'.join(paths))}; command -v shutdown)"
-    return f"s={program} || {{ echo {complaint} >&2; exit 127; }}; $s -r +{minutes} {shlex.quote(message)}"
+    return f"s={program} || {{ echo {error_message} >&2; exit 127; }}; $s -r +{minutes} {shlex.quote(message)}"
 
 
-async def _wait(call: ActionCall, args: dict[str, Any], before: str) -> None:
-    boot_id, test = args["boot_time_command"], args["test_command"]
-    connecting: float | None = args.get("connect_timeout")
+async def _wait_for_new_boot(call: ActionCall, args: dict[str, Any], old_boot_id: str) -> None:
+    boot_id_command, test = args["boot_time_command"], args["test_command"]
+    connect_timeout: float | None = args.get("connect_timeout")
 
     async def attempt() -> None:
-        await call.remote.reset(connecting)
-        answer = await call.remote.raw(boot_id)
-        if answer["rc"] or str(answer["stdout"]).strip() in ("", before):
+        await call.remote.reset(connect_timeout)
+        result = await call.remote.raw(boot_id_command)
+        if result["rc"] or str(result["stdout"]).strip() in ("", old_boot_id):
             raise StillAwayError("the host has not rebooted yet")
-        answer = await call.remote.raw(test)
-        if answer["rc"]:
-            raise StillAwayError(f"{test} fails: {answer['stderr'] or answer['stdout']}".strip())
+        result = await call.remote.raw(test)
+        if result["rc"]:
+            raise StillAwayError(f"{test} fails: {result['stderr'] or result['stdout']}".strip())
 
-    await wait_until(attempt, seconds=args["reboot_timeout"], pause=_PAUSE, each=_EACH + (connecting or 0))
+    await wait_until(
+        attempt, seconds=args["reboot_timeout"], pause=_RETRY_DELAY, each=_ATTEMPT_SECONDS + (connect_timeout or 0)
+    )

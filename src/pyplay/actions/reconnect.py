@@ -1,4 +1,4 @@
-"""Waiting until a host answers again."""
+"""Retry until a host responds again. Used by the reboot and wait_for_connection actions."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
-LEAST = 5.0
+MIN_ATTEMPT_SECONDS = 5.0
 """The minimum time for one attempt, in seconds."""
 
 
@@ -20,26 +20,33 @@ class StillAwayError(Exception):
 
 
 async def wait_until(
-    attempt: Callable[[], Awaitable[None]], *, seconds: float, pause: float, each: float, least: float = LEAST
+    attempt: Callable[[], Awaitable[None]],
+    *,
+    seconds: float,
+    pause: float,
+    each: float,
+    least: float = MIN_ATTEMPT_SECONDS,
 ) -> None:
     """Retry `attempt` until it succeeds, waiting `pause` seconds in between. An attempt may take `each` seconds.
 
     The last attempt is cut off at the deadline, but gets at least `least` seconds.
     Raises StillAwayError once `seconds` have passed.
     """
-    end = time.monotonic() + seconds
-    last = ""
-    while (left := end - time.monotonic()) > 0:
-        limit = min(each, max(left, least))
+    deadline = time.monotonic() + seconds
+    last_error = ""
+    while (remaining := deadline - time.monotonic()) > 0:
+        limit = min(each, max(remaining, least))
         try:
             async with asyncio.timeout(limit):
                 await attempt()
         except (HostUnreachable, BecomeError, RunnerError, StillAwayError) as error:
-            last = str(error)
+            last_error = str(error)
         except TimeoutError:
-            if limit == each or not last:  # an attempt that was cut short is less informative than the previous one
-                last = f"no answer within {limit:.3g} seconds"
+            if (
+                limit == each or not last_error
+            ):  # an attempt that was cut short is less informative than the previous one
+                last_error = f"no answer within {limit:.3g} seconds"
         else:
             return
-        await asyncio.sleep(min(pause, max(0.0, end - time.monotonic())))
-    raise StillAwayError(last or "no attempt was made")
+        await asyncio.sleep(min(pause, max(0.0, deadline - time.monotonic())))
+    raise StillAwayError(last_error or "no attempt was made")

@@ -1,4 +1,4 @@
-"""Map module names to actions. Modules without an action are shipped directly."""
+"""Find the action for a module name. A module without an action of its own uses the one in `normal`."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from functools import cache
 from importlib import import_module
 from typing import TYPE_CHECKING, cast
 
-from pyplay.actions.normal import run as ship
+from pyplay.actions.normal import run as run_module
 from pyplay.playbook.action_table import SHORT_NAMES, traits_of
 
 if TYPE_CHECKING:
@@ -14,16 +14,16 @@ if TYPE_CHECKING:
 
 
 ACTIONS = {name: row.file for name, row in SHORT_NAMES.items() if row.file}
-"""The files of this package by the short names of their actions."""
+"""Maps each action's short name to its file in this package, without `.py`: "debug" to "local/debug"."""
 
 
 @cache
 def find_action(name: str) -> Action | None:
     """Return the action of the module called `name` (short or full), or None if the module has none."""
-    file = traits_of(name).file.replace("/", ".")
-    return cast("Action", import_module(f"pyplay.actions.{file}").run) if file else None
+    module_path = traits_of(name).file.replace("/", ".")
+    return cast("Action", import_module(f"pyplay.actions.{module_path}").run) if module_path else None
 
 
 def action_of(name: str) -> Action:
     """Return the action to run for the module called `name`."""
-    return find_action(name) or ship
+    return find_action(name) or run_module

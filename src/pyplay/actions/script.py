@@ -35,7 +35,7 @@ OPTIONS = {
 _OPTIONS = Options("script", OPTIONS)
 
 # The script arrives on standard input, is stored in a private directory, and is removed after it runs.
-_RUN = (
+_COMMAND_TEMPLATE = (
     'm=$(umask); umask 077; d=$(mktemp -d "${{TMPDIR:-/tmp}}/pyplay-XXXXXXXXXX") || exit 1; trap \'rm -rf "$d"\' EXIT; '
     "trap 'exit 129' HUP; trap 'exit 143' TERM; "
     'head -c {size} > "$d"/{name} && chmod 700 "$d"/{name} || exit 1; umask "$m"; '
@@ -52,20 +52,20 @@ async def run(call: ActionCall) -> dict[str, Any]:
     chdir = text(args, "chdir")
     if chdir and not chdir.startswith(("/", "~")):
         raise ActionFailed(f"option 'chdir' must be an absolute path on the host, not {chdir}")
-    reason = await _unneeded(call)
+    reason = await _skip_reason(call)
     if reason:
         return {"skipped": True, "msg": reason}
     if call.check_mode:
         if args.get("creates") or args.get("removes"):
             return {"changed": True}
         return {"skipped": True, "msg": "Check mode is not supported for this task."}
-    path, words = _split(call, line)
+    path, words = _split_command(call, line)
     content = read_bytes(call, path, decrypt=args["decrypt"])
     executable = text(args, "executable")
-    command = _RUN.format(
+    command = _COMMAND_TEMPLATE.format(
         size=len(content),
         name=shlex.quote(os.path.basename(path)),  # noqa: PTH119  # a plain string from a user
-        chdir=f"cd {_home(chdir)} || exit; " if chdir else "",
+        chdir=f"cd {_quote_path(chdir)} || exit; " if chdir else "",
         executable=f"{executable} " if executable else "",
         words=words,
     )
@@ -75,7 +75,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     return result
 
 
-def _split(call: ActionCall, line: str) -> tuple[str, str]:
+def _split_command(call: ActionCall, line: str) -> tuple[str, str]:
     """Return the path of the script and its arguments, as they were written."""
     try:
         first = shlex.split(line)[0]
@@ -84,10 +84,10 @@ def _split(call: ActionCall, line: str) -> tuple[str, str]:
     path = search(call, "files", first)
     if not outside.is_file(path):
         raise ActionFailed(f"the script {path} is not a file")
-    return path, _rest(line)
+    return path, _without_first_word(line)
 
 
-def _rest(line: str) -> str:
+def _without_first_word(line: str) -> str:
     """Return a shell line without its first word, otherwise unchanged."""
     stream = io.StringIO(line)
     lexer = shlex.shlex(stream, posix=True)
@@ -96,7 +96,7 @@ def _rest(line: str) -> str:
     return stream.read().strip()
 
 
-async def _unneeded(call: ActionCall) -> str:
+async def _skip_reason(call: ActionCall) -> str:
     """Return why the script need not run, or "" if it must."""
     creates, removes = text(call.args, "creates"), text(call.args, "removes")
     if creates and await _exists(call, creates):
@@ -107,11 +107,11 @@ async def _unneeded(call: ActionCall) -> str:
 
 
 async def _exists(call: ActionCall, path: str) -> bool:
-    answer = await call.remote.raw(f"test -e {_home(path)}")
-    return answer["rc"] == 0
+    result = await call.remote.raw(f"test -e {_quote_path(path)}")
+    return result["rc"] == 0
 
 
-def _home(path: str) -> str:
+def _quote_path(path: str) -> str:
     """Quote `path` for a shell, leaving a leading `~` for the shell to expand."""
     if not path.startswith("~"):
         return shlex.quote(path)

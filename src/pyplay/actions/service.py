@@ -1,4 +1,4 @@
-"""service: the module of the host's own service manager."""
+"""service: run the module for the host's service manager, such as systemd_service."""
 
 from __future__ import annotations
 
@@ -25,22 +25,26 @@ OPTIONS = {
     "loose": True,
 }
 
-_MODULES = {"systemd": "systemd_service", "systemd_service": "systemd_service", "sysvinit": "service"}
+_MODULE_FOR_MANAGER = {"systemd": "systemd_service", "systemd_service": "systemd_service", "sysvinit": "service"}
 _UNUSED_BY_SYSTEMD = ("pattern", "runlevel", "sleep", "arguments", "args")
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Run the service manager's module with the task's options; unknown ones are left to the service module."""
+    """Run the service manager's module with the task's options.
+
+    The generic service module is used for a service manager that has no module of its own.
+    """
     requested = text(call.args, "use") or "auto"
     manager = requested if requested != "auto" else await host_fact(call, "service_mgr") or "service"
     args = {option: value for option, value in call.args.items() if option != "use"}
-    if requested not in ("auto", "service", *_MODULES) and isinstance(call.args["use"], Trusted):  # never from a host
+    # Only a name that the user wrote may select an arbitrary module, never one that came from a host.
+    if requested not in ("auto", "service", *_MODULE_FOR_MANAGER) and isinstance(call.args["use"], Trusted):
         try:
             return await call.remote.module(requested, {**call.defaults(requested), **args}, main=True)
         except PlaybookError as error:
             if error.diagnostics[0].code != "unknown-module":
                 raise
-    name = "sysvinit" if requested == "sysvinit" else _MODULES.get(manager, "service")
+    name = "sysvinit" if requested == "sysvinit" else _MODULE_FOR_MANAGER.get(manager, "service")
     unused: list[str] = []
     if name == "systemd_service":
         unused = [option for option in _UNUSED_BY_SYSTEMD if option in args]

@@ -1,4 +1,4 @@
-"""shell: the command module with a shell around it."""
+"""shell: run the command module, with the command line passed to a shell."""
 
 from __future__ import annotations
 

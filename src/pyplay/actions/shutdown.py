@@ -30,7 +30,7 @@ OPTIONS = {
 }
 _OPTIONS = Options("community.general.shutdown", OPTIONS)
 
-_FIND = """echo "$(uname -s)"; for folder in {folders}; do
+_FIND_PROGRAM_SCRIPT = """echo "$(uname -s)"; for folder in {folders}; do
     if [ -x "$folder/shutdown" ]; then echo "$folder/shutdown"; exit; fi
 done; command -v systemctl || command -v poweroff"""
 _MINUTE = 60
@@ -43,16 +43,18 @@ async def run(call: ActionCall) -> dict[str, Any]:
         raise ActionFailed(
             "Running shutdown with local connection would shutdown the control node.", elapsed=0, shutdown=False
         )
-    command = await _command(call, args)
+    command = await _shutdown_command(call, args)
     if not call.check_mode:
         await _shut_down(call, command)
     return {"changed": True, "shutdown": True, "shutdown_command": command}
 
 
-async def _command(call: ActionCall, args: dict[str, Any]) -> str:
+async def _shutdown_command(call: ActionCall, args: dict[str, Any]) -> str:
     """Return the command that shuts the host down. Raises ActionFailed if it has none."""
-    answer = await call.remote.raw(_FIND.format(folders=" ".join(map(shlex.quote, args["search_paths"]))))
-    system, *programs = str(answer["stdout"]).split("\n")
+    result = await call.remote.raw(
+        _FIND_PROGRAM_SCRIPT.format(folders=" ".join(map(shlex.quote, args["search_paths"])))
+    )
+    system, *programs = str(result["stdout"]).split("\n")
     program = next((line.strip() for line in programs if line.strip()), "")
     if not program:
         places = ", ".join(args["search_paths"])
@@ -70,9 +72,9 @@ async def _command(call: ActionCall, args: dict[str, Any]) -> str:
 
 async def _shut_down(call: ActionCall, command: str) -> None:
     try:
-        answer = await call.remote.raw(command)
+        result = await call.remote.raw(command)
     except (HostUnreachable, RunnerError):
         return
-    if answer["rc"] > 0 and not (answer["rc"] == 255 and not answer["stderr"].strip()):
-        output = f"{answer['stdout']} {answer['stderr']}".strip()
+    if result["rc"] > 0 and not (result["rc"] == 255 and not result["stderr"].strip()):
+        output = f"{result['stdout']} {result['stderr']}".strip()
         raise ActionFailed(f"Shutdown command failed, error was: {output}", shutdown=False)

@@ -38,7 +38,7 @@ class Fault(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
+class ValidationResult:
     """The result of validation: the completed and converted `args`, and the errors."""
 
     args: dict[str, Any]
@@ -52,7 +52,7 @@ def options_in(table: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
 
 def validated(
     table: Mapping[str, Any], args: Mapping[str, Any], dynamic: Callable[[Any], bool] | None = None
-) -> Checked:
+) -> ValidationResult:
     """Check `args` against a table.
 
     Values for which `dynamic(value)` is true are not known yet and are not checked. With `dynamic`, no defaults are
@@ -60,14 +60,16 @@ def validated(
     """
     validate = _host_side.validate
     checked = validate(table, args) if dynamic is None else validate(table, args, dynamic, complete=False)
-    return Checked(checked.args, checked.faults)
+    return ValidationResult(checked.args, checked.faults)
 
 
 def names_in(options: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
-    """Return the option that each name means, aliases included."""
-    return {alias: own for own, option in options.items() for alias in (own, *option.get("aliases", ()))}
+    """Map each option name and each alias to the option's canonical name."""
+    return {
+        alias: canonical for canonical, option in options.items() for alias in (canonical, *option.get("aliases", ()))
+    }
 
 
 def is_unset(value: Any, option: Mapping[str, Any]) -> bool:
-    """Whether `value` says that `option` is not given."""
+    """Whether `value` counts as not giving `option` at all, as None usually does."""
     return bool(_host_side.is_unset(value, option))

@@ -1,4 +1,8 @@
-"""synchronize: run rsync on the controller or the delegate, and reach the task's host over SSH or an engine."""
+"""synchronize: run rsync on the controller or the delegate, with the task's host as rsync's remote side.
+
+rsync reaches the host over SSH, or through a container engine such as docker (see `connection.engines`). In this file,
+`login` is a mapping that describes how to reach the host: `host`, and optionally `user`, `port`, `key` and `ssh_args`.
+"""
 
 from __future__ import annotations
 
@@ -29,9 +33,9 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
 
-_BECOME = ("sudo", "doas")
+_SUPPORTED_BECOME_METHODS = ("sudo", "doas")
 _PULL = "pull"
-_VARIABLE = late_pattern(r"\$\{?([A-Za-z0-9_]+)")
+_ENVIRONMENT_VARIABLE = late_pattern(r"\$\{?([A-Za-z0-9_]+)")
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
@@ -49,15 +53,15 @@ async def run(call: ActionCall) -> dict[str, Any]:
             return await call.remote.module(name, _with_local_paths(call, both=True))
         args = _with_local_paths(call)
         if connection.kind in LOGIN_KINDS:
-            return await _here(call, _over_ssh(args, connection, become))
-        return await _through_engine(call, args, connection, become)
+            return await _run_on_controller(call, _ssh_args(args, connection, become))
+        return await _run_through_engine(call, args, connection, become)
     if call.delegate == call.host:
         return await call.remote.module(name, call.args)
-    there = await call.render(_of_the_host, call)
-    return await call.remote.module(name, _towards(call.args, there))
+    login = await call.render(_login_from_variables, call)
+    return await call.remote.module(name, _remote_args(call.args, login))
 
 
-async def _through_engine(
+async def _run_through_engine(
     call: ActionCall, args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None
 ) -> dict[str, Any]:
     """Make rsync start its remote side in a container, pod or chroot."""
@@ -70,18 +74,18 @@ async def _through_engine(
         raise ActionFailed("synchronize cannot log in to the engine with a token or password: use its configuration")
     # rsync appends a host name, which the engine does not need, and a shell command
     words = [*entry.words, connection.shell_executable, "-c", 'shift; eval "exec $*"', "sh"]
-    module_args = _through(args, {"host": connection.kind}, become)
+    module_args = _remote_args_with_become(args, {"host": connection.kind}, become)
     module_args["rsync_opts"] = ["--rsh=" + shlex.join(words), *(module_args.get("rsync_opts") or ())]
-    return await _here(call, module_args, entry.environment)
+    return await _run_on_controller(call, module_args, entry.environment)
 
 
-async def _here(
+async def _run_on_controller(
     call: ActionCall, args: Mapping[str, Any], environment: Mapping[str, str] | None = None
 ) -> dict[str, Any]:
-    """Run the module as a program of the controller: it starts rsync and reads what that prints.
+    """Run the synchronize module as a subprocess on the controller, and return its result.
 
-    Other hosts continue meanwhile, and cancelling the task kills it. It has no terminal on which the host's sshd could
-    prompt.
+    Other hosts continue in the meantime, and cancelling the task kills the subprocess. It has no terminal, so a host
+    cannot show prompts to the user through ssh.
     """
     from pyplay.connection.local import LocalConnection  # noqa: PLC0415  # checking a playbook does not need it
 
@@ -93,13 +97,15 @@ async def _here(
         process = await controller.start(program, environment={**os.environ, **(environment or {})})
         process.write(json.dumps({"ANSIBLE_MODULE_ARGS": module_args}, default=str).encode())
         process.write_eof()
-        out, errors, status = await asyncio.gather(_all(process.read), _all(process.read_error), process.wait())
+        out, errors, status = await asyncio.gather(
+            _read_all(process.read), _read_all(process.read_error), process.wait()
+        )
     finally:
         await controller.close()
     return parse_result(CallResult(status, out, errors))
 
 
-async def _all(read: Callable[[int], Awaitable[bytes]]) -> bytes:
+async def _read_all(read: Callable[[int], Awaitable[bytes]]) -> bytes:
     pieces: list[bytes] = []
     while piece := await read(1 << 16):
         pieces.append(piece)
@@ -107,12 +113,15 @@ async def _all(read: Callable[[int], Awaitable[bytes]]) -> bytes:
 
 
 def _check_expansion(call: ActionCall) -> None:
-    """Raise ActionFailed if data may have put `$NAME` into a path: rsync would send its value to the host."""
+    """Raise ActionFailed if a `$NAME` in `src` or `dest` may have come from a task result or a fact.
+
+    The module expands environment variables in paths, so a host could use this to read the controller's environment.
+    """
     for option in ("src", "dest"):
         path, raw = str(call.args[option]), call.task.args.get(option, call.args[option])
-        names = [name for name in _VARIABLE.findall(path) if call.delegate or name in os.environ]
-        written: list[str] = _VARIABLE.findall(raw) if isinstance(raw, Trusted) else []
-        if names and not set(names) <= set(written) and resolve_tracking_data(raw, call.templar)[1]:
+        names = [name for name in _ENVIRONMENT_VARIABLE.findall(path) if call.delegate or name in os.environ]
+        written_names: list[str] = _ENVIRONMENT_VARIABLE.findall(raw) if isinstance(raw, Trusted) else []
+        if names and not set(names) <= set(written_names) and resolve_tracking_data(raw, call.templar)[1]:
             raise ActionFailed(
                 f"{option} contains an environment variable but comes from a result or a fact: {path}. If you meant "
                 "the variable, write lookup('env', 'NAME') instead"
@@ -129,9 +138,12 @@ def _with_local_paths(call: ActionCall, *, both: bool = False) -> dict[str, Any]
 
 
 def _local_path(call: ActionCall, path: str, *, exists: bool) -> str:
-    """Resolve a local path. A missing one is made relative to the playbook, for rsync to report."""
+    """Resolve a local path. With `exists`, it is looked up in the task's search path first.
+
+    Otherwise, or if it is not found, it is taken as relative to the playbook. rsync then reports a missing source.
+    """
     path = os.path.expanduser(path)  # noqa: PTH111  # a trailing slash is significant
-    if os.path.isabs(path) or ":" in path.split("/", 1)[0]:  # noqa: PTH117  # as above
+    if os.path.isabs(path) or ":" in path.split("/", 1)[0]:  # noqa: PTH117  # a trailing slash is significant
         return path
     slash = "/" if path.endswith("/") else ""
     if exists:
@@ -139,55 +151,60 @@ def _local_path(call: ActionCall, path: str, *, exists: bool) -> str:
             return search(call, "files", path).rstrip("/") + slash
         except ActionFailed:
             pass
-    return os.path.join(call.templar.basedir, path)  # noqa: PTH118  # as above
+    return os.path.join(call.templar.basedir, path)  # noqa: PTH118  # a trailing slash is significant
 
 
-def _over_ssh(args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
+def _ssh_args(args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
     """Return the arguments with the host's path made remote, and the SSH options to reach it."""
-    there = {"host": connection.address, "user": connection.user, "port": connection.port}
-    there["key"] = connection.private_key_file
+    login = {"host": connection.address, "user": connection.user, "port": connection.port}
+    login["key"] = connection.private_key_file
     if boolean(args, "use_ssh_args"):
         words = (connection.ssh_args, connection.ssh_common_args, connection.ssh_extra_args)
-        there["ssh_args"] = " ".join(filter(None, words))
-    return _through(args, there, become)
+        login["ssh_args"] = " ".join(filter(None, words))
+    return _remote_args_with_become(args, login, become)
 
 
-def _through(args: dict[str, Any], there: Mapping[str, Any], become: BecomeOptions | None) -> dict[str, Any]:
-    """Return the arguments with the path of the host `there` made remote, and rsync started as the user to become."""
+def _remote_args_with_become(
+    args: dict[str, Any], login: Mapping[str, Any], become: BecomeOptions | None
+) -> dict[str, Any]:
+    """Like `_remote_args`, but also set `rsync_path` so that the remote rsync runs as the become user."""
     if become is not None and text(args, "rsync_path") is None:
-        if become.method not in _BECOME:
+        if become.method not in _SUPPORTED_BECOME_METHODS:
             raise ActionFailed(
                 f"synchronize cannot become {become.user} with {become.method}: put the become command in rsync_path"
             )
         args["rsync_path"] = f"{become.method} -n -u {shlex.quote(become.user)} rsync"
-    return _towards(args, there)
+    return _remote_args(args, login)
 
 
-def _towards(args: Mapping[str, Any], there: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the arguments with the path of the host `there` made remote."""
+def _remote_args(args: Mapping[str, Any], login: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the arguments with the host's side written as `user@host:path`, and the port and key filled in."""
     module_args = dict(args)
     side = "src" if module_args.get("mode") == _PULL else "dest"
     module_args[side] = _remote_path(
-        str(module_args[side]), there, named=boolean(args, "set_remote_user", default=True)
+        str(module_args[side]), login, with_user=boolean(args, "set_remote_user", default=True)
     )
     for option, key in (("dest_port", "port"), ("private_key", "key"), ("ssh_args", "ssh_args")):
-        if module_args.get(option) is None and there.get(key) is not None:
-            module_args[option] = there[key]
+        if module_args.get(option) is None and login.get(key) is not None:
+            module_args[option] = login[key]
     return module_args
 
 
-def _remote_path(path: str, there: Mapping[str, Any], *, named: bool) -> str:
-    """Return `path` on the host `there`. A colon cannot select another host, since the path may be untrusted."""
+def _remote_path(path: str, login: Mapping[str, Any], *, with_user: bool) -> str:
+    """Return `path` in rsync's form `[user@]host:path`.
+
+    The host is added even if `path` already contains a colon, so that an untrusted path cannot select another host.
+    """
     if path.startswith("rsync://"):
         return path
-    host = str(there["host"])
+    host = str(login["host"])
     host = f"[{host}]" if ":" in host else host
-    user = f"{there['user']}@" if named and there.get("user") else ""
+    user = f"{login['user']}@" if with_user and login.get("user") else ""
     return f"{user}{host}:{path}"
 
 
-def _of_the_host(call: ActionCall) -> dict[str, Any]:
-    """Return how the delegate reaches the task's host, from the host's variables."""
+def _login_from_variables(call: ActionCall) -> dict[str, Any]:
+    """Return the `login` with which a delegate reaches the task's host, from that host's variables."""
     templar = call.templar
     host = read_option(templar, "ansible_host") or read_option(templar, "ansible_ssh_host") or call.host
     user = read_option(templar, "ansible_user") or read_option(templar, "ansible_ssh_user")

@@ -1,11 +1,13 @@
-"""The OPTIONS tables of modules and actions, read as data: nothing of a module or action is imported or run.
+"""Read the OPTIONS tables of modules and actions as data, without importing or running their files.
 
-A table has the form that modules use (see `remote.module_utils.options`). An action's table has extra keys:
+The controller uses the tables to check tasks before the run, and for `pyplay doc`. A table has the form described in
+`remote.module_utils.options`. An action's table can have these extra keys:
 
-- `extends`: the module whose options it has besides its own; `loose`: which of them are needed is not known here;
-- `others`: whether unlisted options are `taken` (they mean something to the action) or
-  `ignored`; without it they are faults;
-- `also`: names that are accepted silently, as in Ansible.
+- `extends`: the name of a module whose options the action accepts in addition to its own.
+- `loose`: if true, that module's options are all optional and its rules (`required_if` …) are dropped.
+- `others`: allows options that the table does not list. It is "taken" if the action uses them, and "ignored" if it does
+  not. Without this key, they are errors.
+- `also`: single names that are accepted without being checked, because Ansible accepts them.
 """
 
 from __future__ import annotations
@@ -39,29 +41,41 @@ _RULES = ("mutually_exclusive", "required_together", "required_one_of", "require
 
 @dataclass(slots=True)
 class OptionTable:
-    """A table prepared for checking many tasks. `clean` caches the argument shapes that passed."""
+    """An OPTIONS table, prepared for checking many tasks.
+
+    Attributes:
+        spec: The table itself.
+        options: Its options by canonical name, including the common file options.
+        names: The canonical name for each option name and alias.
+        value_checks: The options whose value can be invalid, each with its kind of check (see `_value_check`).
+        passed_keys: The cache keys of arguments that passed the check (see `checks.options`).
+    """
 
     spec: Mapping[str, Any]
     options: Mapping[str, Mapping[str, Any]]
     names: Mapping[str, str]
-    judged: Mapping[str, str]  # the options whose value matters, not just their presence, and their kind
-    clean: set[Any] = field(default_factory=set[Any])
+    value_checks: Mapping[str, str]
+    passed_keys: set[Any] = field(default_factory=set[Any])
 
     @classmethod
     def of(cls, spec: Mapping[str, Any]) -> OptionTable:
         """Prepare the table `spec`."""
         options = options_in(spec)
-        judged = {name: _kind(option) for name, option in options.items() if not _takes_anything(option)}
-        judged.update((rule[0], "") for rule in spec.get("required_if", ()))
-        return cls(spec, options, names_in(options), judged)
+        value_checks = {name: _value_check(option) for name, option in options.items() if not _takes_anything(option)}
+        value_checks.update((rule[0], "") for rule in spec.get("required_if", ()))
+        return cls(spec, options, names_in(options), value_checks)
 
 
 def _takes_anything(option: Mapping[str, Any]) -> bool:
     return option.get("type", "str") in ("str", "path", "raw") and not option.get("choices")
 
 
-def _kind(option: Mapping[str, Any]) -> str:
-    """Return how an option is checked: `words` accepts any string, `int` any number; others are checked by value."""
+def _value_check(option: Mapping[str, Any]) -> str:
+    """Return which of an option's values are known to be valid without validating each of them.
+
+    "words" means any string or list of strings, and "int" means any integer. "" means that each value has to be
+    validated.
+    """
     kind = option.get("type", "str")
     if option.get("choices"):
         return ""
@@ -80,12 +94,12 @@ def read_table(path: str | Path, *, ours: bool = True) -> dict[str, Any] | None:
 
             return find_options(ast.parse(source)) if find_style(path, source) == "pyplay" else None
         literal = LITERAL.search(source.decode())
-        return None if literal is None else _evaluated(literal[0].partition("=")[2].strip())
+        return None if literal is None else _evaluate_literal(literal[0].partition("=")[2].strip())
     except (OSError, SyntaxError, ValueError):
         return None
 
 
-def _evaluated(literal: str) -> Any:
+def _evaluate_literal(literal: str) -> Any:
     """Evaluate a literal from our own source. `literal_eval` validates every node and takes twice as long."""
     return eval(literal, {"__builtins__": {}})  # noqa: S307  # a file of this package
 
@@ -98,9 +112,9 @@ def action_table(short: str) -> dict[str, Any] | None:
     return None if name is None else read_table(os.path.join(os.path.dirname(__file__), f"{name}.py"))  # noqa: PTH118, PTH120  # plain text
 
 
-def with_module_options(own: Mapping[str, Any]) -> dict[str, Any]:
-    """Return an action's `own` table, merged with the table of the built-in module that it extends."""
-    return _extended(own, read_table(builtin_directory() / f"{own['extends']}.py") or {})
+def with_module_options(action_spec: Mapping[str, Any]) -> dict[str, Any]:
+    """Return an action's table, merged with the table of the built-in module that it extends."""
+    return _merge_tables(action_spec, read_table(builtin_directory() / f"{action_spec['extends']}.py") or {})
 
 
 class OptionTables:
@@ -108,66 +122,69 @@ class OptionTables:
 
     def __init__(self, search: ModuleSearch) -> None:
         self._search = search
-        self._tables: dict[tuple[str, str | None], OptionTable | None] = {}  # by name and role, whose library may count
-        self._of_files: dict[tuple[str, str | None], OptionTable | None] = {}  # by action and the module's file
-        self._of_actions: dict[str, dict[str, Any] | None] = {}
+        # Keyed by the action's name and the role's path, because a role's `library` can override a module.
+        self._tables: dict[tuple[str, str | None], OptionTable | None] = {}
+        self._by_file: dict[tuple[str, str | None], OptionTable | None] = {}  # by action and the module's file
+        self._by_action: dict[str, dict[str, Any] | None] = {}
 
     def of(self, task: Task) -> OptionTable | None:
-        """Return the table for the task's arguments, None for modules that declare none that can be read as data."""
+        """Return the table for the task's arguments, or None if its module has no table that can be read as data."""
         role = None if task.action.startswith(BUILTIN_PREFIX) else task.role
         key = (task.action, role.path if role else None)
         if key not in self._tables:
-            homes = [role.path, *(parent.path for parent in role.parents)] if role else []
-            self._tables[key] = self._find_table(module_name(task), task, homes)
+            role_paths = [role.path, *(parent.path for parent in role.parents)] if role else []
+            self._tables[key] = self._find_table(module_name(task), task, role_paths)
         return self._tables[key]
 
     def finishes(self, task: Task) -> bool:
-        """Whether the module of `task` is marked `finish`."""
+        """Whether the task's module is marked `finish`, which means that it must not be interrupted."""
         table = self.of(task)
         return table is not None and bool(table.spec.get("finish"))
 
-    def _find_table(self, name: str, task: Task, homes: Sequence[str]) -> OptionTable | None:
+    def _find_table(self, name: str, task: Task, role_paths: Sequence[str]) -> OptionTable | None:
         if task.resolved_action.startswith(OVERRIDE_PREFIX) or self._search.action_plugin(task):
             return None  # the plugin decides which options there are
         short = short_name(task.resolved_action)
-        own = self._action(short) if is_builtin(task.resolved_action) or short == DATA else None
-        if own is not None and "extends" not in own and not self._overridden(name, homes):
-            return self._made(short, own, None)
-        file = self._module(name if own is None else own.get("extends", name), homes)
-        return None if file is None else self._made(short, own, file)
+        action_spec = self._action_table(short) if is_builtin(task.resolved_action) or short == DATA else None
+        if action_spec is not None and "extends" not in action_spec and not self._is_overridden(name, role_paths):
+            return self._build_table(short, action_spec, None)
+        file = self._find_module(name if action_spec is None else action_spec.get("extends", name), role_paths)
+        return None if file is None else self._build_table(short, action_spec, file)
 
-    def _made(self, short: str, own: Mapping[str, Any] | None, file: ModuleFile | None) -> OptionTable | None:
+    def _build_table(
+        self, short: str, action_spec: Mapping[str, Any] | None, file: ModuleFile | None
+    ) -> OptionTable | None:
         """Return the table of an action, of a module, or of both combined."""
-        key = ("" if own is None else short, None if file is None else file.place)
-        if key not in self._of_files:
+        key = ("" if action_spec is None else short, None if file is None else file.place)
+        if key not in self._by_file:
             spec = None if file is None else read_table(file.place, ours=file.builtin)
-            if own is not None and (file is None or spec is not None):
-                spec = own if spec is None else _extended(own, spec)
-            self._of_files[key] = None if spec is None else OptionTable.of(spec)
-        return self._of_files[key]
+            if action_spec is not None and (file is None or spec is not None):
+                spec = action_spec if spec is None else _merge_tables(action_spec, spec)
+            self._by_file[key] = None if spec is None else OptionTable.of(spec)
+        return self._by_file[key]
 
-    def _action(self, short: str) -> dict[str, Any] | None:
-        if short not in self._of_actions:
-            self._of_actions[short] = action_table(short)
-        return self._of_actions[short]
+    def _action_table(self, short: str) -> dict[str, Any] | None:
+        if short not in self._by_action:
+            self._by_action[short] = action_table(short)
+        return self._by_action[short]
 
-    def _overridden(self, name: str, homes: Sequence[str]) -> bool:
+    def _is_overridden(self, name: str, role_paths: Sequence[str]) -> bool:
         """Whether a user's module overrides the host side of the built-in."""
         if name.startswith(BUILTIN_PREFIX):
             return False
-        file = self._module(name, homes)
+        file = self._find_module(name, role_paths)
         return file is not None and not file.builtin
 
-    def _module(self, name: str, homes: Sequence[str]) -> ModuleFile | None:
+    def _find_module(self, name: str, role_paths: Sequence[str]) -> ModuleFile | None:
         try:
-            return self._search.find(name, roles=homes)
+            return self._search.find(name, roles=role_paths)
         except AuthorError:
             return None
 
 
-def _extended(own: Mapping[str, Any], module: Mapping[str, Any]) -> dict[str, Any]:
-    merged = {**module, **own, "options": {**module.get("options", {}), **own["options"]}}
-    if own.get("loose"):
+def _merge_tables(action_spec: Mapping[str, Any], module: Mapping[str, Any]) -> dict[str, Any]:
+    merged = {**module, **action_spec, "options": {**module.get("options", {}), **action_spec["options"]}}
+    if action_spec.get("loose"):
         merged = {key: value for key, value in merged.items() if key not in _RULES}
         merged["options"] = {name: {**option, "required": False} for name, option in merged["options"].items()}
     return merged

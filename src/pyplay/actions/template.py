@@ -51,7 +51,7 @@ OPTIONS = {
         },
         "output_encoding": {"type": "str", "default": "utf-8", "doc": "Encoding of the result."},
     },
-    "also": ["checksum", "decrypt", "directory_mode", "local_follow", "remote_src"],  # taken, as in Ansible
+    "also": ["checksum", "decrypt", "directory_mode", "local_follow", "remote_src"],  # accepted, as in Ansible
     "file_options": True,
     "check_mode": "full",
     "diff": True,
@@ -70,7 +70,7 @@ _DELIMITERS = (
     "block_start_string", "block_end_string", "variable_start_string", "variable_end_string",
     "comment_start_string", "comment_end_string",
 )  # fmt: skip
-_RENDERING = (*_DELIMITERS, "trim_blocks", "lstrip_blocks", "newline_sequence", "output_encoding")
+_RENDERING_OPTIONS = (*_DELIMITERS, "trim_blocks", "lstrip_blocks", "newline_sequence", "output_encoding")
 _NEWLINES = {"\\n": "\n", "\\r": "\r", "\\r\\n": "\r\n", "\n": "\n", "\r": "\r", "\r\n": "\r\n"}
 
 
@@ -83,13 +83,16 @@ async def run(call: ActionCall) -> dict[str, Any]:
         raise ActionRefused("'state' cannot be specified on a template")
     _OPTIONS.check(args)
     path = search(call, "templates", str(args["src"]))
-    content = await call.render(rendered, call, path)
-    module_args = with_mode({key: value for key, value in args.items() if key not in _RENDERING}, path)
+    content = await call.render(render_template, call, path)
+    module_args = with_mode({key: value for key, value in args.items() if key not in _RENDERING_OPTIONS}, path)
     return await put_content(call, module_args, Content.of(content), name=os.path.basename(path), source=path)  # noqa: PTH119  # a plain string from a user
 
 
-def rendered(call: ActionCall, path: str) -> bytes:
-    """Return the text of the template in `path` using the options in the arguments. Raises ActionRefused."""
+def render_template(call: ActionCall, path: str) -> bytes:
+    """Render the template at `path` with the options in `call.args`, and return the encoded result.
+
+    Raises ActionRefused.
+    """
     args = call.args
     source = read_bytes(call, path)
     encoding = text(args, "output_encoding") or "utf-8"

@@ -13,16 +13,17 @@ if TYPE_CHECKING:
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Run the module to unpack `src`. It requests the content only if it needs it."""
+    """Run the unarchive module, and offer it the archive if `src` is a file on the controller."""
     name, args = module_name(call.task), call.args
     remote = boolean(args, "remote_src") or not boolean(args, "copy", default=True)
     if remote or not args.get("src") or not args.get("dest"):
         return await call.remote.module(name, args, main=True)
     path = search(call, "files", str(args["src"]))
     decrypt = boolean(args, "decrypt", default=True)
-    content = await call.render(_content, call, path, decrypt)
+    content = await call.render(_read_archive, call, path, decrypt)
     return await call.remote.module(name, args, blobs={"src": content.source}, main=True)
 
 
-def _content(call: ActionCall, path: str, decrypt: bool) -> Any:  # noqa: FBT001  # handed through a thread
+# `call.render` passes only positional arguments
+def _read_archive(call: ActionCall, path: str, decrypt: bool) -> Any:  # noqa: FBT001
     return read_content(call, path, decrypt=decrypt)

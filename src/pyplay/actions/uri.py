@@ -17,19 +17,19 @@ if TYPE_CHECKING:
 
 async def run(call: ActionCall) -> dict[str, Any]:
     """Run the module to send the request; `src` and the files of a form are read on the controller."""
-    if call.check_mode:  # before checking the options, as core does
+    if call.check_mode:  # before checking the options, as in Ansible
         return {"skipped": True, "changed": False, "msg": "uri does not support check mode"}
     name, args = module_name(call.task), dict(call.args)
     blobs: dict[str, bytes | str] = {}
     if not boolean(args, "remote_src"):
         if args.get("src"):
-            blobs["src"] = await call.render(_content, call, str(args["src"]))
+            blobs["src"] = await call.render(_read_upload, call, str(args["src"]))
         body = args.get("body")
         if args.get("body_format") == "form-multipart":
             if not isinstance(body, dict):
                 raise ActionFailed(f"body must be mapping, cannot be type {type(body).__name__}")
             args["body"] = {
-                field: await _field(call, str(field), value, blobs)
+                field: await _prepare_form_field(call, str(field), value, blobs)
                 for field, value in cast("Mapping[str, Any]", body).items()
             }
     if not blobs:
@@ -37,15 +37,15 @@ async def run(call: ActionCall) -> dict[str, Any]:
     return await call.remote.module(name, args, blobs=blobs, main=True)
 
 
-async def _field(call: ActionCall, field: str, value: Any, blobs: dict[str, bytes | str]) -> Any:
-    """Return a form field. A file field refers to the blob that is sent with the call."""
+async def _prepare_form_field(call: ActionCall, field: str, value: Any, blobs: dict[str, bytes | str]) -> Any:
+    """Return a form field for the module. If it names a local file, add that file to `blobs`."""
     if not isinstance(value, dict) or value.get("content") is not None or not value.get("filename"):  # type: ignore[arg-type]
         return value  # pyright: ignore[reportUnknownVariableType]  # as the task wrote it
     part = cast("dict[str, Any]", value)
     blob = f"body.{field}"
-    blobs[blob] = await call.render(_content, call, str(part["filename"]))
+    blobs[blob] = await call.render(_read_upload, call, str(part["filename"]))
     return {**part, "_content": blob}
 
 
-def _content(call: ActionCall, path: str) -> bytes | str:
+def _read_upload(call: ActionCall, path: str) -> bytes | str:
     return read_content(call, search(call, "files", path), decrypt=True).source

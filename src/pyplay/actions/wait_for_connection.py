@@ -27,7 +27,7 @@ OPTIONS = {
 }
 _OPTIONS = Options("wait_for_connection", OPTIONS)
 
-_START = 30.0  # seconds for a Runner to start on a slow host, in addition to the connect timeout
+_RUNNER_START_SECONDS = 30.0  # seconds for a Runner to start on a slow host, in addition to the connect timeout
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
@@ -39,9 +39,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
     async def attempt() -> None:
         await call.remote.reset(args["connect_timeout"])
-        answer = await call.remote.module("ping", {"data": "pong"}, check_mode=False)
-        if answer.get("ping") != "pong":
-            raise StillAwayError(str(answer.get("msg") or "ping test failed"))
+        result = await call.remote.module("ping", {"data": "pong"}, check_mode=False)
+        if result.get("ping") != "pong":
+            raise StillAwayError(str(result.get("msg") or "ping test failed"))
 
     await asyncio.sleep(args["delay"])
     try:
@@ -49,7 +49,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
             attempt,
             seconds=args["timeout"],
             pause=args["sleep"],
-            each=args["connect_timeout"] + _START,
+            each=args["connect_timeout"] + _RUNNER_START_SECONDS,
         )
     except StillAwayError as error:
         elapsed = int(time.monotonic() - started)

@@ -25,14 +25,14 @@ if TYPE_CHECKING:
 
     from pyplay.playbook.model import Task
 
-_MODES = ("mode", "directory_mode")
+_MODE_OPTIONS = ("mode", "directory_mode")
 _OCTAL = late_pattern(r"[0-7]{3,4}")
-_WRITTEN = late_pattern(r"\s*:\s*([0-9]+)\s*(?:[#,}].*)?")
+_DIGITS_AFTER_KEY = late_pattern(r"\s*:\s*([0-9]+)\s*(?:[#,}].*)?")
 
 
-def mode_faults(task: Task) -> Iterator[Diagnostic]:
+def decimal_mode_warnings(task: Task) -> Iterator[Diagnostic]:
     """Warn about a mode written as `644`: YAML parses it as decimal, which sets different permission bits."""
-    for name in _MODES:
+    for name in _MODE_OPTIONS:
         value = task.args.get(name)
         if type(value) is not int or not _OCTAL.fullmatch(str(value)):
             continue
@@ -40,15 +40,17 @@ def mode_faults(task: Task) -> Iterator[Diagnostic]:
         line = render.source_line(origin) if origin else None
         if origin is None or line is None:
             continue
-        written = _WRITTEN.fullmatch(line, origin.column - 1 + len(name))
-        if written and not written[1].startswith("0"):  # 0644 is octal in YAML 1.1
+        digits_match = _DIGITS_AFTER_KEY.fullmatch(line, origin.column - 1 + len(name))
+        if digits_match and not digits_match[1].startswith("0"):  # 0644 is octal in YAML 1.1
             yield Diagnostic(
                 "decimal-mode",
                 "file mode is read as a decimal number",
-                type(origin)(origin.path, origin.line, written.start(1) + 1),
-                length=len(written[1]),
+                type(origin)(origin.path, origin.line, digits_match.start(1) + 1),
+                length=len(digits_match[1]),
                 label=f"means {value:#o}",
-                help=f"quote it: '0{written[1]}'" if len(written[1]) == 3 else f"quote it: '{written[1]}'",
+                help=f"quote it: '0{digits_match[1]}'"
+                if len(digits_match[1]) == 3
+                else f"quote it: '{digits_match[1]}'",
                 severity=Severity.WARNING,
                 key=name,
             )
@@ -71,12 +73,12 @@ def missing_source(task: Task, search_path: Sequence[str], basedir: str) -> Diag
     if find_file(search_path, basedir, subdir, name) is not None:
         return None
     searched = list(candidates(search_path, basedir, subdir, name))
-    key = _key(task)
-    written = task.args.get(key)
-    origin = origin_of(written) or task.arg_origins.get(key) or task.origin
-    exact = isinstance(written, str) and str(written) == name and origin_of(written) is not None
-    length = len(name) if exact else 0
-    if exact and key != RAW and origin == task.arg_origins.get(key):
+    key = _source_option(task)
+    raw_value = task.args.get(key)
+    origin = origin_of(raw_value) or task.arg_origins.get(key) or task.origin
+    is_literal = isinstance(raw_value, str) and str(raw_value) == name and origin_of(raw_value) is not None
+    length = len(name) if is_literal else 0
+    if is_literal and key != RAW and origin == task.arg_origins.get(key):
         origin, length = text_place.place_in_text(origin, key, name)
     return Diagnostic(
         "missing-file",
@@ -89,7 +91,8 @@ def missing_source(task: Task, search_path: Sequence[str], basedir: str) -> Diag
     )
 
 
-def _key(task: Task) -> str:
+def _source_option(task: Task) -> str:
+    """Return the name of the option in which the task names its local file, such as `src`."""
     names = traits_of(task.resolved_action).local_file
     return next((name for name in names if task.args.get(name)), names[-1])
 
@@ -99,7 +102,7 @@ def _local_source(task: Task) -> str | None:
     short, args = short_name(task.resolved_action), task.args
     if VARIABLE in args:
         return None
-    value = args.get(_key(task))
+    value = args.get(_source_option(task))
     if not isinstance(value, str) or is_unknown(value) or not value.strip():
         return None
     if task.module_defaults or (RAW in args and RAW not in traits_of(short).local_file):
@@ -114,12 +117,13 @@ def _local_source(task: Task) -> str | None:
 
 
 def _is_remote_archive(args: Any, src: str) -> bool:
-    unless = "creates" in args or may_be_true(args.get("remote_src")) or "://" in src
-    return unless or ("copy" in args and read_boolean(args["copy"]) is not True)
+    """Whether unarchive may not need a local file: `src` may be remote, or `creates` may skip the task."""
+    is_remote_or_optional = "creates" in args or may_be_true(args.get("remote_src")) or "://" in src
+    return is_remote_or_optional or ("copy" in args and read_boolean(args["copy"]) is not True)
 
 
 def _first_word(line: str) -> str | None:
-    from shlex import split  # noqa: PLC0415  # for scripts alone
+    from shlex import split  # noqa: PLC0415  # needed only for the script action
 
     try:
         words = split(line)

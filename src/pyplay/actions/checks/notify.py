@@ -16,56 +16,66 @@ if TYPE_CHECKING:
 
     from pyplay.playbook.model import Task
 
-_BRINGING = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
+_DYNAMIC_INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 
 
 class NotifyCheck:
-    """The valid notifications of one play. Nothing is checked if an include could add handlers."""
+    """Checks the `notify` keywords of one play against the names and `listen` topics of its handlers.
+
+    Nothing is reported if the play has a dynamic include or a templated handler name, because the names are then not
+    all known yet.
+    """
 
     def __init__(self, blocks: Sequence[Block], handlers: Sequence[Block]) -> None:
         self._names: set[str] = set()
-        self._closed = not any(task.kind in _BRINGING for task in (*_tasks(blocks), *_tasks(handlers)))
-        for handler in _tasks(handlers):
-            for name in (handler.name, *_flat(handler.listen)):
-                self._closed = self._closed and not is_unknown(name)
-                self._names.update(_qualified(str(name), handler) if name is not None else ())
+        self._all_names_known = not any(
+            task.kind in _DYNAMIC_INCLUDES for task in (*_walk_tasks(blocks), *_walk_tasks(handlers))
+        )
+        for handler in _walk_tasks(handlers):
+            for name in (handler.name, *_flatten(handler.listen)):
+                self._all_names_known = self._all_names_known and not is_unknown(name)
+                self._names.update(_notification_names(str(name), handler) if name is not None else ())
 
-    def faults(self, task: Task) -> Iterator[Diagnostic]:
+    def warnings_for(self, task: Task) -> Iterator[Diagnostic]:
         """Warn about each literal notification of the task that matches no handler."""
-        if not self._closed or not task.notify:
+        if not self._all_names_known or not task.notify:
             return
-        for name in _flat(task.notify):
+        for name in _flatten(task.notify):
             if isinstance(name, str) and not is_unknown(name) and str(name) not in self._names:
-                known = sorted(self._names)
+                handler_names = sorted(self._names)
                 yield Diagnostic(
                     "unknown-handler",
                     f"requested handler '{name}' was not found: no handler has that name or listens to it",
                     origin_of(name) or task.origin,
                     length=len(name) if origin_of(name) else 0,
-                    help=did_you_mean(name, known)
-                    or (f"handlers here: {', '.join(known[:20])}" if known else "the play has no handlers"),
+                    help=did_you_mean(name, handler_names)
+                    or (
+                        f"handlers here: {', '.join(handler_names[:20])}"
+                        if handler_names
+                        else "the play has no handlers"
+                    ),
                     severity=Severity.WARNING,
                     key="notify",
                 )
 
 
-def _tasks(items: Iterable[Task | Block]) -> Iterator[Task]:
+def _walk_tasks(items: Iterable[Task | Block]) -> Iterator[Task]:
     for item in items:
         if isinstance(item, Block):
-            yield from _tasks((*item.tasks, *item.rescue, *item.always))
+            yield from _walk_tasks((*item.tasks, *item.rescue, *item.always))
         else:
             yield item
 
 
-def _flat(values: Any) -> Iterator[Any]:
+def _flatten(values: Any) -> Iterator[Any]:
     for value in values:
         if is_list(value):
-            yield from _flat(value)
+            yield from _flatten(value)
         else:
             yield value
 
 
-def _qualified(name: str, handler: Task) -> tuple[str, ...]:
+def _notification_names(name: str, handler: Task) -> tuple[str, ...]:
     """Return the spellings that notify `name`: bare, and prefixed with the role's short or full name."""
     role = handler.role
     return (name,) if role is None else (name, f"{role.name} : {name}", f"{role.fqcn} : {name}")

@@ -1,4 +1,7 @@
-"""Check a task's statically known arguments against its module's option table."""
+"""Check a task's arguments against its module's option table, before the run starts.
+
+Only literal values can be checked. Templates and vault values are skipped, because they are not known yet.
+"""
 
 from __future__ import annotations
 
@@ -27,9 +30,9 @@ if TYPE_CHECKING:
     from pyplay.actions.tables import OptionTable
     from pyplay.playbook.model import Task
 
-_GROUP = "group/"
-_FIRST_WORD = late_pattern(r"([A-Za-z_]\w*)(?::| +)(\S.*)")
-_PART = late_pattern(r"[^.\[\]]+")
+_ACTION_GROUP_PREFIX = "group/"
+_KEY_AND_VALUE = late_pattern(r"([A-Za-z_]\w*)(?::| +)(\S.*)")
+_PATH_PART = late_pattern(r"[^.\[\]]+")
 
 
 def is_unknown(value: Any) -> bool:
@@ -39,45 +42,54 @@ def is_unknown(value: Any) -> bool:
     return isinstance(value, str) and ("{{" in value or "{%" in value or "{#" in value)
 
 
-def option_faults(task: Task, table: OptionTable) -> list[Diagnostic]:
+def option_diagnostics(task: Task, table: OptionTable) -> list[Diagnostic]:
     """Return the errors in the task's known arguments, each with its location.
 
     Options that a template or `module_defaults` may supply are not reported as missing.
     """
     names, args = table.names, task.args
-    open_ended = VARIABLE in args or (RAW in args and RAW not in names) or _has_defaults(task)
-    shape = _shape(args, table, open_ended=open_ended)
-    if shape in table.clean:
+    may_get_more = VARIABLE in args or (RAW in args and RAW not in names) or _has_defaults(task)
+    cache_key = _cache_key(args, table, may_get_more=may_get_more)
+    if cache_key in table.passed_keys:
         return []
     known_args = {name: value for name, value in args.items() if name in names}
-    others = [name for name in args if name not in names and name not in (RAW, VARIABLE) and not is_unknown(name)]
-    diagnostics = list(_other_faults(task, table, others))
+    unknown_names = [
+        name for name in args if name not in names and name not in (RAW, VARIABLE) and not is_unknown(name)
+    ]
+    diagnostics = list(_unknown_option_diagnostics(task, table, unknown_names))
     faults = validated(table.spec, known_args, is_unknown).faults
-    if any(fault.help.startswith(("did you mean", "write:")) for fault in diagnostics):  # misspelt rather than missing
-        open_ended = True
-    diagnostics += [_placed(fault, task, table) for fault in faults if fault.code != "missing-option" or not open_ended]
-    if not diagnostics and shape is not None:
-        table.clean.add(shape)
+    # A required option is probably misspelled. Do not also report it as missing.
+    if any(fault.help.startswith(("did you mean", "write:")) for fault in diagnostics):
+        may_get_more = True
+    diagnostics += [
+        _to_diagnostic(fault, task, table) for fault in faults if fault.code != "missing-option" or not may_get_more
+    ]
+    if not diagnostics and cache_key is not None:
+        table.passed_keys.add(cache_key)
     return diagnostics
 
 
-def _shape(args: Mapping[str, Any], table: OptionTable, *, open_ended: bool) -> Any:
-    """Return a cache key for the check: the option names and the values that matter; None if there is none."""
-    names, judged, taken = table.names, table.judged, table.spec.get("others") == "taken"
-    parts: list[Any] = [open_ended]
+def _cache_key(args: Mapping[str, Any], table: OptionTable, *, may_get_more: bool) -> Any:
+    """Return a key that is equal for all arguments that pass or fail the check alike, or None if there is none.
+
+    The key holds the option names, and only those values that can make the check fail. So a hundred `file` tasks that
+    differ only in `path` are validated once.
+    """
+    names, value_checks, accepts_any_name = table.names, table.value_checks, table.spec.get("others") == "taken"
+    parts: list[Any] = [may_get_more]
     for name, value in args.items():
-        own = names.get(name)
-        if own is None and taken:
+        canonical = names.get(name)
+        if canonical is None and accepts_any_name:
             continue
         parts.append(name)
-        kind = judged.get(own) if own is not None else None
+        kind = value_checks.get(canonical) if canonical is not None else None
         if is_unknown(value):
             parts.append("{{")
         elif value is None or kind is None:
             parts.append(value is None)
         elif kind == "int" and type(value) is int:
             parts.append(int)
-        elif kind == "words" and (isinstance(value, str) or _is_words(value)):
+        elif kind == "words" and (isinstance(value, str) or _is_string_list(value)):
             parts.append(str)
         elif isinstance(value, (str, int, float)):
             parts.append((type(value) is bool, isinstance(value, str), value))
@@ -86,7 +98,7 @@ def _shape(args: Mapping[str, Any], table: OptionTable, *, open_ended: bool) -> 
     return tuple(parts)
 
 
-def _is_words(value: Any) -> bool:
+def _is_string_list(value: Any) -> bool:
     return is_list(value) and all(isinstance(item, str) for item in value)
 
 
@@ -98,47 +110,55 @@ def _has_defaults(task: Task) -> bool:
     for level in task.module_defaults:
         if not is_map(level):
             return True
-        if any(short_name(str(key)) in names or str(key).startswith(_GROUP) or is_unknown(key) for key in level):
+        if any(
+            short_name(str(key)) in names or str(key).startswith(_ACTION_GROUP_PREFIX) or is_unknown(key)
+            for key in level
+        ):
             return True
     return False
 
 
-def _other_faults(task: Task, table: OptionTable, others: list[str]) -> Iterator[Diagnostic]:
-    """Yield a diagnostic for each option outside the table, according to the table's `others` policy."""
-    how = table.spec.get("others")
-    if how == "taken":
+def _unknown_option_diagnostics(task: Task, table: OptionTable, unknown_names: list[str]) -> Iterator[Diagnostic]:
+    """Yield a diagnostic for each name that the table does not list.
+
+    The table's `others` key can allow such names ("taken"), or reduce the error to a warning ("ignored").
+    """
+    policy = table.spec.get("others")
+    if policy == "taken":
         return
-    known = sorted(name for name in table.names if not name.startswith("_"))
-    for name in others:
+    option_names = sorted(name for name in table.names if not name.startswith("_"))
+    for name in unknown_names:
         if name in table.spec.get("also", ()) or name.startswith("_"):
             continue
         origin, length = text_place.name_place(name, task.args, task.arg_origins)
         yield Diagnostic(
             "unknown-option",
-            f"'{task.action}' has no option '{name}'" + (" and ignores it" if how == "ignored" else ""),
+            f"'{task.action}' has no option '{name}'" + (" and ignores it" if policy == "ignored" else ""),
             origin or task.origin,
             length=length,
-            help=_meant(name, known, task, origin),
-            severity=Severity.WARNING if how == "ignored" else Severity.ERROR,
+            help=_unknown_option_help(name, option_names, task, origin),
+            severity=Severity.WARNING if policy == "ignored" else Severity.ERROR,
             key=name,
         )
 
 
-def _meant(name: str, known: Sequence[str], task: Task, origin: Origin | None) -> str:
+def _unknown_option_help(name: str, option_names: Sequence[str], task: Task, origin: Origin | None) -> str:
     """Return the help for an unknown option: the closest name, or where the key belongs."""
-    word = _FIRST_WORD.match(name)
-    if word is not None and word[1] in known and origin is not None:  # in braces, `key:value` parses as a single key
+    word = _KEY_AND_VALUE.match(name)
+    if (
+        word is not None and word[1] in option_names and origin is not None
+    ):  # in braces, `key:value` parses as a single key
         line = (render.source_line(origin) or "").strip()
         return f"write: {line.replace(name, f'{word[1]}: {word[2]}', 1)}"
     if name in KEYWORDS and TASK in KEYWORDS[name].on and origin is not None:
         if origin.line > task.origin.line and origin != origin_of(task.args.get(name)):
             return f"'{name}' is a task keyword: indent it by {task.origin.column - 1} spaces"
         return f"'{name}' is a task keyword: put it at the same level as '{task.action}'"
-    return did_you_mean(name, known) or f"options are: {', '.join(known)}"
+    return did_you_mean(name, option_names) or f"options are: {', '.join(option_names)}"
 
 
-def _placed(fault: Fault, task: Task, table: OptionTable) -> Diagnostic:
-    key, origin, length = _place(fault, task, table)
+def _to_diagnostic(fault: Fault, task: Task, table: OptionTable) -> Diagnostic:
+    key, origin, length = _locate(fault, task, table)
     secret = bool(table.options.get(table.names.get(key, key), {}).get("no_log")) or task.no_log is not None
     message = "invalid value for this option" if secret and fault.code != "missing-option" else fault.message
     return Diagnostic(
@@ -151,9 +171,9 @@ def _placed(fault: Fault, task: Task, table: OptionTable) -> Diagnostic:
     )
 
 
-def _place(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, int]:
-    """Return the faulty argument's name as written, and the location of the argument or of its invalid value."""
-    parts: list[str] = _PART.findall(fault.option)
+def _locate(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, int]:
+    """Return the invalid argument's name as written, and the origin and length of the text to underline."""
+    parts: list[str] = _PATH_PART.findall(fault.option)
     head = parts[0] if parts else ""
     key = next((name for name in task.args if table.names.get(name) == head), head)
     origin, length = text_place.name_place(key, task.args, task.arg_origins)
@@ -161,7 +181,7 @@ def _place(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, i
         return key, task.origin, 0
     value: Any = task.args[key]
     for part in parts[1:]:
-        inner, place = place_inside(value, part)
+        inner, place = item_with_origin(value, part)
         if place is not None:
             origin, length = place, len(part)
         if inner is None:
@@ -175,7 +195,7 @@ def _place(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, i
     return key, origin or task.origin, length if origin else 0
 
 
-def place_inside(value: Any, part: str) -> tuple[Any, Origin | None]:
+def item_with_origin(value: Any, part: str) -> tuple[Any, Origin | None]:
     """Return the item of `value` at a key or index, and the key's origin."""
     if isinstance(value, SourceMap):
         return value.get(part), value.key_origins.get(part)

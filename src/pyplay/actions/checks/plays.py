@@ -1,18 +1,23 @@
 """Find problems in tasks before any host is contacted.
 
-A problem is an error if the task is certain to be reached: no `when`, possibly empty loop, `ignore_errors`,
-`failed_when` or `rescue` covers it, the tags select it, and the play has hosts that cannot have left by then. Otherwise
-it is a warning, since Ansible may skip the task or ignore its failure. Dynamically included tasks are checked when they
-are reached.
+The controller runs these checks once, after parsing. Dynamically included tasks are checked only when they are reached.
+
+A problem is an error if it is certain to fail the run. Otherwise the task is *uncertain* and the problem is only a
+warning, because Ansible might run the playbook successfully. A task is uncertain if:
+
+- it has `when`, `ignore_errors`, `failed_when`, or a loop that may be empty;
+- it is a handler, is in a `rescue` section, or is in a block that has one;
+- the tags do not select it, or the run uses `--start-at-task` or `--step`;
+- the play has no hosts, or an earlier `meta` task may end the play or the host.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.actions.checks.files import missing_source, mode_faults, reads_file
+from pyplay.actions.checks.files import decimal_mode_warnings, missing_source, reads_file
 from pyplay.actions.checks.notify import NotifyCheck
-from pyplay.actions.checks.options import is_unknown, option_faults
+from pyplay.actions.checks.options import is_unknown, option_diagnostics
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.model import Severity
 from pyplay.playbook.action_table import traits_of
@@ -35,7 +40,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Role, Task
     from pyplay.source.options import RunOptions
 
-_LEAVING = ("end_play", "end_host", "end_batch", "end_role")
+_ENDING_ACTIONS = ("end_play", "end_host", "end_batch", "end_role")
 
 
 class CheckContext(Protocol):
@@ -46,7 +51,7 @@ class CheckContext(Protocol):
         ...
 
     def runs_here(self, play: Play) -> bool:
-        """Whether tasks of the play may run on the controller itself, and so make files there."""
+        """Whether the play's tasks may run on the controller itself, where they could create files."""
         ...
 
     def search_path(self, play: Play, task: Task) -> Sequence[str]:
@@ -54,90 +59,97 @@ class CheckContext(Protocol):
         ...
 
     def has_variable(self, play: Play, task: Task, name: str) -> bool:
-        """Whether variable `name` is, or may be, defined for `task` on a host of the play before it begins."""
+        """Whether the variable `name` may be defined for `task` on any host, before the play starts."""
         ...
 
 
-class TemplateFaults(Protocol):
+class TemplateChecker(Protocol):
     """Finds errors in templates without rendering them; see `templating.inspection`."""
 
     def of_value(self, value: Any) -> Iterable[Diagnostic]:
-        """Return the faults of all templates in a raw value."""
+        """Return the errors in all templates inside a raw value."""
         ...
 
     def of_condition(self, condition: Any) -> Iterable[Diagnostic]:
-        """Return the faults of one condition."""
+        """Return the errors in one condition."""
         ...
 
 
 @dataclass(frozen=True, slots=True)
 class VisitedTask:
-    """A visited task. `covered` means that it may not be reached, or is allowed to fail."""
+    """A task, and whether its position in the play makes it uncertain (see the module docstring)."""
 
     task: Task
-    covered: bool
+    uncertain: bool
 
 
 class EarlyCheck:
-    """Checks the plays of one run, in their order."""
+    """Checks the plays of one run in order, and tracks what earlier tasks may have changed."""
 
     def __init__(
         self,
         tables: OptionTables,
         options: RunOptions,
-        around: CheckContext,
+        context: CheckContext,
         *,
         missing_handlers_fail: bool = True,
-        templates: TemplateFaults | None = None,
+        templates: TemplateChecker | None = None,
         refusal: Callable[[Task], Diagnostic | None] = lambda _: None,
         unreachable: Callable[[Play, Task], Diagnostic | None] | None = None,
     ) -> None:
-        """`refusal` and `unreachable` return the error for an unsupported action plugin and connection."""
+        """Prepare the checks.
+
+        `refusal` returns an error if a task needs an unsupported action plugin. `unreachable` returns an error if a
+        task needs an unsupported connection. Both return None otherwise.
+        """
         self._unreachable = unreachable
         self._templates, self._refusal = templates, refusal
-        self._tables, self._options, self._around = tables, options, around
+        self._tables, self._options, self._context = tables, options, context
         self._missing_handlers_fail = missing_handlers_fail
         self._diagnostics: dict[tuple[Any, ...], Diagnostic] = {}
-        self._before: list[Play] = []
-        self._files_may_come = False  # an earlier task may have created files on the controller
-        self._variables_may_come = False  # an earlier task may have set any variable
+        self._earlier_plays: list[Play] = []
+        self._may_have_new_files = False  # an earlier task may have created files on the controller
+        self._may_have_new_variables = False  # an earlier task may have set any variable
         self._connection_may_change = False
         self._registered: set[str] = set()
-        self._inspected: set[int] = set()  # ids of mappings of variables, which many tasks share
+        self._inspected: set[int] = set()  # ids of the variable mappings checked so far; many tasks share them
 
     def check(self, plays: Iterable[Play]) -> list[Diagnostic]:
         """Return all errors and warnings in play order, without duplicates."""
         for play in plays:
-            self._play(play)
+            self._check_play(play)
         return list(self._diagnostics.values())
 
-    def _play(self, play: Play) -> None:
-        covered = bool(self._options.start_at_task or self._options.step)
+    def _check_play(self, play: Play) -> None:
+        uncertain = bool(self._options.start_at_task or self._options.step)
         blocks, handlers = compile_play(play), compile_handlers(play)
-        notified = NotifyCheck(blocks, handlers) if self._missing_handlers_fail else None
-        self._files_may_come |= any(_may_make_files(seen.task) for seen in _walk(handlers, covered))
-        for seen in (*_walk(blocks, covered), *_walk(handlers, covered=True)):
-            task = seen.task
+        notify_check = NotifyCheck(blocks, handlers) if self._missing_handlers_fail else None
+        self._may_have_new_files |= any(_may_make_files(visited.task) for visited in _walk(handlers, uncertain))
+        for visited in (*_walk(blocks, uncertain), *_walk(handlers, uncertain=True)):
+            task = visited.task
             if self._templates is not None and not task.implicit:
-                self._template_faults(seen, play, self._templates)
+                self._check_templates(visited, play, self._templates)
             if task.kind is not TaskKind.META and not is_unknown(task.action):
-                self._task(seen, play)
-                if task.role is not None and _checks_role(task):
-                    self._role(seen, play, task.role)
+                self._check_task(visited, play)
+                if task.role is not None and _is_role_validation(task):
+                    self._check_role(visited, play, task.role)
                 if reads_file(task):
-                    self._file(seen, play)
-            if notified is not None:
-                for warning in notified.faults(task):
-                    self._note(warning, task, covered=True)
-            self._files_may_come |= _may_make_files(task)
-            self._variables_may_come |= traits_of(task.resolved_action).sets_variables
+                    self._check_file(visited, play)
+            if notify_check is not None:
+                for warning in notify_check.warnings_for(task):
+                    self._record(warning, task, uncertain=True)
+            self._may_have_new_files |= _may_make_files(task)
+            self._may_have_new_variables |= traits_of(task.resolved_action).sets_variables
             self._connection_may_change |= bool(self._unreachable) and _may_set_connection(task)
             self._registered.update(registered_names(task))
-        self._before.append(play)
+        self._earlier_plays.append(play)
 
-    def _template_faults(self, seen: VisitedTask, play: Play, templates: TemplateFaults) -> None:
-        """Check a task's templates without rendering them, allowing for variables that are never read."""
-        task = seen.task
+    def _check_templates(self, visited: VisitedTask, play: Play, templates: TemplateChecker) -> None:
+        """Check a task's templates without rendering them.
+
+        An error in a variable's definition is only a warning, because the variable may never be read.
+        """
+        task = visited.task
         variables = (task.vars, *task.block_vars, play.vars)
         if task.role is not None:
             variables += (task.role.vars, task.role.defaults)
@@ -145,76 +157,82 @@ class EarlyCheck:
             if not value or id(value) in self._inspected:
                 continue
             self._inspected.add(id(value))
-            for fault in templates.of_value(value):
-                self._note(fault, task, covered=True)
+            for diagnostic in templates.of_value(value):
+                self._record(diagnostic, task, uncertain=True)
         rules = task.lifecycle
         may_have_no_items = isinstance(task.loop, str) or task.loop_with is not None
         for condition in task.when:  # evaluated in order until one is false
-            for fault in templates.of_condition(condition):
-                covered = may_have_no_items or condition is not task.when[0] or self._may_be_unreached(seen, play)
-                self._note(fault, task, covered=covered)
+            for diagnostic in templates.of_condition(condition):
+                uncertain = may_have_no_items or condition is not task.when[0] or self._may_be_unreached(visited, play)
+                self._record(diagnostic, task, uncertain=uncertain)
         for condition in (*task.changed_when, *task.failed_when, *task.until, *(rules.conditions if rules else ())):
-            for fault in templates.of_condition(condition):
-                self._note(fault, task, covered=may_have_no_items or self._is_covered(seen, play))
+            for diagnostic in templates.of_condition(condition):
+                self._record(diagnostic, task, uncertain=may_have_no_items or self._is_uncertain(visited, play))
         values = task.args, task.loop, task.environment, task.delegate_to, task.become_user, rules and rules.values
         for value in filter(None, values):
-            for fault in templates.of_value(value):
-                self._note(fault, task, covered=may_have_no_items or self._is_covered(seen, play))
+            for diagnostic in templates.of_value(value):
+                self._record(diagnostic, task, uncertain=may_have_no_items or self._is_uncertain(visited, play))
 
-    def _task(self, seen: VisitedTask, play: Play) -> None:
-        table = self._tables.of(seen.task)
-        faults = option_faults(seen.task, table) if table is not None else []
-        for fault in faults:
-            self._note(fault, seen.task, covered=self._is_covered(seen, play))
-        if table is None and (refusal := self._refusal(seen.task)) and not self._is_covered(seen, play):
-            self._note(refusal, seen.task, covered=False)
-        if self._unreachable and not self._is_covered(seen, play) and (fault := self._unreachable(play, seen.task)):
-            self._note(fault, seen.task, covered=self._connection_may_change)
-        for fault in mode_faults(seen.task):
-            self._note(fault, seen.task, covered=True)
+    def _check_task(self, visited: VisitedTask, play: Play) -> None:
+        table = self._tables.of(visited.task)
+        diagnostics = option_diagnostics(visited.task, table) if table is not None else []
+        for diagnostic in diagnostics:
+            self._record(diagnostic, visited.task, uncertain=self._is_uncertain(visited, play))
+        if table is None and (refusal := self._refusal(visited.task)) and not self._is_uncertain(visited, play):
+            self._record(refusal, visited.task, uncertain=False)
+        if (
+            self._unreachable
+            and not self._is_uncertain(visited, play)
+            and (diagnostic := self._unreachable(play, visited.task))
+        ):
+            self._record(diagnostic, visited.task, uncertain=self._connection_may_change)
+        for diagnostic in decimal_mode_warnings(visited.task):
+            self._record(diagnostic, visited.task, uncertain=True)
 
-    def _role(self, seen: VisitedTask, play: Play, role: Role) -> None:
+    def _check_role(self, visited: VisitedTask, play: Play, role: Role) -> None:
         """Check the values passed to a role that has an argument specification."""
-        asked = {str(prompt.get("name")) for prompt in play.vars_prompt}
+        prompted_names = {str(prompt.get("name")) for prompt in play.vars_prompt}
 
         def is_missing(name: str) -> bool:
-            if self._variables_may_come or play.vars_files or name in asked or name in self._registered:
+            if self._may_have_new_variables or play.vars_files or name in prompted_names or name in self._registered:
                 return False
-            return not name.startswith("ansible_") and not self._around.has_variable(play, seen.task, name)
+            return not name.startswith("ansible_") and not self._context.has_variable(play, visited.task, name)
 
-        for fault, may_change in role_check.role_faults(seen.task, role, self._options.extra_vars, is_missing):
-            changes = may_change and (self._variables_may_come or str(fault.key) in self._registered)
-            self._note(fault, seen.task, covered=changes or self._is_covered(seen, play))
+        for diagnostic, may_change in role_check.role_diagnostics(
+            visited.task, role, self._options.extra_vars, is_missing
+        ):
+            may_be_overridden = may_change and (self._may_have_new_variables or str(diagnostic.key) in self._registered)
+            self._record(diagnostic, visited.task, uncertain=may_be_overridden or self._is_uncertain(visited, play))
 
-    def _file(self, seen: VisitedTask, play: Play) -> None:
-        fault = missing_source(seen.task, self._around.search_path(play, seen.task), play.basedir)
-        if fault is None:
+    def _check_file(self, visited: VisitedTask, play: Play) -> None:
+        diagnostic = missing_source(visited.task, self._context.search_path(play, visited.task), play.basedir)
+        if diagnostic is None:
             return
-        may_come = self._files_may_come or any(map(self._around.runs_here, (*self._before, play)))
-        self._note(fault, seen.task, covered=may_come or self._is_covered(seen, play))
+        may_be_created = self._may_have_new_files or any(map(self._context.runs_here, (*self._earlier_plays, play)))
+        self._record(diagnostic, visited.task, uncertain=may_be_created or self._is_uncertain(visited, play))
 
-    def _note(self, fault: Diagnostic, task: Task, *, covered: bool) -> None:
+    def _record(self, diagnostic: Diagnostic, task: Task, *, uncertain: bool) -> None:
         """Record a diagnostic for `task`. Among duplicates (a role used twice), an error wins over a warning.
 
         For a no_log task, the source line and file names are hidden.
         """
         if may_be_true(task.no_log):
-            fault = replace(fault, source="", notes=())
-            if fault.code == "missing-file":
-                fault = replace(fault, message=f"{task.action}: the local file was not found")
-        if covered and fault.severity is Severity.ERROR:
-            fault = replace(fault, severity=Severity.WARNING)
-        key = (fault.code, fault.message, fault.origin)
-        if key not in self._diagnostics or fault.severity is Severity.ERROR:
-            self._diagnostics[key] = fault
+            diagnostic = replace(diagnostic, source="", notes=())
+            if diagnostic.code == "missing-file":
+                diagnostic = replace(diagnostic, message=f"{task.action}: the local file was not found")
+        if uncertain and diagnostic.severity is Severity.ERROR:
+            diagnostic = replace(diagnostic, severity=Severity.WARNING)
+        key = (diagnostic.code, diagnostic.message, diagnostic.origin)
+        if key not in self._diagnostics or diagnostic.severity is Severity.ERROR:
+            self._diagnostics[key] = diagnostic
 
-    def _is_covered(self, seen: VisitedTask, play: Play) -> bool:
-        return may_pass(seen.task) or self._may_be_unreached(seen, play)
+    def _is_uncertain(self, visited: VisitedTask, play: Play) -> bool:
+        return may_skip_or_ignore_failure(visited.task) or self._may_be_unreached(visited, play)
 
-    def _may_be_unreached(self, seen: VisitedTask, play: Play) -> bool:
-        return seen.covered or not self._selected(seen.task) or not self._around.has_hosts(play)
+    def _may_be_unreached(self, visited: VisitedTask, play: Play) -> bool:
+        return visited.uncertain or not self._is_selected(visited.task) or not self._context.has_hosts(play)
 
-    def _selected(self, task: Task) -> bool:
+    def _is_selected(self, task: Task) -> bool:
         if any(is_unknown(tag) or not isinstance(tag, str) for tag in task.tags):
             return False
         return matches(split_tags(task.tags), self._options.tags, self._options.skip_tags)
@@ -222,14 +240,14 @@ class EarlyCheck:
 
 def _may_set_connection(task: Task) -> bool:
     """Whether a host may have another connection or become method after `task`, or may have left the play."""
-    row = traits_of(task.resolved_action)
-    if row.name == "set_fact":
+    traits = traits_of(task.resolved_action)
+    if traits.name == "set_fact":
         names = map(str, task.args) if is_map(task.args) else [str(task.args)]
         return any(name.startswith(("ansible_connection", "ansible_become", "_")) or "{" in name for name in names)
-    return not task.implicit and (row.statement or row.regroups or row.layer == "include_vars")
+    return not task.implicit and (traits.statement or traits.regroups or traits.layer == "include_vars")
 
 
-def may_pass(task: Task) -> bool:
+def may_skip_or_ignore_failure(task: Task) -> bool:
     """Whether the task's own or inherited keywords may skip it or ignore its failure."""
     if task.failed_when or may_be_true(task.ignore_errors):
         return True
@@ -238,47 +256,47 @@ def may_pass(task: Task) -> bool:
     return task.loop is not None and not (is_list(task.loop) and task.loop and task.loop_with in (None, "items"))
 
 
-def _walk(blocks: Iterable[Task | Block], covered: bool) -> Iterator[VisitedTask]:  # noqa: FBT001  # its only argument
-    """Yield the tasks in written order. All tasks after one that may end the play or host count as covered."""
-    left = covered
+def _walk(blocks: Iterable[Task | Block], uncertain: bool) -> Iterator[VisitedTask]:  # noqa: FBT001  # the only flag
+    """Yield the tasks in written order. Every task after one that may end the play or the host is uncertain."""
+    rest_uncertain = uncertain
     for item in blocks:
         if not isinstance(item, Block):
-            yield VisitedTask(item, left)
+            yield VisitedTask(item, rest_uncertain)
             if item.lifecycle is not None:
-                yield from _walk(item.lifecycle.actions, left or may_pass(item))
-            left = left or _may_leave(item)
+                yield from _walk(item.lifecycle.actions, rest_uncertain or may_skip_or_ignore_failure(item))
+            rest_uncertain = rest_uncertain or _may_end_early(item)
             continue
-        for seen in _walk(item.tasks, left or bool(item.rescue)):
-            yield seen
-            left = left or _may_leave(seen.task)
-        yield from _walk(item.rescue, covered=True)
-        yield from _walk(item.always, left)
+        for visited in _walk(item.tasks, rest_uncertain or bool(item.rescue)):
+            yield visited
+            rest_uncertain = rest_uncertain or _may_end_early(visited.task)
+        yield from _walk(item.rescue, uncertain=True)
+        yield from _walk(item.always, rest_uncertain)
 
 
-def _checks_role(task: Task) -> bool:
-    """Whether `task` is the check of a role's variables that the parser put before the role's tasks."""
+def _is_role_validation(task: Task) -> bool:
+    """Whether `task` is the validate_argument_spec task that the parser inserts at the start of a role."""
     if task.resolved_action != "ansible.builtin.validate_argument_spec":
         return False
     context = task.args.get("validate_args_context")
     return is_map(context) and context.get("type") == "role"
 
 
-def _may_leave(task: Task) -> bool:
+def _may_end_early(task: Task) -> bool:
     if task.kind is not TaskKind.META or task.implicit:
         return False
     action = task.args.get("_raw_params")
-    return action in _LEAVING or is_unknown(action)
+    return action in _ENDING_ACTIONS or is_unknown(action)
 
 
 def _may_make_files(task: Task) -> bool:
-    """Whether a task may make files on the controller, or brings in tasks that may."""
+    """Whether a task may create files on the controller, or includes tasks that may."""
     if task.delegate_to is not None:
         return True
-    elsewhere = task.connection is not None and str(task.connection) not in LOGIN_KINDS
-    return elsewhere or traits_of(task.resolved_action).writes_here
+    may_be_local = task.connection is not None and str(task.connection) not in LOGIN_KINDS
+    return may_be_local or traits_of(task.resolved_action).writes_here
 
 
 def registered_names(task: Task) -> tuple[str, ...]:
     """Return the names of the variables that `task` registers."""
-    written: Any = task.register
-    return tuple(map(str, written)) if is_map(written) else (str(written),)
+    register: Any = task.register
+    return tuple(map(str, register)) if is_map(register) else (str(register),)

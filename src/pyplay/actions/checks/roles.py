@@ -1,6 +1,7 @@
-"""Static checks of the variables passed to a static role that has `argument_specs`.
+"""Check the variables that a statically imported role receives against its `argument_specs`, before the run starts.
 
-They cover untemplated role parameters and `vars`, and variables that are defined nowhere.
+This finds invalid literal values in role parameters, extra vars and `vars`, and required variables that are defined
+nowhere.
 """
 
 from __future__ import annotations
@@ -8,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed
-from pyplay.actions.checks.options import is_unknown, place_inside
+from pyplay.actions.checks.options import is_unknown, item_with_origin
 from pyplay.actions.local.validate_argument_spec import options_of
 from pyplay.actions.spec import names_in, validated
 from pyplay.diagnostics.model import Diagnostic
@@ -22,11 +23,11 @@ if TYPE_CHECKING:
     from pyplay.actions.spec import Fault
     from pyplay.playbook.model import Role, Task
 
-_LATER = "{{ … }}"  # placeholder for a value that is not known yet
-_PART = late_pattern(r"[^.\[\]]+")
+_UNKNOWN_VALUE = "{{ … }}"  # placeholder for a value that is not known yet
+_PATH_PART = late_pattern(r"[^.\[\]]+")
 
 
-def role_faults(
+def role_diagnostics(
     task: Task, role: Role, extra_vars: Mapping[str, Any], is_missing: Callable[[str], bool]
 ) -> Iterator[tuple[Diagnostic, bool]]:
     """Yield each error in the values passed to `role`, and whether a later variable could override the value.
@@ -45,23 +46,23 @@ def role_faults(
     source_of = {name: source for source in reversed(sources) for name in names if name in source}
     values: dict[str, Any] = {name: source[name] for name, source in source_of.items()}
     for name, option in options.items():
-        aliases = [alias for alias, own in names.items() if own == name]
+        aliases = [alias for alias, canonical in names.items() if canonical == name]
         if option.get("required") and source_of.keys().isdisjoint(aliases) and not all(map(is_missing, aliases)):
-            values[name] = _LATER
+            values[name] = _UNKNOWN_VALUE
     for fault in validated({"options": options}, values, is_unknown).faults:
-        source = source_of.get(next(iter(_PART.findall(fault.option)), ""), {})
-        certain = not source or source is role.params or source is extra_vars
-        yield _diagnostic(fault, task, role, source), not certain
+        source = source_of.get(next(iter(_PATH_PART.findall(fault.option)), ""), {})
+        is_final = not source or source is role.params or source is extra_vars
+        yield _diagnostic(fault, task, role, source), not is_final
 
 
 def _diagnostic(fault: Fault, task: Task, role: Role, source: Mapping[str, Any]) -> Diagnostic:
     """Return a diagnostic located at the value, or at the role reference if the value is missing."""
-    parts: list[str] = _PART.findall(fault.option)
+    parts: list[str] = _PATH_PART.findall(fault.option)
     key = parts[0] if parts else ""
     origin = source.key_origins.get(key) if isinstance(source, SourceMap) else None
     value = source.get(key)
     for part in parts[1:]:
-        inner, place = place_inside(value, part)
+        inner, place = item_with_origin(value, part)
         if inner is None:
             break
         value, origin = inner, place or origin

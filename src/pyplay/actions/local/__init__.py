@@ -1,1 +1,1 @@
-"""Actions that talk to no host."""
+"""Actions that run entirely on the controller and never contact a host."""

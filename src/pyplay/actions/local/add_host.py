@@ -35,26 +35,26 @@ OPTIONS = {
 }
 _OPTIONS = Options("add_host", OPTIONS)
 
-_NAMES = ("name", "hostname", "host")
-_GROUPS = ("groups", "groupname", "group")
-_NO_VARIABLES = frozenset({"name", "hostname", "groups", "groupname"})
+_NAME_OPTIONS = ("name", "hostname", "host")
+_GROUP_OPTIONS = ("groups", "groupname", "group")
+_NON_VARIABLE_OPTIONS = frozenset({"name", "hostname", "groups", "groupname"})
 """Options that do not become variables of the host; `host` and `group` do, as in Ansible."""
 
-_PORT = re.compile(r"(?P<name>\[[^\]]+\]|[^:\[\]]+):(?P<port>\d+)")
+_HOST_AND_PORT = re.compile(r"(?P<name>\[[^\]]+\]|[^:\[\]]+):(?P<port>\d+)")
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
     """Return the host, its groups and variables; the controller changes the inventory."""
     args = call.args
-    named = next((args[key] for key in _NAMES if args.get(key)), None)
-    if not named:
+    raw_name = next((args[key] for key in _NAME_OPTIONS if args.get(key)), None)
+    if not raw_name:
         raise ActionRefused("name, host or hostname needs to be provided")
-    if not is_scope_name(str(named)):
+    if not is_scope_name(str(raw_name)):
         raise ActionRefused("the host name is too long, or contains unprintable characters")
     _OPTIONS.check(args)
-    name, variables = _host(str(named))
-    variables.update({key: value for key, value in args.items() if key not in _NO_VARIABLES})
-    groups = [group for key in _GROUPS for group in strings(args, key)]
+    name, variables = _split_port(str(raw_name))
+    variables.update({key: value for key, value in args.items() if key not in _NON_VARIABLE_OPTIONS})
+    groups = [group for key in _GROUP_OPTIONS for group in strings(args, key)]
     return {
         "changed": True,
         ASKS: "add_host",
@@ -62,9 +62,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
     }
 
 
-def _host(text: str) -> tuple[str, dict[str, Any]]:
+def _split_port(text: str) -> tuple[str, dict[str, Any]]:
     """Split `text` into the host name and, if it has a port, the port variable."""
-    match = _PORT.fullmatch(text)
+    match = _HOST_AND_PORT.fullmatch(text)
     if match is None:
         return text, {}
     return match["name"].strip("[]"), {"ansible_ssh_port": int(match["port"])}

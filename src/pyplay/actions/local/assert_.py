@@ -39,15 +39,15 @@ async def run(call: ActionCall) -> dict[str, Any]:
     args = _OPTIONS.check({"that": None, **call.args} if "that" in call.task.args else call.args)
     for option in ("fail_msg", "success_msg"):
         _check_message(option, args.get(option))
-    shown = {} if args["quiet"] else {"_ansible_verbose_always": True}
+    verbosity_keys = {} if args["quiet"] else {"_ansible_verbose_always": True}
     for condition in _conditions(call):
         expression = "" if condition is None else condition  # unlike in `when`, a null condition is an error
         if not await call.render(call.templar.condition, expression):
             message = args.get("fail_msg") or "Assertion failed"
             text = str(condition) if isinstance(condition, str) else condition
-            raise ActionFailed(message, assertion=text, evaluated_to=False, **shown)
+            raise ActionFailed(message, assertion=text, evaluated_to=False, **verbosity_keys)
     message = args.get("success_msg")
-    return {"msg": "All assertions passed" if message is None else message, **shown}
+    return {"msg": "All assertions passed" if message is None else message, **verbosity_keys}
 
 
 def _check_message(option: str, message: Any) -> None:
@@ -58,7 +58,10 @@ def _check_message(option: str, message: Any) -> None:
 
 
 def _conditions(call: ActionCall) -> list[Any]:
-    """Return the conditions as written: `that` is rendered as a condition, not as a template."""
+    """Return the conditions as they were written, so that they are evaluated like those of `when`.
+
+    The rendered value is used only if `that` is a template that yields a list of conditions.
+    """
     raw = call.task.args.get("that", call.args.get("that"))
     if isinstance(raw, (list, tuple)):
         return list(raw)  # pyright: ignore[reportUnknownArgumentType]  # conditions

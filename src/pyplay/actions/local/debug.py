@@ -34,19 +34,19 @@ _OPTIONS = Options("debug", OPTIONS)
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Return the message, or the value under the expression's own text."""
+    """Return `msg`, or the value of `var` with the expression itself as its key."""
     args = _OPTIONS.check(call.args)
     if call.verbosity < args["verbosity"]:
         return {"skipped": True, "skipped_reason": "Verbosity threshold not met."}
     result: dict[str, Any] = {"_ansible_verbose_always": True}
     if "var" in args:
-        result.update(await call.render(_value, call, args["var"]))
+        result.update(await call.render(_evaluate_var, call, args["var"]))
     elif args["msg"] is not None:
         result["msg"] = args["msg"]
     return result
 
 
-def _value(call: ActionCall, expression: Any) -> dict[str, Any]:
+def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
     if not isinstance(expression, str):
         raise ActionRefused(f"argument 'var' needs an expression as a string, not {expression!r}")
     raw = call.task.args.get("var")
@@ -57,40 +57,38 @@ def _value(call: ActionCall, expression: Any) -> dict[str, Any]:
             "roles can supply templates and expressions, not results, lookups or `!unsafe` strings"
         )
     try:
-        return {
-            "failed": False,
-            str(expression): call.templar.evaluate(text),
-        }  # a variable named `rc` is not the task's status
+        # `failed` is explicit, so that showing a non-zero variable named `rc` does not fail the task.
+        return {"failed": False, str(expression): call.templar.evaluate(text)}
     except UndefinedError:
-        outline = _Outline(call.templar)
-        shown = outline.of(lambda: call.templar.expression(text))
-        return {str(expression): shown, "warnings": [f"debug: {message}" for message in outline.messages]}
+        partial_value = _PartialValue(call.templar)
+        value = partial_value.resolve(lambda: call.templar.expression(text))
+        return {str(expression): value, "warnings": [f"debug: {message}" for message in partial_value.messages]}
 
 
-class _Outline:
+class _PartialValue:
     """Displays a partly undefined value, with an error message in place of each undefined member."""
 
     def __init__(self, templar: Templar) -> None:
         self._templar = templar
         self.messages: list[str] = []
 
-    def of(self, read: Callable[[], Any]) -> Any:
+    def resolve(self, read: Callable[[], Any]) -> Any:
         """Return the result of `read`, resolved recursively."""
         try:
             value = read()
             if isinstance(value, dict):
                 items = cast("dict[Any, Any]", value)
-                return {key: self.of(lambda key=key: items[key]) for key in items}
+                return {key: self.resolve(lambda key=key: items[key]) for key in items}
             if isinstance(value, list):
                 members = cast("list[Any]", value)
-                return [self.of(lambda index=index: members[index]) for index in range(len(members))]
+                return [self.resolve(lambda index=index: members[index]) for index in range(len(members))]
             return finish(value)
         except UndefinedUse as error:
-            return self._marked(undefined_error(error.undefined, self._templar))
+            return self._error_marker(undefined_error(error.undefined, self._templar))
         except UndefinedError as error:
-            return self._marked(error)
+            return self._error_marker(error)
 
-    def _marked(self, error: AuthorError) -> str:
+    def _error_marker(self, error: AuthorError) -> str:
         message = error.diagnostics[0].message
         self.messages.append(message)
         return f"<< error {len(self.messages)} - {message} >>"

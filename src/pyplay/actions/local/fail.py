@@ -21,10 +21,10 @@ OPTIONS = {
 }
 _OPTIONS = Options("fail", OPTIONS)
 
-_DEFAULT = "Failed as requested from task"
+_DEFAULT_MESSAGE = "Failed as requested from task"
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Fail. Raises ActionFailed, always."""
+    """Raise ActionFailed with the task's message."""
     args = _OPTIONS.check(call.args)
-    raise ActionFailed(_DEFAULT if args["msg"] == "" else args["msg"])
+    raise ActionFailed(_DEFAULT_MESSAGE if args["msg"] == "" else args["msg"])

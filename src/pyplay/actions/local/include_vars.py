@@ -61,14 +61,14 @@ OPTIONS = {
 }
 _OPTIONS = Options("include_vars", OPTIONS)
 
-_FILE_ONLY = ("file", "_raw_params")
-_DIR_ONLY = ("dir", "depth", "files_matching", "ignore_files", "extensions", "ignore_unknown_extensions")
-_LISTS = ("ignore_files", "extensions")
-_EXTENSIONS = ["yaml", "yml", "json"]
+_FILE_OPTIONS = ("file", "_raw_params")
+_DIRECTORY_OPTIONS = ("dir", "depth", "files_matching", "ignore_files", "extensions", "ignore_unknown_extensions")
+_LIST_OPTIONS = ("ignore_files", "extensions")
+_DEFAULT_EXTENSIONS = ["yaml", "yml", "json"]
 
 
 @dataclass(slots=True)
-class _Read:
+class _FilesRead:
     """The files that were read, and whether one of them is encrypted as a whole."""
 
     paths: list[str] = field(default_factory=list[str])
@@ -82,31 +82,33 @@ async def run(call: ActionCall) -> dict[str, Any]:
     """
     args = call.args
     _check_names(args)
-    files_given = [option for option in _FILE_ONLY if args.get(option)]
-    if files_given and (wrong := [option for option in _DIR_ONLY if option in args]):
-        raise ActionRefused(f"{files_given[0]} reads one file, {wrong[0]} a directory: these are incompatible")
+    files_given = [option for option in _FILE_OPTIONS if args.get(option)]
+    if files_given and (directory_options := [option for option in _DIRECTORY_OPTIONS if option in args]):
+        raise ActionRefused(
+            f"{files_given[0]} reads one file, {directory_options[0]} a directory: these are incompatible"
+        )
     if not files_given and not args.get("dir"):
-        raise _failed("include_vars: Could not find file: neither 'file' nor 'dir' is set")
-    for option in _LISTS:
+        raise _failure("include_vars: Could not find file: neither 'file' nor 'dir' is set")
+    for option in _LIST_OPTIONS:
         _check_list(option, args.get(option))
     _OPTIONS.check(args)
     if isinstance(files := args.get("ignore_files"), str):
         call.templar.notices.append(deprecated("ignore-files-text", {}, origin_of(files)))
-    read = _Read()
+    files_read = _FilesRead()
     try:
-        variables = await call.render(_read, call, read)
+        variables = await call.render(_read_variables, call, files_read)
     except ActionFailed as error:
-        raise _failed(error.msg, read) from error
+        raise _failure(error.msg, files_read) from error
     except AuthorError as error:
-        raise _misread(error.diagnostics[0], read) from error
-    return {"ansible_facts": variables, "ansible_included_var_files": read.paths, HIDES: read.encrypted}
+        raise _parse_failure(error.diagnostics[0], files_read) from error
+    return {"ansible_facts": variables, "ansible_included_var_files": files_read.paths, HIDES: files_read.encrypted}
 
 
 def _check_names(args: Mapping[str, Any]) -> None:
-    known = names_in(options_in(OPTIONS))
+    option_names = names_in(options_in(OPTIONS))
     for option in args:
-        if option not in known:
-            guess = nearest(option, known)
+        if option not in option_names:
+            guess = nearest(option, option_names)
             hint = f"; did you mean {guess}?" if guess else ""
             raise ActionRefused(f"'{option}' is not a valid option in include_vars{hint}")
 
@@ -117,23 +119,25 @@ def _check_list(option: str, value: Any) -> None:
         raise ActionRefused(f"the '{option}' option must be a list, not {type_name(value)}: {value!r}")
 
 
-def _read(call: ActionCall, read: _Read) -> dict[str, Any]:
-    """Return the files' variables. Later files replace earlier ones; only pre-existing variables are merged into.
+def _read_variables(call: ActionCall, files_read: _FilesRead) -> dict[str, Any]:
+    """Return the variables of all selected files, and record the files in `files_read`.
 
-    With `hash_behaviour = merge` in the settings the store merges (observed with ansible-core 2.21).
+    A variable in a later file replaces one in an earlier file. The option `hash_behaviour: merge` only merges the
+    outcome with variables that existed before the task. If the setting of that name is `merge`, nothing is merged here,
+    because the variable store does it. Source: observed with ansible-core 2.21.
     """
     args = call.args
-    read.paths.clear()
+    files_read.paths.clear()
     variables: dict[str, Any] = SourceMap()
     for path in _paths(call):
-        add_vars(variables, _load(call, path, read), merging=False)
-        read.paths.append(path)
-    variables = variables if read.encrypted else dict(variables)
+        add_vars(variables, _load(call, path, files_read), merging=False)
+        files_read.paths.append(path)
+    variables = variables if files_read.encrypted else dict(variables)
     name = text(args, "name")
     if name:
         variables = {name: variables}
     merge = text(args, "hash_behaviour") == "merge" and call.settings.hash_behaviour != "merge"
-    return _with_existing(call, variables) if merge else variables
+    return _merge_with_existing(call, variables) if merge else variables
 
 
 def _paths(call: ActionCall) -> Iterator[str]:
@@ -145,41 +149,44 @@ def _paths(call: ActionCall) -> Iterator[str]:
         return
     root = _find_path(call, str(args["dir"]), "directory does not exist: ")
     if not outside.is_dir(root):
-        raise _failed(f"{root} is not a directory")
-    yield from _below(call, root)
+        raise _failure(f"{root} is not a directory")
+    yield from _directory_files(call, root)
 
 
-def _find_path(call: ActionCall, name: str, fault: str = "") -> str:
+def _find_path(call: ActionCall, name: str, message_prefix: str = "") -> str:
     try:
         return search(call, "vars", name)
     except ActionFailed as error:
-        raise _failed(f"{fault}{error.msg}") from None
+        raise _failure(f"{message_prefix}{error.msg}") from None
 
 
-def _failed(message: str, read: _Read | None = None) -> ActionFailed:
-    paths, encrypted = (read.paths, read.encrypted) if read else ([], False)
+def _failure(message: str, files_read: _FilesRead | None = None) -> ActionFailed:
+    paths, encrypted = (files_read.paths, files_read.encrypted) if files_read else ([], False)
     details: dict[str, Any] = {"ansible_facts": {}, "ansible_included_var_files": list(paths), HIDES: encrypted}
     return ActionFailed(message, message=message, **details)
 
 
-def _misread(fault: Diagnostic, read: _Read) -> ActionFailed:
-    """Return the failure for a fault in a file; its line is shown, not the task's."""
-    place = fault.origin.shown if fault.origin else ""
-    failure = _failed(
-        fault.message + (f" ({place})" if place else "") + (f"; {fault.help}" if fault.help else ""), read
+def _parse_failure(diagnostic: Diagnostic, files_read: _FilesRead) -> ActionFailed:
+    """Return the failure for an error inside a variables file. It points at that file, not at the task."""
+    location = diagnostic.origin.shown if diagnostic.origin else ""
+    failure = _failure(
+        diagnostic.message
+        + (f" ({location})" if location else "")
+        + (f"; {diagnostic.help}" if diagnostic.help else ""),
+        files_read,
     )
-    if place:
-        failure.result["_ansible_origin"] = place
+    if location:
+        failure.result["_ansible_origin"] = location
     return failure
 
 
-def _below(call: ActionCall, root: str) -> Iterator[str]:
-    """Yield the files of a directory that are wanted, in order of name, directories by depth."""
+def _directory_files(call: ActionCall, root: str) -> Iterator[str]:
+    """Yield the selected files below `root` in name order: a directory's files, then its subdirectories'."""
     args = call.args
     depth = integer(args, "depth")
     matching, ignored = text(args, "files_matching"), strings(args, "ignore_files")
-    extensions = [extension.lstrip(".") for extension in strings(args, "extensions")] or _EXTENSIONS
-    lenient = boolean(args, "ignore_unknown_extensions")
+    extensions = [extension.lstrip(".") for extension in strings(args, "extensions")] or _DEFAULT_EXTENSIONS
+    skips_unknown = boolean(args, "ignore_unknown_extensions")
     role = call.task.role
     role_vars = os.path.join(role.path, "vars") if role else None  # noqa: PTH118  # plain strings
     for base, directories, names in outside.walk(root, followlinks=True):
@@ -190,44 +197,44 @@ def _below(call: ActionCall, root: str) -> Iterator[str]:
         for name in sorted(names):
             if role_vars == base and name in ("main.yml", "main.yaml"):
                 continue
-            if _ignored(name, ignored) or (matching and not re.search(matching, name)):
+            if _is_ignored(name, ignored) or (matching and not re.search(matching, name)):
                 continue
             if os.path.splitext(name)[1].lstrip(".") not in extensions:  # noqa: PTH122  # plain strings
-                if lenient or matching is not None:
+                if skips_unknown or matching is not None:
                     continue
-                raise _failed(f"{os.path.join(base, name)} does not have a valid extension: {', '.join(extensions)}")  # noqa: PTH118  # plain strings
+                raise _failure(f"{os.path.join(base, name)} does not have a valid extension: {', '.join(extensions)}")  # noqa: PTH118  # plain strings
             yield os.path.join(base, name)  # noqa: PTH118  # plain strings
 
 
-def _ignored(name: str, patterns: list[str]) -> bool:
+def _is_ignored(name: str, patterns: list[str]) -> bool:
     return any(re.search(f"{pattern}$", name) for pattern in patterns)
 
 
-def _load(call: ActionCall, path: str, read: _Read) -> Mapping[str, Any]:
+def _load(call: ActionCall, path: str, files_read: _FilesRead) -> Mapping[str, Any]:
     policy: Any = call.settings.duplicate_dict_key
     is_users_choice = may_be_evaluated(call.args.get("file") or call.args.get("_raw_params"))
     content, encrypted = read_text(outside.named_by_user(path) if is_users_choice else path, vault=call.vault)
-    read.encrypted = read.encrypted or encrypted
+    files_read.encrypted = files_read.encrypted or encrypted
     values = load_text(content, path, vault=call.vault, duplicates=policy, secret=encrypted)
     if values is None:
         return {}
     if not isinstance(values, Mapping):
-        raise _failed(f"{path} must contain a mapping (dictionary) of variables, not {type_name(values)}")
+        raise _failure(f"{path} must contain a mapping (dictionary) of variables, not {type_name(values)}")
     call.templar.notices.extend(reserved_variables(cast("Mapping[Any, Any]", values)))
     return values  # pyright: ignore[reportUnknownVariableType]  # variables
 
 
-def _merged(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
+def _merge_recursively(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
     """Return `new` merged recursively over `old`."""
     merged = dict(old)
     for name, value in new.items():
         before: Any = merged.get(name)
         both = isinstance(before, Mapping) and isinstance(value, Mapping)
-        merged[name] = _merged(before, value) if both else value  # pyright: ignore[reportUnknownArgumentType]  # checked
+        merged[name] = _merge_recursively(before, value) if both else value  # pyright: ignore[reportUnknownArgumentType]  # checked
     return merged
 
 
-def _with_existing(call: ActionCall, variables: dict[str, Any]) -> dict[str, Any]:
+def _merge_with_existing(call: ActionCall, variables: dict[str, Any]) -> dict[str, Any]:
     """Merge mappings into the current values of the same variables."""
     scope = call.templar.scope
     merged: dict[str, Any] = {}
@@ -237,5 +244,5 @@ def _with_existing(call: ActionCall, variables: dict[str, Any]) -> dict[str, Any
         if isinstance(value, Mapping) and raw is not MISSING:
             before: Any = call.templar.resolve(raw)
             if isinstance(before, Mapping):
-                merged[name] = _merged(before, value)  # pyright: ignore[reportUnknownArgumentType]  # variables
+                merged[name] = _merge_recursively(before, value)  # pyright: ignore[reportUnknownArgumentType]  # variables
     return merged

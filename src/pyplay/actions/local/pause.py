@@ -33,7 +33,7 @@ OPTIONS = {
 }
 _OPTIONS = Options("pause", OPTIONS)
 
-_NOBODY = "Not waiting for response to prompt as stdin is not interactive"
+_NOT_INTERACTIVE_WARNING = "Not waiting for response to prompt as stdin is not interactive"
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
@@ -41,7 +41,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     seconds, unit = _duration(call.args)
     args = _OPTIONS.check(call.args)
     echo: bool = args["echo"]
-    started, clock = dt.datetime.now().astimezone().replace(tzinfo=None), time.monotonic()
+    started, start_clock = dt.datetime.now().astimezone().replace(tzinfo=None), time.monotonic()
     result: dict[str, Any] = {"echo": echo, "rc": 0, "stderr": "", "start": str(started), "user_input": ""}
     if seconds is not None:
         await call.prompter.show(f"Pausing for {seconds:g} seconds" + ("" if echo else " (output is hidden)"))
@@ -49,17 +49,17 @@ async def run(call: ActionCall) -> dict[str, Any]:
         await _prompt(call, result, seconds, echo=echo)
     else:
         await asyncio.sleep(seconds)
-    passed = time.monotonic() - clock
+    elapsed = time.monotonic() - start_clock
     result["stop"] = str(dt.datetime.now().astimezone().replace(tzinfo=None))
-    result["delta"] = int(passed)
-    shown = round(passed / 60.0, 2) if unit == "minutes" else round(passed, 2)
-    result["stdout"] = f"Paused for {shown} {unit}"
+    result["delta"] = int(elapsed)
+    rounded = round(elapsed / 60.0, 2) if unit == "minutes" else round(elapsed, 2)
+    result["stdout"] = f"Paused for {rounded} {unit}"
     return result
 
 
 async def _prompt(call: ActionCall, result: dict[str, Any], seconds: float | None, *, echo: bool) -> None:
     if not call.prompter.interactive:
-        result["warnings"] = [_NOBODY]
+        result["warnings"] = [_NOT_INTERACTIVE_WARNING]
         return
     lines = [] if seconds is None else ["(ctrl+C then 'C' = continue early, ctrl+C then 'A' = abort)"]
     prompt = call.args.get("prompt") or ("Press enter to continue, Ctrl+C to interrupt" if seconds is None else "")
@@ -68,8 +68,8 @@ async def _prompt(call: ActionCall, result: dict[str, Any], seconds: float | Non
             from pyplay.diagnostics.render import escape  # noqa: PLC0415  # few runs need it
 
             prompt = escape(str(prompt).replace("\r\n", "\n"))
-        hidden = "" if echo else " (output is hidden)"
-        lines += [f"[{call.task.name or 'pause'}]", f"{prompt}{hidden}:"]
+        hidden_note = "" if echo else " (output is hidden)"
+        lines += [f"[{call.task.name or 'pause'}]", f"{prompt}{hidden_note}:"]
     result["user_input"] = await call.prompter.pause("\n".join(lines), echo=echo, seconds=seconds) or ""
 
 

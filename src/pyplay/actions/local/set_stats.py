@@ -35,30 +35,30 @@ async def run(call: ActionCall) -> dict[str, Any]:
     data = args.get("data", {})
     if not isinstance(data, Mapping):
         raise ActionFailed("The 'data' option needs to be a dictionary/hash")
-    named = await call.render(_named, call, data)
+    values = await call.render(_render_keys, call, data)
     stats: dict[str, Any] = {
-        "data": named,
+        "data": values,
         "per_host": _flag(args, "per_host", default=False),
         "aggregate": _flag(args, "aggregate", default=True),
     }
     return {ASKS: "stats", "ansible_stats": stats}
 
 
-def _named(call: ActionCall, data: Mapping[Any, Any]) -> dict[str, Any]:
+def _render_keys(call: ActionCall, data: Mapping[Any, Any]) -> dict[str, Any]:
     """Return `data` with its templated keys rendered, if they are written in the task itself."""
-    named: dict[str, Any] = {}
-    written = call.task.args.get("data")
-    origins = written.key_origins if isinstance(written, SourceMap) else {}
+    values: dict[str, Any] = {}
+    raw_data = call.task.args.get("data")
+    origins = raw_data.key_origins if isinstance(raw_data, SourceMap) else {}
     for raw, value in data.items():
         name: Any = call.templar.resolve(Trusted(raw, origins[raw])) if raw in origins and is_template(raw) else raw
         if not is_variable_name(name):
             raise ActionFailed(f"{invalid_name(name)}: {NAMES}")
         if not name.startswith("_ansible_"):
-            named[str(name)] = value
-    return named
+            values[str(name)] = value
+    return values
 
 
 def _flag(args: Mapping[str, Any], option: str, *, default: bool) -> bool:
-    """Return a boolean; other text is false here (observed with ansible-core 2.21)."""
+    """Return a boolean option. Text that is not a boolean counts as false (observed with ansible-core 2.21)."""
     value = args.get(option)
     return default if value is None else read_boolean(value) is True

@@ -75,7 +75,7 @@ def _values_to_check(call: ActionCall, spec: Mapping[str, Any], provided: Mappin
 
 
 def options_of(spec: Any) -> dict[str, Any]:
-    """Return a specification in the form of our modules' OPTIONS. `suboptions` means nothing here, as in Ansible.
+    """Convert an argument spec to the form of our modules' OPTIONS. As in Ansible, `suboptions` is ignored.
 
     Raises ActionFailed unless `spec` is a mapping of mappings.
     """
@@ -85,10 +85,11 @@ def options_of(spec: Any) -> dict[str, Any]:
     for name, option in spec.items():  # pyright: ignore[reportUnknownVariableType]  # checked below
         if not isinstance(option, Mapping):
             raise ActionFailed(f"argument_spec: {name} needs to be a mapping")
-        changed: dict[str, Any] = {str(key): value for key, value in option.items() if key != "suboptions"}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # checked by validate
+        converted: dict[str, Any] = {str(key): value for key, value in option.items() if key != "suboptions"}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # checked by validate
         if "options" in option:
-            changed["options"] = options_of(option["options"])
-        if changed.get("required") or changed.get("default") is not None:
-            changed["null_counts"] = True  # the option has a constraint or a default
-        options[str(name)] = changed  # pyright: ignore[reportUnknownArgumentType]  # a name
+            converted["options"] = options_of(option["options"])
+        if converted.get("required") or converted.get("default") is not None:
+            # As in Ansible, an explicit null is then validated instead of counting as unset.
+            converted["null_counts"] = True
+        options[str(name)] = converted  # pyright: ignore[reportUnknownArgumentType]  # a name
     return options
