@@ -10,7 +10,7 @@ import pytest
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options
 from pyplay.actions.registry import ACTIONS
-from pyplay.actions.spec import is_unset, names_in, options_in, validated
+from pyplay.actions.spec import is_unset, names_in, options_in, validate_args
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -39,7 +39,7 @@ TABLES |= {
 def by_the_rules(table: Mapping[str, Any], args: Mapping[str, Any]) -> dict[str, Any] | None:
     options = options_in(table)
     known = names_in(options)
-    found = validated(table, {key: value for key, value in args.items() if key in known})
+    found = validate_args(table, {key: value for key, value in args.items() if key in known})
     if found.faults:
         return None
     told = {known[key] for key in args if key in known and not is_unset(args[key], options[known[key]])}

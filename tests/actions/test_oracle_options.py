@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from pyplay.actions.registry import ACTIONS
-from pyplay.actions.spec import options_in, validated
+from pyplay.actions.spec import options_in, validate_args
 from pyplay.actions.tables import action_table
 from pyplay.playbook.statements import STATEMENTS
 from pyplay.remote.module_utils.options import CONVERTERS
@@ -55,7 +55,7 @@ def test_a_table_is_consistent(name: str) -> None:
     for option, spec in options.items():
         assert spec.get("type", "str") in CONVERTERS, option
         assert spec["doc"].endswith(".") or "?" in spec["doc"], option
-    assert [fault for fault in validated(table, {}).faults if fault.code in ("wrong-type", "bad-choice")] == []
+    assert [fault for fault in validate_args(table, {}).faults if fault.code in ("wrong-type", "bad-choice")] == []
 
 
 @pytest.fixture(scope="module")

@@ -11,7 +11,7 @@ import pytest
 
 from pyplay.actions import reboot
 from pyplay.actions.base import ActionFailed
-from pyplay.actions.reconnect import StillAwayError, wait_until
+from pyplay.actions.reconnect import HostNotReadyError, wait_until
 from pyplay.diagnostics.errors import HostUnreachable
 
 
@@ -23,9 +23,9 @@ async def refuse() -> None:
     raise HostUnreachable("h", "h", "port 22: refused")
 
 
-def attempts(*each: Any) -> Any:
+def attempts(*attempt_timeout: Any) -> Any:
     """Return the given attempts in order, and then repeat the last one."""
-    left = list(each)
+    left = list(attempt_timeout)
 
     async def attempt() -> None:
         now = left.pop(0) if len(left) > 1 else left[0]
@@ -37,21 +37,23 @@ def attempts(*each: Any) -> Any:
 @pytest.mark.parametrize("attempt", [hang, refuse], ids=["hangs", "refuses"])
 def test_the_time_is_measured_by_the_clock(attempt: Any) -> None:
     begin = time.monotonic()
-    with pytest.raises(StillAwayError):
-        asyncio.run(wait_until(attempts(attempt), seconds=0.4, pause=0.05, each=60, least=0.1))
+    with pytest.raises(HostNotReadyError):
+        asyncio.run(wait_until(attempts(attempt), seconds=0.4, pause=0.05, attempt_timeout=60, min_attempt_timeout=0.1))
     assert 0.4 <= time.monotonic() - begin < 5
 
 
 def test_an_attempt_that_was_cut_off_does_not_hide_why_the_one_before_it_failed() -> None:
-    with pytest.raises(StillAwayError, match="port 22: refused"):
-        asyncio.run(wait_until(attempts(refuse, hang), seconds=0.3, pause=0.01, each=60, least=0.1))
+    with pytest.raises(HostNotReadyError, match="port 22: refused"):
+        asyncio.run(
+            wait_until(attempts(refuse, hang), seconds=0.3, pause=0.01, attempt_timeout=60, min_attempt_timeout=0.1)
+        )
 
 
 def test_the_first_attempt_has_time_to_succeed() -> None:
     async def slowly() -> None:
         await asyncio.sleep(0.2)  # the delay is what is tested, and `wait_until` reads the real clock
 
-    asyncio.run(wait_until(slowly, seconds=0.01, pause=0.01, each=60))
+    asyncio.run(wait_until(slowly, seconds=0.01, pause=0.01, attempt_timeout=60))
 
 
 def test_the_first_command_of_a_reboot_has_a_time_limit() -> None:

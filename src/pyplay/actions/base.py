@@ -22,16 +22,16 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 
-ASKS = "_ansible_asks"
+REQUEST_KEY = "_ansible_asks"
 """The result key with which an action asks the controller for a change: "add_host", "add_group" or "stats".
 
 Only built-in actions can set it, because `_ansible_` keys are stripped from host results (`shipping.sanitizer`).
 """
 
-HIDES = "_ansible_no_log"
+NO_LOG_KEY = "_ansible_no_log"
 """The result key with which a built-in action hides its result, as `no_log` does. `register` still gets all of it."""
 
-NO_JOB = "_ansible_no_job"
+NO_JOB_KEY = "_ansible_no_job"
 """The result key that marks an action plugin's result as final, although the task has `async`.
 
 The worker then does not poll for a background job.

@@ -7,7 +7,7 @@ from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionRefused
-from pyplay.actions.spec import is_unset, names_in, options_in, validated
+from pyplay.actions.spec import is_unset, names_in, options_in, validate_args
 from pyplay.diagnostics.suggest import nearest
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.booleans import read_boolean
@@ -75,7 +75,7 @@ class Options:
 
     def _check_fully(self, known_args: Mapping[str, Any]) -> dict[str, Any]:
         """Validate against all rules of the table and return the arguments that are set. Raises ActionRefused."""
-        checked = validated(self._table, known_args, None if self._defaults is None else _is_never_unknown)
+        checked = validate_args(self._table, known_args, None if self._defaults is None else _is_never_unknown)
         if checked.faults:
             raise ActionRefused("; ".join(str(fault) for fault in checked.faults))
         canonical_names = self._canonical_names
@@ -94,7 +94,7 @@ def _constant_defaults(table: Mapping[str, Any], options: Mapping[str, Any]) -> 
     """
     if any(option.get("env") or option.get("options") for option in options.values()):
         return None
-    return {key: value for key, value in validated(table, {}).args.items() if value is not None}
+    return {key: value for key, value in validate_args(table, {}).args.items() if value is not None}
 
 
 def _fast_path_types(table: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]]) -> dict[str, type]:

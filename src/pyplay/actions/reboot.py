@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options
-from pyplay.actions.reconnect import MIN_ATTEMPT_SECONDS, StillAwayError, wait_until
+from pyplay.actions.reconnect import MIN_ATTEMPT_SECONDS, HostNotReadyError, wait_until
 from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 
 if TYPE_CHECKING:
@@ -83,7 +83,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     await asyncio.sleep(args["post_reboot_delay"])
     try:
         await _wait_for_new_boot(call, args, old_boot_id)
-    except StillAwayError as error:
+    except HostNotReadyError as error:
         elapsed = int(time.monotonic() - started)
         raise ActionFailed(
             f"Timed out waiting for the host to come back: {error}", changed=True, elapsed=elapsed, rebooted=True
@@ -141,11 +141,14 @@ async def _wait_for_new_boot(call: ActionCall, args: dict[str, Any], old_boot_id
         await call.remote.reset(connect_timeout)
         result = await call.remote.raw(boot_id_command)
         if result["rc"] or str(result["stdout"]).strip() in ("", old_boot_id):
-            raise StillAwayError("the host has not rebooted yet")
+            raise HostNotReadyError("the host has not rebooted yet")
         result = await call.remote.raw(test)
         if result["rc"]:
-            raise StillAwayError(f"{test} fails: {result['stderr'] or result['stdout']}".strip())
+            raise HostNotReadyError(f"{test} fails: {result['stderr'] or result['stdout']}".strip())
 
     await wait_until(
-        attempt, seconds=args["reboot_timeout"], pause=_RETRY_DELAY, each=_ATTEMPT_SECONDS + (connect_timeout or 0)
+        attempt,
+        seconds=args["reboot_timeout"],
+        pause=_RETRY_DELAY,
+        attempt_timeout=_ATTEMPT_SECONDS + (connect_timeout or 0),
     )

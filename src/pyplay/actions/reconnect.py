@@ -15,7 +15,7 @@ MIN_ATTEMPT_SECONDS = 5.0
 """The minimum time for one attempt, in seconds."""
 
 
-class StillAwayError(Exception):
+class HostNotReadyError(Exception):
     """The host did not respond as expected in time; the message describes the last attempt."""
 
 
@@ -24,29 +24,29 @@ async def wait_until(
     *,
     seconds: float,
     pause: float,
-    each: float,
-    least: float = MIN_ATTEMPT_SECONDS,
+    attempt_timeout: float,
+    min_attempt_timeout: float = MIN_ATTEMPT_SECONDS,
 ) -> None:
-    """Retry `attempt` until it succeeds, waiting `pause` seconds in between. An attempt may take `each` seconds.
+    """Retry `attempt` until it succeeds. Raises HostNotReadyError once `seconds` have passed.
 
-    The last attempt is cut off at the deadline, but gets at least `least` seconds.
-    Raises StillAwayError once `seconds` have passed.
+    Attempts are `pause` seconds apart, and each may take `attempt_timeout` seconds. The last attempt is cut off at the
+    deadline, but gets at least `min_attempt_timeout` seconds.
     """
     deadline = time.monotonic() + seconds
     last_error = ""
     while (remaining := deadline - time.monotonic()) > 0:
-        limit = min(each, max(remaining, least))
+        limit = min(attempt_timeout, max(remaining, min_attempt_timeout))
         try:
             async with asyncio.timeout(limit):
                 await attempt()
-        except (HostUnreachable, BecomeError, RunnerError, StillAwayError) as error:
+        except (HostUnreachable, BecomeError, RunnerError, HostNotReadyError) as error:
             last_error = str(error)
         except TimeoutError:
             if (
-                limit == each or not last_error
+                limit == attempt_timeout or not last_error
             ):  # an attempt that was cut short is less informative than the previous one
                 last_error = f"no answer within {limit:.3g} seconds"
         else:
             return
         await asyncio.sleep(min(pause, max(0.0, deadline - time.monotonic())))
-    raise StillAwayError(last_error or "no attempt was made")
+    raise HostNotReadyError(last_error or "no attempt was made")

@@ -50,7 +50,7 @@ def options_in(table: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     return _host_side.options_of(table)
 
 
-def validated(
+def validate_args(
     table: Mapping[str, Any], args: Mapping[str, Any], dynamic: Callable[[Any], bool] | None = None
 ) -> ValidationResult:
     """Check `args` against a table.

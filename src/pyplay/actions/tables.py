@@ -84,12 +84,12 @@ def _value_check(option: Mapping[str, Any]) -> str:
     return "int" if kind == "int" else ""
 
 
-def read_table(path: str | Path, *, ours: bool = True) -> dict[str, Any] | None:
-    """Return the literal OPTIONS of a file, or None if it has none. `ours` means that it is part of pyplay."""
+def read_table(path: str | Path, *, builtin: bool = True) -> dict[str, Any] | None:
+    """Return the literal OPTIONS of a file, or None if it has none. `builtin` is whether pyplay ships the file."""
     try:
         with outside.open_bytes(path) as file:
             source = file.read()
-        if not ours:
+        if not builtin:
             import ast  # noqa: PLC0415  # only for third-party modules
 
             return find_options(ast.parse(source)) if find_style(path, source) == "pyplay" else None
@@ -157,7 +157,7 @@ class OptionTables:
         """Return the table of an action, of a module, or of both combined."""
         key = ("" if action_spec is None else short, None if file is None else file.place)
         if key not in self._by_file:
-            spec = None if file is None else read_table(file.place, ours=file.builtin)
+            spec = None if file is None else read_table(file.place, builtin=file.builtin)
             if action_spec is not None and (file is None or spec is not None):
                 spec = action_spec if spec is None else _merge_tables(action_spec, spec)
             self._by_file[key] = None if spec is None else OptionTable.of(spec)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options
-from pyplay.actions.reconnect import StillAwayError, wait_until
+from pyplay.actions.reconnect import HostNotReadyError, wait_until
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
@@ -41,7 +41,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
         await call.remote.reset(args["connect_timeout"])
         result = await call.remote.module("ping", {"data": "pong"}, check_mode=False)
         if result.get("ping") != "pong":
-            raise StillAwayError(str(result.get("msg") or "ping test failed"))
+            raise HostNotReadyError(str(result.get("msg") or "ping test failed"))
 
     await asyncio.sleep(args["delay"])
     try:
@@ -49,9 +49,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
             attempt,
             seconds=args["timeout"],
             pause=args["sleep"],
-            each=args["connect_timeout"] + _RUNNER_START_SECONDS,
+            attempt_timeout=args["connect_timeout"] + _RUNNER_START_SECONDS,
         )
-    except StillAwayError as error:
+    except HostNotReadyError as error:
         elapsed = int(time.monotonic() - started)
         raise ActionFailed(f"timed out waiting for ping module test: {error}", elapsed=elapsed) from error
     return {"elapsed": int(time.monotonic() - started)}

@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ASKS
+from pyplay.actions.base import REQUEST_KEY
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -41,10 +41,10 @@ class InventoryChanges:
 
     def take_item(self, item: ItemResult) -> ItemResult:
         """Apply the change that a loop item requests, if any, and return the item with its outcome."""
-        if item.retry or item.result.get(ASKS) not in _KEYS:
+        if item.retry or item.result.get(REQUEST_KEY) not in _KEYS:
             return item
         asked = dict(item.result)
-        if asked[ASKS] == "add_host":
+        if asked[REQUEST_KEY] == "add_host":
             verdict = _verdict(self.add_host, asked["add_host"])
         else:
             verdict = _verdict(self.add_group, item.host, asked)

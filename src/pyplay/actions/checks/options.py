@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.spec import validated
+from pyplay.actions.spec import validate_args
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.playbook.arguments import RAW, VARIABLE
@@ -57,7 +57,7 @@ def option_diagnostics(task: Task, table: OptionTable) -> list[Diagnostic]:
         name for name in args if name not in names and name not in (RAW, VARIABLE) and not is_unknown(name)
     ]
     diagnostics = list(_unknown_option_diagnostics(task, table, unknown_names))
-    faults = validated(table.spec, known_args, is_unknown).faults
+    faults = validate_args(table.spec, known_args, is_unknown).faults
     # A required option is probably misspelled. Do not also report it as missing.
     if any(fault.help.startswith(("did you mean", "write:")) for fault in diagnostics):
         may_get_more = True

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.checks.options import is_unknown, item_with_origin
 from pyplay.actions.local.validate_argument_spec import options_of
-from pyplay.actions.spec import names_in, validated
+from pyplay.actions.spec import names_in, validate_args
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
@@ -49,7 +49,7 @@ def role_diagnostics(
         aliases = [alias for alias, canonical in names.items() if canonical == name]
         if option.get("required") and source_of.keys().isdisjoint(aliases) and not all(map(is_missing, aliases)):
             values[name] = _UNKNOWN_VALUE
-    for fault in validated({"options": options}, values, is_unknown).faults:
+    for fault in validate_args({"options": options}, values, is_unknown).faults:
         source = source_of.get(next(iter(_PATH_PART.findall(fault.option)), ""), {})
         is_final = not source or source is role.params or source is extra_vars
         yield _diagnostic(fault, task, role, source), not is_final

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ASKS, ActionRefused
+from pyplay.actions.base import REQUEST_KEY, ActionRefused
 from pyplay.actions.options import Options, strings
 from pyplay.source.shapes import is_scope_name
 
@@ -57,7 +57,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     groups = [group for key in _GROUP_OPTIONS for group in strings(args, key)]
     return {
         "changed": True,
-        ASKS: "add_host",
+        REQUEST_KEY: "add_host",
         "add_host": {"host_name": name, "groups": list(dict.fromkeys(groups)), "host_vars": variables},
     }
 

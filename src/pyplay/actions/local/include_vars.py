@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.actions.base import HIDES, ActionFailed, ActionRefused
+from pyplay.actions.base import NO_LOG_KEY, ActionFailed, ActionRefused
 from pyplay.actions.files import search
 from pyplay.actions.options import Options, boolean, integer, strings, text
 from pyplay.actions.spec import names_in, options_in
@@ -101,7 +101,11 @@ async def run(call: ActionCall) -> dict[str, Any]:
         raise _failure(error.msg, files_read) from error
     except AuthorError as error:
         raise _parse_failure(error.diagnostics[0], files_read) from error
-    return {"ansible_facts": variables, "ansible_included_var_files": files_read.paths, HIDES: files_read.encrypted}
+    return {
+        "ansible_facts": variables,
+        "ansible_included_var_files": files_read.paths,
+        NO_LOG_KEY: files_read.encrypted,
+    }
 
 
 def _check_names(args: Mapping[str, Any]) -> None:
@@ -162,7 +166,7 @@ def _find_path(call: ActionCall, name: str, message_prefix: str = "") -> str:
 
 def _failure(message: str, files_read: _FilesRead | None = None) -> ActionFailed:
     paths, encrypted = (files_read.paths, files_read.encrypted) if files_read else ([], False)
-    details: dict[str, Any] = {"ansible_facts": {}, "ansible_included_var_files": list(paths), HIDES: encrypted}
+    details: dict[str, Any] = {"ansible_facts": {}, "ansible_included_var_files": list(paths), NO_LOG_KEY: encrypted}
     return ActionFailed(message, message=message, **details)
 
 

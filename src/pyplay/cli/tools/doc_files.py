@@ -60,7 +60,7 @@ class DocFiles:
         if kind == "action" and not describes_itself(path):  # the module of the same name has the documentation
             modules = (path.parent.with_name(folder) / path.name for folder in ("modules", "library"))
             path = next((module for module in modules if module.is_file()), path)
-        table = read_table(path, ours=False) if kind == "module" else None
+        table = read_table(path, builtin=False) if kind == "module" else None
         if table is not None:
             return module_entry(name, path, table, options_in(table))
         return foreign_entry(name, kind, path, self._fragment)

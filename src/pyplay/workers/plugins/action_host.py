@@ -7,7 +7,7 @@ from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.actions.base import ASKS, ActionCall, ActionFailed
+from pyplay.actions.base import REQUEST_KEY, ActionCall, ActionFailed
 from pyplay.actions.copy import put_content
 from pyplay.actions.files import Content, read_content
 from pyplay.actions.registry import action_of
@@ -113,11 +113,11 @@ class TaskHost:
         )
         self._sent.clear()
         result = self._step(task, name, lambda: _act(call))
-        if ASKS in result and self.extras:
+        if REQUEST_KEY in result and self.extras:
             raise AnsibleError(
                 "an action plugin can call add_host, group_by or set_stats only once; use a loop on the task"
             )
-        if ASKS in result:
+        if REQUEST_KEY in result:
             self.extras = as_data({key: result[key] for key in result.keys() - {"changed", "failed"}})
         if row.layer is not None and row.layer not in ("facts", traits_of(outer.task.resolved_action).layer):
             self.set_variables(row.layer, result.get("ansible_facts") or {})

@@ -10,7 +10,7 @@ from contextlib import suppress
 from functools import cache
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.actions.base import HIDES, NO_JOB, ActionCall, ActionFailed, ActionRefused
+from pyplay.actions.base import NO_JOB_KEY, NO_LOG_KEY, ActionCall, ActionFailed, ActionRefused
 from pyplay.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
 from pyplay.playbook.action_table import traits_of
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from pyplay.workers.task.remote import TaskRemote
 
 Route = tuple[ConnectionOptions, BecomeOptions | None]
-_FOR_PLUGINS = (HIDES, "_ansible_verbose_always", "_ansible_verbose_override", "_ansible_facts_cacheable")
+_FOR_PLUGINS = (NO_LOG_KEY, "_ansible_verbose_always", "_ansible_verbose_override", "_ansible_facts_cacheable")
 """The private keys allowed in a plugin's result. Others are dropped, because they may come from a host."""
 
 
@@ -67,7 +67,7 @@ class ActionRun:
             await host.close(background.seconds if background else 0)
         if host.ending is not None:
             raise host.ending
-        if printed.tell() and not (self._request.private or result.get(HIDES)):
+        if printed.tell() and not (self._request.private or result.get(NO_LOG_KEY)):
             host.notices["warnings"].append(f"{self._call.task.action} printed: {_shown(printed.getvalue())}")
         return self._completed(result)
 
@@ -162,7 +162,7 @@ class ActionRun:
         """Add the side results of the plugin's calls, even if the plugin did not return them."""
         host, store = self._host, self._call.store
         facts: dict[str, Any] = result.pop("ansible_facts") if is_map(result.get("ansible_facts")) else {}
-        if result.get(HIDES):
+        if result.get(NO_LOG_KEY):
             host.keep_secret([store, facts])
         stored = {name for hosts in store.values() for names in hosts.values() for name in names}
         if facts := {name: value for name, value in facts.items() if name not in stored} | host.facts:
@@ -171,7 +171,7 @@ class ActionRun:
             if notices:
                 result[key] = [*notices, *(each for each in result.get(key, ()) if each not in notices)]
         if self._request.background is not None and not (host.started_job and "ansible_job_id" in result):
-            result[NO_JOB] = True
+            result[NO_JOB_KEY] = True
         return result | host.extras
 
 

@@ -11,7 +11,7 @@ from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ASKS, HIDES, NO_JOB, ActionCall, ActionFailed, ActionRefused, Remote
+from pyplay.actions.base import NO_JOB_KEY, NO_LOG_KEY, REQUEST_KEY, ActionCall, ActionFailed, ActionRefused, Remote
 from pyplay.actions.registry import action_of
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.playbook.action_table import traits_of
@@ -276,7 +276,7 @@ class ItemRun:
                 return result
             if attempts > 1:
                 result["attempts"] = attempt
-            if attempt > 1 and ASKS in result:  # add_host or group_by made its change in the first attempt
+            if attempt > 1 and REQUEST_KEY in result:  # add_host or group_by made its change in the first attempt
                 result["changed"] = False
             done = await self._judge(result)
             if done or attempts == 1:
@@ -452,7 +452,7 @@ class ItemRun:
         if background is None:
             return await action(call)
         answer = await start_job(action(call), background.seconds + START)
-        if not answer.pop(NO_JOB, False) and background.poll and not answer.get("failed"):
+        if not answer.pop(NO_JOB_KEY, False) and background.poll and not answer.get("failed"):
             answer = await wait_for_job(call.remote, answer, background, self._context.sleep, self._report_job)
         return answer
 
@@ -476,7 +476,7 @@ class ItemRun:
 
     def _hide_if_asked(self, answer: dict[str, Any]) -> None:
         """Apply no_log to the item if the action requests it, and remove the request from `answer`."""
-        if answer.pop(HIDES, False):
+        if answer.pop(NO_LOG_KEY, False):
             self._outcome.private = True
 
     def _modes(self, templar: Templar) -> tuple[bool, bool, Background | None]:

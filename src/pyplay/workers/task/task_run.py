@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from contextlib import aclosing, suppress
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from pyplay.actions.base import ASKS
+from pyplay.actions.base import REQUEST_KEY
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.startup.dataclass import replace
 from pyplay.templating.omit import OMIT
@@ -357,9 +357,11 @@ class TaskRun:
 
     def _with_requests(self, finished: TaskResult) -> TaskResult:
         """Return the result with the requests of add_host, group_by and set_stats attached."""
-        asked = [(item.result[ASKS], item.result) for item in self._outcomes if ASKS in item.result]
+        asked = [(item.result[REQUEST_KEY], item.result) for item in self._outcomes if REQUEST_KEY in item.result]
         # These come last, because the controller pairs the requests above with the items' results.
-        asked += [(lost[ASKS], lost) for item in self._outcomes if (lost := item.unjudged) and ASKS in lost]
+        asked += [
+            (lost[REQUEST_KEY], lost) for item in self._outcomes if (lost := item.unjudged) and REQUEST_KEY in lost
+        ]
         if not asked:
             return finished
         keys = ("add_group", "parent_groups")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import NO_JOB, ActionRefused, Remote
+from pyplay.actions.base import NO_JOB_KEY, ActionRefused, Remote
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger.model import ON_DESTROY, Entry, Key
@@ -150,7 +150,7 @@ class RuledItem(RecordedItem):
         entries = self._entries(_managed(seen))
         if ignored and not seen.result.get("failed") and self._exists(_managed(seen), entries):
             if ignoring.covers(ignored, _managed(seen)):
-                seen = how["answer"] = _unchanged(seen, {NO_JOB: True} if self._task.async_seconds else {})
+                seen = how["answer"] = _unchanged(seen, {NO_JOB_KEY: True} if self._task.async_seconds else {})
                 args = ignoring.as_applied(ignored, args, self._applied(entries))
             else:
                 name, args = ignoring.call_without(ignored, name, args, _managed(seen)[0], self._applied(entries))
