@@ -94,7 +94,7 @@ def ppa_line(module):
     return line
 
 
-def fetch_key(module, owner, name):
+def fetch_key(module, owner, name, launchpad="https://launchpad.net/", keyserver="https://keyserver.ubuntu.com/"):
     """Fetch the key that signs a PPA and trust it."""
     import json  # noqa: PLC0415  # needed only for PPAs
 
@@ -103,12 +103,12 @@ def fetch_key(module, owner, name):
     target = "/etc/apt/trusted.gpg.d/%s-%s.asc" % (owner, name)
     if os.path.exists(target):
         return
-    base = "https://launchpad.net/api/1.0/~%s/+archive/%s" % (owner, name)
+    base = "%sapi/1.0/~%s/+archive/%s" % (launchpad, owner, name)
     request = {"validate_certs": module.args["validate_certs"]}
     try:
         data = urls.content(urls.Request(base, headers={"Accept": "application/json"}, **request))
         fingerprint = json.loads(data.decode("utf-8"))["signing_key_fingerprint"]
-        address = "https://keyserver.ubuntu.com/pks/lookup?op=get&options=mr&search=0x" + fingerprint
+        address = keyserver + "pks/lookup?op=get&options=mr&search=0x" + fingerprint
         key = urls.content(urls.Request(address, **request))
     except (urls.RequestFailed, OSError, ValueError, KeyError) as error:
         module.fail("cannot fetch the key of ppa:%s/%s: %s" % (owner, name, error))

@@ -6,6 +6,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from profiled import calls_of
 
 from pyplay.graph import links
 from pyplay.graph.resources import PATH, Use, path_key
@@ -14,12 +15,9 @@ TASK: Any = SimpleNamespace(args={})
 
 
 @pytest.mark.parametrize(("link", "target"), [("/l/{}", "/t/{}"), ("/l", "/t/{}"), ("/l", "~{}")])
-def test_the_work_for_one_use_does_not_grow_with_the_number_of_links(
-    monkeypatch: pytest.MonkeyPatch, link: str, target: str
-) -> None:
-    followed: list[str] = []
-    monkeypatch.setattr(links, "path_key", lambda path: followed.append(path) or path_key(path))
+def test_the_work_for_one_use_does_not_grow_with_the_number_of_links(link: str, target: str) -> None:
     made = [(path_key(link.format(number))[0], target.format(number)) for number in range(2000)]
-    uses = links.through(made, TASK, [Use(path_key("/l/7/file")[0], writes=True, origin=None)])
+    with calls_of(path_key) as followed:
+        uses = links.through(made, TASK, [Use(path_key("/l/7/file")[0], writes=True, origin=None)])
     assert {use.key for use in uses} & {(PATH,), (PATH, "t", "7", "file")}
     assert len(followed) < 100

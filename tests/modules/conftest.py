@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Protocol
 
 import pytest
+from private_system import in_private_system
 
 from pyplay.remote.module_utils.module import call
 
@@ -15,6 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 MODULES = Path(__file__).resolve().parents[2] / "modules"
+SYSTEM_DIRECTORIES = ("/etc", "/run", "/usr/sbin", "/sbin", "/usr/local/etc", "/usr/local/sbin", "/sys/fs")
 
 
 class RunModule(Protocol):
@@ -51,6 +53,20 @@ def module() -> Iterator[RunModule]:
     yield run_module
     os.umask(mask)
     os.chdir(directory)
+
+
+@pytest.fixture
+def private_module(tmp_path: Path) -> RunModule:
+    """Run a module in a private system whose `SYSTEM_DIRECTORIES` are those below `tmp_path`."""
+
+    def run(name: str, /, **args: Any) -> dict[str, Any]:
+        def work() -> dict[str, Any]:
+            os.umask(0o022)
+            return run_module(name, **args)
+
+        return in_private_system(tmp_path, SYSTEM_DIRECTORIES, work)
+
+    return run
 
 
 @pytest.fixture

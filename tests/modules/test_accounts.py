@@ -9,8 +9,6 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from pyplay.remote.module_utils import account_programs, accounts, process
-
 if TYPE_CHECKING:
     from collections.abc import Callable
 
@@ -25,20 +23,18 @@ STAND_INS = Path(__file__).with_name("account_stand_ins.py")
 
 
 @pytest.fixture
+def module(private_module: RunModule) -> RunModule:
+    """Run every module of this file in a private system."""
+    return private_module
+
+
+@pytest.fixture
 def family(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str], Path]:
     """Have the modules find one family's programs and work on files under a directory of the test."""
     (tmp_path / "etc").mkdir()
     (tmp_path / "bin").mkdir()
     monkeypatch.setenv("ACCOUNTS", str(tmp_path))
     monkeypatch.setenv("PATH", str(tmp_path / "bin"))
-    # Patched: these tests simulate the kernel and the /etc of other systems. A module takes only its task's options,
-    # and must not change this machine's accounts.
-    monkeypatch.setattr(process, "SYSTEM_DIRS", ())
-    monkeypatch.setattr(os, "lchown", lambda *_: None)
-    for target, name in ((accounts, "_rows"), (account_programs, "_edit")):
-        real: Any = getattr(target, name)
-        monkeypatch.setattr(target, name, lambda path, *more, real=real: real(str(tmp_path) + path, *more))
-    monkeypatch.setattr(accounts, "may_read_shadow", lambda: True)
 
     def choose(name: str) -> Path:
         for program in FAMILIES[name].split():
@@ -50,6 +46,7 @@ def family(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[str], P
         (tmp_path / "etc" / ("master.passwd" if name == "freebsd" else "shadow")).write_text("")
         if name == "freebsd":
             kernel = os.uname_result(("FreeBSD", "f", "14.1-RELEASE", "FreeBSD", "amd64"))
+            # Patched: Linux cannot report the name of another kernel.
             monkeypatch.setattr(os, "uname", lambda: kernel)
         return tmp_path
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ast
 import copy
-import importlib
 import os
 import shutil
 import stat
@@ -15,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from contract_rows import ELSEWHERE, READERS, ROWS, TREE, Row
+from private_system import in_child
 
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.module import call
@@ -86,9 +86,6 @@ def prepared(load: Callable[[str], Any], tmp_path: Path, monkeypatch: pytest.Mon
             # Patched: system paths and clocks. A module takes only its task's options, and must not change this
             # machine.
             monkeypatch.setattr(getattr(loaded, owner) if owner else loaded, attribute, placed(value, tmp_path))
-        for name, value in row.parts.items():
-            owner, _, attribute = name.rpartition(".")
-            monkeypatch.setattr(importlib.import_module(f"pyplay.remote.module_utils.{owner}"), attribute, value)
         args = {key: placed(value, tmp_path) for key, value in row.args.items()}
 
         def run(*, check: bool = False) -> dict[str, Any]:
@@ -209,17 +206,14 @@ def test_a_path_below_an_unreadable_directory_is_absent_with_a_warning(module: R
 
 def as_nobody(call: Callable[[], object]) -> str:
     """Return what `call` gives, as text, in a process of a user without groups."""
-    out, into = os.pipe()
-    if not os.fork():
+
+    def work() -> str:
         os.setgroups([])
         os.setgid(65534)
         os.setuid(65534)
-        os.write(into, str(call()).encode())
-        os._exit(0)
-    os.close(into)
-    os.wait()
-    with os.fdopen(out, "rb") as stream:
-        return stream.read().decode()
+        return str(call())
+
+    return in_child(work)
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")

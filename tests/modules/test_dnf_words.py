@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from pyplay.remote.module_utils.module import call
 from pyplay.remote.module_utils.packaging import dnf
 
 if TYPE_CHECKING:
@@ -62,12 +63,14 @@ def told(folder: Path, name: str) -> list[str]:
 @pytest.mark.parametrize(("options", "attempts"), [({}, 31), ({"lock_timeout": 3}, 4)])
 @pytest.mark.parametrize("name", PROGRAMS)
 def test_how_long_another_package_manager_is_waited_for(
-    module: RunModule, folder: Path, monkeypatch: pytest.MonkeyPatch, name: str, options: dict[str, Any], attempts: int
+    load: Any, folder: Path, name: str, options: dict[str, Any], attempts: int
 ) -> None:
-    # Patched: a module takes only its task's options, and the default wait is 30 real seconds.
-    monkeypatch.setattr(dnf, "time", Clock())
     play(folder, name, "echo 'cannot take the transaction lock' >&2; exit 1")
-    assert module(name, name=["a"], **options)["failed"] is True
+
+    def run(module: Any) -> Any:
+        return dnf.run(module, dnf.Dnf(module, str(folder / name), name == "dnf5", Clock()))
+
+    assert call(run, load(name).OPTIONS, {"name": ["a"], **options}, name)["failed"] is True
     assert len(told(folder, name)) == attempts
 
 

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from profiled import after_call
 from tests.support.attacker import NOBODY, SECRET
 
 from pyplay.remote.module_utils import directories
@@ -66,10 +67,9 @@ def test_a_public_key_is_not_read_through_a_link(module: RunModule, home: Path, 
 
 
 @pytest.mark.parametrize("replacement", ["own", "../root"])
-def test_a_swapped_new_directory_is_noticed(home: Path, monkeypatch: pytest.MonkeyPatch, replacement: str) -> None:
-    # Patched: a real attacker cannot win the race between two system calls every time.
-    monkeypatch.setattr(os, "mkdir", lambda name, *_, **__: (home / replacement).rename(name))
-    with pytest.raises(OSError, match="another process replaced"):
+def test_a_swapped_new_directory_is_noticed(home: Path, replacement: str) -> None:
+    swap = after_call(os.mkdir, lambda: (home / replacement).rename(home / "new"))
+    with swap, pytest.raises(OSError, match="another process replaced"):
         directories.make_private(str(home / "new"))
 
 

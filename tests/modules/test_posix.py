@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 import pytest
 
-from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.module import call
 
 if TYPE_CHECKING:
@@ -305,9 +304,7 @@ def test_the_mode_of_selinux(run_selinux: RunLoaded, tmp_path: Path) -> None:
     assert run_selinux(state="enforcing", policy="nope")["failed"] is True
 
 
-def test_booleans_of_selinux(
-    module: RunModule, programs: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_booleans_of_selinux(private_module: RunModule, programs: Path, tmp_path: Path) -> None:
     (tmp_path / "store").write_text("off off")
     program(
         programs, "getsebool", '[ $1 = b ] && echo "b --> $(cut -d" " -f1 $STORE)" || { echo unknown >&2; exit 1; }'
@@ -318,9 +315,10 @@ def test_booleans_of_selinux(
         "setsebool",
         'read now kept < $STORE; [ $1 = -P ] && { shift; kept=${1#*=}; }; now=${1#*=}; echo "$now $kept" > $STORE',
     )
-    assert module("seboolean", name="b", state=True)["failed"] is not files.selinux_enabled()
-    # Patched: a test cannot turn on SELinux.
-    monkeypatch.setattr(files, "selinux_enabled", lambda: True)
+    module = private_module
+    assert module("seboolean", name="b", state=True)["failed"] is True
+    (tmp_path / "sys/fs/selinux").mkdir()
+    (tmp_path / "sys/fs/selinux/enforce").write_text("1")
     given = {"name": "b", "state": True}
     assert module("seboolean", check=True, **given)["changed"] is True
     assert module("seboolean", **given) == {"changed": True, "name": "b", "state": True, "persistent": False}

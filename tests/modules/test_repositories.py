@@ -8,8 +8,9 @@ import subprocess
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from private_system import in_private_system
+from tls_site import TlsSite, certificate, serving
 
-from pyplay.remote.module_utils import urls
 from pyplay.remote.module_utils.module import Module, call
 
 if TYPE_CHECKING:
@@ -326,37 +327,39 @@ def test_rules_that_make_no_sense(module: RunModule, options: dict[str, Any]) ->
 
 @pytest.mark.parametrize(("options", "attempts"), [({}, 5), ({"update_cache_retries": 2}, 2)])
 def test_how_often_lists_are_fetched(
-    load: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, options: dict[str, Any], attempts: int
+    private_module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, options: dict[str, Any], attempts: int
 ) -> None:
     (tmp_path / "apt-get").write_text(f"#!/bin/sh\necho >> {tmp_path}/log\nexit 100\n")
     (tmp_path / "apt-get").chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
-    loaded = load("apt_repository")
-    (tmp_path / "sources").mkdir()
-    # Patched: the module has no options for /etc/apt or for Launchpad's address, and tests must touch neither.
-    monkeypatch.setattr(loaded, "DIRECTORY", str(tmp_path / "sources"))
-    args = {"repo": "deb http://h/ s main", "update_cache_retry_max_delay": 0, **options}
-    result = call(loaded.run, loaded.OPTIONS, args, "apt_repository")
+    sources = tmp_path / "etc/apt/sources.list.d"
+    sources.mkdir(parents=True)
+    result = private_module("apt_repository", repo="deb http://h/ s main", update_cache_retry_max_delay=0, **options)
     assert result["failed"] is True
     assert (tmp_path / "log").read_text() == attempts * "\n"
-    assert list((tmp_path / "sources").iterdir()) == []
+    assert list(sources.iterdir()) == []
 
 
-@pytest.mark.parametrize("wanted", [True, False])
+@pytest.mark.parametrize("validate", [True, False])
+@pytest.mark.parametrize("untrusted", ["launchpad", "keyserver"])
 def test_certificates_are_validated_when_fetching_a_ppa_key(
-    load: Any, monkeypatch: pytest.MonkeyPatch, *, wanted: bool
+    load: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, untrusted: str, *, validate: bool
 ) -> None:
+    monkeypatch.setenv("no_proxy", "*")
     loaded = load("apt_repository")
-    asked: list[bool] = []
+    key = tmp_path / "etc/apt/trusted.gpg.d/owner-name.asc"
+    key.parent.mkdir(parents=True)
+    with serving(TlsSite(None)) as plain, serving(TlsSite(*certificate(tmp_path))) as self_signed:
+        sites = {"launchpad": plain, "keyserver": plain, untrusted: self_signed}
+        sites["launchpad"].json("/api/1.0/~owner/+archive/name", '{"signing_key_fingerprint": "F"}')
+        sites["keyserver"].json("/pks/lookup?op=get&options=mr&search=0xF", "the key")
+        addresses = {name: site.base.replace("localhost", "127.0.0.1") for name, site in sites.items()}
 
-    def content(request: urls.Request) -> bytes:
-        asked.append(request.validate_certs)
-        return b'{"signing_key_fingerprint": "F"}'
+        def run(module: Module) -> dict[str, Any]:
+            loaded.fetch_key(module, "owner", "name", **addresses)
+            return {}
 
-    # Patched: the module has no options for Launchpad's address or for /etc/apt.
-    monkeypatch.setattr(urls, "content", content)
-    monkeypatch.setattr(loaded.files, "replace_content", lambda *_what: None)
-    options = {"repo": "ppa:nobody/nowhere", "codename": "s", "update_cache": False, "validate_certs": wanted}
-    module = Module("apt_repository", loaded.OPTIONS, options)
-    loaded.fetch_key(module, "nobody", "nowhere-at-all")
-    assert asked == [wanted, wanted]
+        args = {"repo": "ppa:owner/name", "validate_certs": validate}
+        result = in_private_system(tmp_path, ["/etc"], lambda: call(run, loaded.OPTIONS, args, "apt_repository"))
+    assert ("certificate" in result.get("msg", "").lower()) is validate, result
+    assert not key.exists() if validate else key.read_text() == "the key"

@@ -5,14 +5,12 @@ from __future__ import annotations
 import os
 import socket
 import subprocess
-import time
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from private_system import in_private_system
 
-from pyplay.remote.module_utils import files, process
-from pyplay.remote.module_utils.facts.root import Root
-from pyplay.remote.module_utils.module import Module
+from pyplay.remote.module_utils.module import call
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -81,24 +79,19 @@ STEPS: list[tuple[dict[str, Any], bool]] = [
 
 
 @pytest.fixture
+def module(private_module: RunModule) -> RunModule:
+    """Run every module of this file in a private system."""
+    return private_module
+
+
+@pytest.fixture
 def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., Path]:
-    """Have modules see files of a directory as those of the host, and find no programs but those given."""
+    """Return a function that creates the files and programs of the private system."""
     (tmp_path / "bin").mkdir()
     monkeypatch.setenv("STORE", str(tmp_path))
     monkeypatch.setenv("PATH", f"{tmp_path}/bin:/bin")
-    # Patched: these tests simulate the kernel, the /etc and the clock of other systems. A module takes only its task's
-    # options, and must not change this machine's name or services.
-    monkeypatch.setattr(process, "SYSTEM_DIRS", ())
-    for name in ("exists", "lexists", "isdir"):
-        real: Any = getattr(os.path, name)
 
-        def there(path: Any, real: Any = real) -> bool:
-            ours = str(path).startswith(("/etc/", "/run/", "/sbin/", "/usr/local/etc/"))
-            return real(str(tmp_path) + str(path)) if ours else real(path)
-
-        monkeypatch.setattr(os.path, name, there)
-
-    def build(present: list[str], programs: dict[str, str], system: str = "Linux", node: str = "old") -> Path:
+    def build(present: list[str], programs: dict[str, str], system: str = "Linux") -> Path:
         for name in present:
             path = tmp_path / name
             path.parent.mkdir(parents=True, exist_ok=True)
@@ -107,8 +100,10 @@ def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., Path]
             path = tmp_path / "bin" / name
             path.write_text(f'#!/bin/sh\necho {name} "$@" >> $STORE/log\n{text}')
             path.chmod(0o755)
-        kernel = os.uname_result((system, node, "1", "1", "x86_64"))
-        monkeypatch.setattr(os, "uname", lambda: kernel)
+        if system != "Linux":
+            # Patched: Linux cannot report the name of another kernel.
+            uname = os.uname
+            monkeypatch.setattr(os, "uname", lambda: os.uname_result((system, *uname()[1:])))
         return tmp_path
 
     return build
@@ -185,7 +180,7 @@ NAMES: list[tuple[str, dict[str, str], str, str, str]] = [
 
 @pytest.mark.parametrize(("family", "given", "system", "kept", "text"), NAMES, ids=[row[0] for row in NAMES])
 def test_where_a_host_keeps_its_name(
-    load: Any, host: Callable[..., Path], monkeypatch: pytest.MonkeyPatch,
+    load: Any, host: Callable[..., Path],
     family: str, given: dict[str, str], system: str, kept: str, text: str,
 ) -> None:  # fmt: skip
     top = host([], {}, system)
@@ -193,26 +188,13 @@ def test_where_a_host_keeps_its_name(
         (top / name).parent.mkdir(parents=True, exist_ok=True)
         (top / name).write_text(content)
     hostname = load("hostname")
-    kernel = os.uname()
-    # Patched: the module has no option for another root, and must not rename this machine.
-    monkeypatch.setattr(hostname, "Root", lambda: Root(str(top), kernel))
-    original, real = files.Original, files.replace_content
-    monkeypatch.setattr(files, "Original", lambda path: original(str(top) + path))
-    monkeypatch.setattr(files, "replace_content", lambda path, data, **how: real(str(top) + path, data, **how))
-    now: list[str] = []
-    monkeypatch.setattr(socket, "sethostname", now.append)
-    from pyplay.remote.module_utils.module import call  # noqa: PLC0415  # as the fixture `module` does
 
-    def run(*, check: bool) -> dict[str, Any]:
-        return call(hostname.run, hostname.OPTIONS, {"name": "new", "_ansible_check_mode": check}, "hostname")
+    def run(*, check: bool) -> tuple[bool, str, str]:
+        result = call(hostname.run, hostname.OPTIONS, {"name": "new", "_ansible_check_mode": check}, "hostname")
+        return result["changed"], (top / kept).read_text(), socket.gethostname()
 
-    assert run(check=True)["changed"] is True
-    assert ((top / kept).read_text(), now) == (given[kept], [])
-    assert run(check=False)["changed"] is True
-    assert ((top / kept).read_text(), now) == (text, ["new"])
-    host([], {}, system, "new")
-    kernel = os.uname()
-    assert run(check=False)["changed"] is False, family
+    runs = in_private_system(top, ["/etc", "/run"], lambda: [run(check=check) for check in (True, False, False)])
+    assert runs == [(True, given[kept], "old"), (True, text, "new"), (False, text, "new")], family
 
 
 def test_a_host_with_systemd_asks_hostnamectl(module: RunModule, host: Callable[..., Path]) -> None:
@@ -225,32 +207,22 @@ def test_a_host_with_systemd_asks_hostnamectl(module: RunModule, host: Callable[
 INIT_SCRIPT = """case $2 in
 status) [ -e $STORE/$1.up ] && exit 0; exit 3;;
 start) : > $STORE/$1.up;;
-stop) rm $STORE/$1.up;;
+stop) mv $STORE/$1.up $STORE/$1.down; touch $STORE/$1.down;;
 esac
 """
 
 
 @pytest.fixture
-def naps(monkeypatch: pytest.MonkeyPatch) -> list[float]:
-    """Return the seconds that modules meant to sleep."""
-    taken: list[float] = []
-    # Patched: a module takes only its task's options, so no clock can be passed in.
-    monkeypatch.setattr(time, "sleep", taken.append)
-    return taken
+def scripted(host: Callable[..., Path]) -> Callable[..., Path]:
+    """Make a host with the init script `web`, which passes its arguments to the program `service`."""
 
+    def build(*more: str, **programs: str) -> Path:
+        top = host(["etc/init.d/web", *more], {"service": INIT_SCRIPT, **programs})
+        (top / "etc/init.d/web").write_text('#!/bin/sh\nexec service web "$@"\n')
+        (top / "etc/init.d/web").chmod(0o755)
+        return top
 
-@pytest.fixture
-def scripted(host: Callable[..., Path], monkeypatch: pytest.MonkeyPatch) -> Callable[..., Path]:
-    """Make a host with an init script: the program `service`, which is run in the place of the script, too."""
-    real: Any = Module.run_command
-
-    def run_command(module: Module, argv: list[str], **how: Any) -> tuple[int, str, str]:
-        words = [[word] if word != "/etc/init.d/web" else ["service", "web"] for word in argv]
-        return real(module, [word for each in words for word in each], **how)
-
-    # Patched: the module runs /etc/init.d/web by its absolute path, and tests must not write there.
-    monkeypatch.setattr(Module, "run_command", run_command)
-    return lambda *more, **programs: host(["etc/init.d/web", *more], {"service": INIT_SCRIPT, **programs})
+    return build
 
 
 def lines_of(top: Path) -> list[str]:
@@ -271,13 +243,14 @@ def test_a_pattern_in_the_process_list_shows_that_a_service_runs(
     assert lines_of(top) == ["service web start"]
 
 
-@pytest.mark.parametrize("name", ["service", "sysvinit"])
+@pytest.mark.parametrize(("name", "seconds"), [("service", 1), ("sysvinit", 2)])  # one more than the default
 def test_a_restart_sleeps_between_stop_and_start(
-    module: RunModule, scripted: Callable[..., Path], naps: list[float], name: str
+    module: RunModule, scripted: Callable[..., Path], name: str, seconds: int
 ) -> None:
     top = scripted("web.up")
-    assert module(name, name="web", state="restarted", sleep=7)["changed"] is True
-    assert (lines_of(top), naps) == (["service web stop", "service web start"], [7])
+    assert module(name, name="web", state="restarted", sleep=seconds)["changed"] is True
+    assert lines_of(top) == ["service web stop", "service web start"]
+    assert (top / "web.up").stat().st_mtime - (top / "web.down").stat().st_mtime > seconds - 0.05
 
 
 def test_arguments_for_a_script(module: RunModule, scripted: Callable[..., Path]) -> None:
@@ -289,7 +262,7 @@ def test_arguments_for_a_script(module: RunModule, scripted: Callable[..., Path]
 def test_a_script_may_get_a_session_of_its_own(module: RunModule, scripted: Callable[..., Path]) -> None:
     top = scripted(setsid="")
     assert module("sysvinit", name="web", state="started", daemonize=True)["changed"] is True
-    assert lines_of(top) == ["setsid -f service web start"]
+    assert lines_of(top) == ["setsid -f /etc/init.d/web start"]
 
 
 @pytest.mark.parametrize(("given", "level"), [({}, "default"), ({"runlevel": "boot"}, "boot")])

@@ -7,8 +7,7 @@ import socket
 from typing import TYPE_CHECKING, Any
 
 import pytest
-
-from pyplay.remote.module_utils.module import call
+from profiled import calls_of
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -312,22 +311,17 @@ def test_two_package_managers(module: RunModule, programs: Path, strategy: str, 
     assert [entry["source"] for entry in packages["p"]] == sources
 
 
-@pytest.mark.parametrize(("options", "patience"), [({}, 5), ({"connect_timeout": 2}, 2)])
-def test_how_long_a_port_may_take_to_answer(
-    load: Any, monkeypatch: pytest.MonkeyPatch, options: dict[str, Any], patience: int
-) -> None:
-    loaded = load("wait_for")
-    asked: list[float] = []
-    near, far = socket.socketpair()
+@pytest.mark.parametrize(("options", "timeout"), [({}, 5), ({"connect_timeout": 2}, 2)])
+def test_how_long_a_port_may_take_to_answer(module: RunModule, options: dict[str, Any], timeout: int) -> None:
+    watch = calls_of(socket.create_connection, lambda arguments: arguments["timeout"])
+    with socket.create_server(("127.0.0.1", 0)) as server, watch as timeouts:
+        result = module("wait_for", port=server.getsockname()[1], timeout=60, **options)
+    assert (result["state"], timeouts) == ("started", [timeout])
 
-    def connect(_address: Any, seconds: float) -> socket.socket:
-        asked.append(seconds)
-        if len(asked) == 1:
-            raise TimeoutError
-        return near
 
-    # Patched: a real server cannot see the timeout of its client, and waiting for it takes seconds.
-    monkeypatch.setattr(loaded.socket, "create_connection", connect)
-    with near, far:
-        result = call(loaded.run, loaded.OPTIONS, {"port": 80, "timeout": 60, "sleep": 0, **options}, "wait_for")
-    assert (result["state"], asked) == ("started", [patience, patience])
+def test_a_port_that_times_out_is_tried_again(module: RunModule) -> None:
+    with socket.create_server(("127.0.0.1", 0), backlog=0) as server, socket.create_connection(server.getsockname()):
+        # The queue of the server is full, so the first attempt gets no answer. It is emptied before the second.
+        with calls_of(socket.create_connection, lambda _: attempts and server.accept()[0].close()) as attempts:
+            result = module("wait_for", port=server.getsockname()[1], timeout=60, connect_timeout=1, sleep=0)
+        assert (result["state"], len(attempts)) == ("started", 2)

@@ -6,28 +6,30 @@ import errno
 import os
 import signal
 import time
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from profiled import calls_of
 
 from pyplay.remote.module_utils import commands, process, spawn
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
     from pathlib import Path
 
 
 @pytest.fixture(params=["posix_spawn", "subprocess"])
-def run(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Callable[..., tuple[Any, Any, Any]]:
-    """Return what runs a program, in both ways."""
+def run(request: pytest.FixtureRequest) -> Iterator[Callable[..., tuple[Any, Any, Any]]]:
+    """Yield a function that runs a program, once for each way to start it."""
     if request.param == "subprocess":
-        # Patched: the C library decides which way is taken, and a machine has only one.
-        monkeypatch.setattr(spawn, "_can_use_posix_spawn", lambda: False)
-    elif not spawn._can_use_posix_spawn():
+        yield partial(process.run, started=lambda _: None)  # only `subprocess` has the object that `started` gets
+        return
+    if not spawn._can_use_posix_spawn():
         pytest.skip("no such C library")
-    else:
-        monkeypatch.setattr(spawn, "start_with_subprocess", None)
-    return process.run
+    with calls_of(spawn.start_with_subprocess) as calls:
+        yield process.run
+    assert not calls
 
 
 def script(folder: Path, text: str, mode: int = 0o755, name: str = "tool") -> Path:

@@ -143,7 +143,7 @@ def test_empty_frames_count_as_output(tmp_path: Path) -> None:
         call_it(tmp_path, "called()\nwhile True: out(frame(OUT, 1))", limits=SessionLimits(output=10_000))
 
 
-def test_a_stream_of_empty_pieces_ends(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("pyplay.shipping.session.MAX_TINY_PIECES", 100)
+def test_a_stream_of_empty_pieces_ends(tmp_path: Path) -> None:
+    limits = SessionLimits(tiny_pieces=100)
     with pytest.raises(RunnerError, match="STREAM of call 1"):
-        call_it(tmp_path, "called()\nwhile True: out(frame(STREAM, 1))", sink=lambda _: None)
+        call_it(tmp_path, "called()\nwhile True: out(frame(STREAM, 1))", limits=limits, sink=lambda _: None)

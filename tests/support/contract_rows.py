@@ -27,7 +27,7 @@ printf 'one\\n' > parts/1; printf 'two\\n' > parts/2
 class Row:
     """One call of a module: `prepare` is a shell script run in the tree, `programs` come first on PATH.
 
-    `constants` are set in the module's file, `parts` in modules of `module_utils` ("files.selinux_enabled");
+    `constants` are set in the module's file;
     `needs` are programs without which it is skipped; `skips`: check mode skips the module, as the table declares.
     """
 
@@ -37,7 +37,6 @@ class Row:
     prepare: str = ""
     programs: Mapping[str, str] = field(default_factory=dict[str, str])
     constants: Mapping[str, Any] = field(default_factory=dict[str, Any])
-    parts: Mapping[str, Any] = field(default_factory=dict[str, Any])
     needs: tuple[str, ...] = ()
     skips: bool = False
 
@@ -359,10 +358,9 @@ SYSTEM = [
     Row(
         "seboolean",
         "a boolean",
-        {"name": "b", "state": True},
+        {"name": "b", "state": True, "ignore_selinux_state": True},
         "echo off > boolean",
         SEBOOLEAN,
-        parts={"files.selinux_enabled": lambda: True},
     ),
     Row(
         "selinux",

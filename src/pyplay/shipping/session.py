@@ -27,7 +27,6 @@ SPARE = 16  # blob requests allowed beyond two per offered blob
 EAGER = 1 << 16
 MAX_OUTPUT = 1 << 28
 MIN_FRAME_COST = 64  # bytes that a frame of output counts for: keeping an empty one takes memory, too
-MAX_TINY_PIECES = 100_000  # per call; a file in /proc may be read in short pieces
 MAX_ERRORS = 1 << 24  # bytes that a Runner may write to standard error, which is only for fatal errors
 
 Blob = bytes | str  # content, or the path of a local file
@@ -40,6 +39,7 @@ class SessionLimits:
     heartbeat: float = 30.0  # seconds of silence after which each side gives up on the other
     grace: float = 30.0  # seconds that the Runner gives running modules to end
     output: int = MAX_OUTPUT  # bytes per call
+    tiny_pieces: int = 100_000  # per call; a file in /proc may be read in short pieces
 
 
 LIMITS = SessionLimits()
@@ -384,7 +384,7 @@ class RunnerSession:
     def _stream(self, call: _Call, sink: Callable[[bytes], None], frame: Frame) -> None:
         """Pass on a piece of a file. Raises RunnerError for endless tiny pieces, which a full disk would never stop."""
         call.small += len(frame.body) < MIN_FRAME_COST
-        if call.small > MAX_TINY_PIECES:
+        if call.small > self._limits.tiny_pieces:
             raise _unasked(frame)
         call.streamed += len(frame.body)
         sink(frame.body)

@@ -11,12 +11,14 @@ import pytest
 from asyncssh import auth
 from embedded_hosts import EmbeddedHost
 from hosts import drive, embedded, ssh_options
+from profiled import calls_of
+from waiting import wait_until
 
 from pyplay.connection.ssh.tickets import has_gssapi
 from pyplay.diagnostics.errors import HostUnreachable
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Mapping
     from pathlib import Path
 
 SIGNED, ASKED, NONE = ("publickey", True), ("publickey", False), ("none", False)
@@ -25,18 +27,14 @@ Requests = list[tuple[str, bool]]
 
 
 @pytest.fixture
-def requests(monkeypatch: pytest.MonkeyPatch) -> Requests:
-    """Return what clients ask servers for, as it happens: the method, and whether the request is signed."""
-    told: Requests = []
-    send = asyncssh.SSHClientConnection.send_userauth_request
+def requests() -> Iterator[Requests]:
+    """Yield the login requests that clients send: the method, and whether the request is signed."""
 
-    async def spy(self: Any, method: bytes, *args: bytes, key: Any = None, trivial: bool = True) -> None:
-        told.append((method.decode().removesuffix("-hostbound-v00@openssh.com"), key is not None))
-        await send(self, method, *args, key=key, trivial=trivial)
+    def read(arguments: Mapping[str, Any]) -> tuple[str, bool]:
+        return arguments["method"].decode().removesuffix("-hostbound-v00@openssh.com"), arguments["key"] is not None
 
-    # Patched: asyncssh has no public way to watch login requests, or to accept `none` after a refusal.
-    monkeypatch.setattr(asyncssh.SSHClientConnection, "send_userauth_request", spy)
-    return told
+    with calls_of(asyncssh.SSHClientConnection.send_userauth_request, read) as calls:
+        yield calls
 
 
 @pytest.fixture
@@ -46,6 +44,7 @@ def open_door(monkeypatch: pytest.MonkeyPatch) -> None:
     async def welcome(self: Any, _packet: Any) -> None:
         await self._conn.send_userauth_success()
 
+    # Patched: the server of asyncssh has no public way to accept `none` after a refusal.
     null: Any = getattr(auth, "_server_auth_handlers")[b"none"]  # noqa: B009  # a name of asyncssh's own
     monkeypatch.setattr(null, "supported", classmethod(lambda _cls, _conn: True))
     monkeypatch.setattr(null, "_start", welcome)
@@ -125,10 +124,7 @@ def agent(tmp_path: Path) -> Iterator[str]:
     """Yield the socket of an ssh-agent without keys."""
     path = str(tmp_path / "agent")
     process = subprocess.Popen(["ssh-agent", "-D", "-a", path], stdout=subprocess.DEVNULL)
-    for _ in range(100):
-        if (tmp_path / "agent").exists():
-            break
-        subprocess.run(["sleep", "0.02"], check=True)
+    assert wait_until((tmp_path / "agent").exists)
     yield path
     process.terminate()
     process.wait()

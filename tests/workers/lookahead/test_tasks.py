@@ -15,6 +15,7 @@ from bench import Bench, HostServices, task_of
 from hosts import SharedDiskConnector, builder, call_in_lane, drive, runner
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+from profiled import calls_of
 from waiting import wait_for_age
 
 from pyplay.shipping.session import CallHeld, LanePlace, RunnerSession
@@ -191,22 +192,12 @@ def test_independent_tasks_go_ahead(sent: list[str], tmp_path: Path) -> None:
     assert sent == [f"t{n}" for n in range(1, 20)]
 
 
-def test_few_tasks_are_in_flight_however_many_are_announced(
-    sent: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    most: list[int] = []
-    begun = TaskLookAhead._begun
-
-    def counted(lookahead: Any, *about: Any) -> Any:
-        most.append(len(lookahead._flying) + 1)
-        return begun(lookahead, *about)
-
-    # Patched, only to watch: the number of tasks in flight is not visible from outside.
-    monkeypatch.setattr(TaskLookAhead, "_begun", counted)
+def test_few_tasks_are_in_flight_however_many_are_announced(sent: list[str], tmp_path: Path) -> None:
     told: list[str] = []
     text = "".join(f"- {{name: t{n}, {SAY.format(n=n)}, when: truth}}\n" for n in range(40))
     text += "".join(f"- {{name: s{n}, {SAY.format(n=n)}, when: not truth}}\n" for n in range(FORESIGHT))
-    _, log = both(tmp_path, text, told=told)
+    with calls_of(TaskLookAhead._begun, lambda arguments: len(arguments["self"]._flying) + 1) as most:
+        _, log = both(tmp_path, text, told=told, budget=60)  # the profiler slows everything down
     assert log.split() == [str(n) for n in range(40)]
     assert len(sent) == 39
     assert max(most) == WINDOW
@@ -255,22 +246,17 @@ def test_a_loop_that_must_wait_sends_its_items_when_it_is_due(
     assert sent == ["skips"]
 
 
-def test_the_calls_of_one_task_go_concurrently(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    lanes: list[tuple[str, bool]] = []
-    whole = RunnerSession.send
+def test_the_calls_of_one_task_go_concurrently(tmp_path: Path) -> None:
+    def read(arguments: Mapping[str, Any]) -> tuple[str, bool]:
+        return arguments["call"].module.name, bool(arguments["place"] and arguments["place"].lane)
 
-    def noted(session: Any, call: Any, place: LanePlace | None = None) -> Any:
-        lanes.append((call.module.name, bool(place and place.lane)))
-        return whole(session, call, place)
-
-    # Patched, only to watch: a call's lane is not visible from outside.
-    monkeypatch.setattr(RunnerSession, "send", noted)
     (tmp_path / "tree").mkdir()
     for name in "ab":
         (tmp_path / "tree" / name).write_text(name)
     copy = f"ansible.builtin.copy: {{src: {tmp_path}/tree, dest: '{{{{ work }}}}/x{{{{ item | default() }}}}/'}}"
     last = "{name: c, ansible.builtin.command: 'true'}"
-    both(tmp_path, f"- {{name: a, {copy}}}\n- {{name: b, {copy}, loop: [1, 2]}}\n- {last}\n- {last}\n")
+    with calls_of(RunnerSession.send, read) as lanes:
+        both(tmp_path, f"- {{name: a, {copy}}}\n- {{name: b, {copy}, loop: [1, 2]}}\n- {last}\n- {last}\n")
     assert ("copy", False) in lanes
     assert ("copy", True) not in lanes
     assert ("command", True) in lanes

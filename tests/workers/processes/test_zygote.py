@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import errno
 import os
+import resource
 import select
 import signal
 import socket
@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from private_system import in_child
 from waiting import wait_until
 
 from pyplay.diagnostics.errors import WorkerError
@@ -108,8 +109,11 @@ def buggy(*_: object) -> Any:
     raise ZeroDivisionError("a bug")
 
 
-def no_fork() -> int:
-    raise OSError(errno.EAGAIN, os.strerror(errno.EAGAIN))
+def forbid_processes() -> None:
+    """Make the kernel refuse every fork of this process."""
+    resource.setrlimit(resource.RLIMIT_NPROC, (0, 0))
+    if os.geteuid() == 0:
+        os.setuid(65534)  # the limit does not apply to root
 
 
 def files() -> set[str]:
@@ -156,15 +160,20 @@ def test_a_zygote_that_dies_of_a_bug_reports_it_once(capfd: pytest.CaptureFixtur
     )
 
 
-def test_a_process_that_the_system_refuses_is_not_a_bug(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_process_that_the_system_refuses_is_not_a_bug() -> None:
     before = files()
-    # Patched: the limit on processes does not apply to root, so a real fork cannot be made to fail.
-    zygote = Zygote(lambda: setattr(os, "fork", no_fork), nothing)
+    zygote = Zygote(forbid_processes, nothing)
     zygote.settle([])
     with pytest.raises(WorkerError, match=r"out of system resources.*Resource temporarily unavailable"):
         zygote.fork()
     zygote.close()
-    monkeypatch.setattr(os, "fork", no_fork)
-    with pytest.raises(WorkerError, match=r"out of system resources.*Resource temporarily unavailable"):
-        Zygote(nothing, nothing)
     assert files() <= before
+
+    def start_a_zygote() -> None:
+        forbid_processes()
+        before = files()
+        with pytest.raises(WorkerError, match=r"out of system resources.*Resource temporarily unavailable"):
+            Zygote(nothing, nothing)
+        assert files() <= before
+
+    in_child(start_a_zygote)

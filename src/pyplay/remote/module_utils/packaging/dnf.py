@@ -83,12 +83,13 @@ def _add(transaction: Transaction, section: str, words: list) -> None:
 class Dnf:
     """The program with the task's options. `five`: it is dnf5."""
 
-    def __init__(self, module: object, program: str, five: bool) -> None:
+    def __init__(self, module: object, program: str, five: bool, clock: object = time) -> None:
         """Store the dnf module and the program's path."""
         self.module = module
         self.args = module.args
         self.program = program
         self.five = five
+        self.clock = clock
         self.root = ["--root", self.args["installroot"]] if self.args["installroot"] != "/" else []
 
     def options(self) -> list:
@@ -150,12 +151,12 @@ class Dnf:
 
     def call(self, words: list) -> tuple:
         """Run dnf and return (rc, stdout, stderr); waits up to lock_timeout while another one runs."""
-        limit = time.monotonic() + self.args["lock_timeout"]
+        limit = self.clock.monotonic() + self.args["lock_timeout"]
         while True:
             rc, out, err = self.module.run_command([self.program] + self.options() + words)
-            if rc == 0 or not (rc == 200 or _LOCKED.search(err)) or time.monotonic() >= limit:
+            if rc == 0 or not (rc == 200 or _LOCKED.search(err)) or self.clock.monotonic() >= limit:
                 return rc, out, err
-            time.sleep(1)
+            self.clock.sleep(1)
 
     def rpm(self, words: list) -> tuple:
         """Run rpm on the same root; return (rc, stdout)."""
