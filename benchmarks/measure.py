@@ -9,7 +9,6 @@ import subprocess
 import sys
 import tempfile
 import threading
-import time
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -22,10 +21,9 @@ if TYPE_CHECKING:
 HERE = Path(__file__).parent
 LONGEST = 1800  # seconds a run may take
 LOOK = 0.05  # seconds between samples of the hosts' memory
-SETTLE = 0.4  # seconds until sshd has waited for its children
 
 
-def measure(call: Call, hosts: Hosts, *, big: bool = False, settle: float = SETTLE) -> tuple[dict[str, float], str]:
+def measure(call: Call, hosts: Hosts, *, big: bool = False) -> tuple[dict[str, float], str]:
     """Run a call; return its figures and its output, with `big` the hosts' memory too.
 
     Raises SystemExit if it fails.
@@ -47,7 +45,7 @@ def measure(call: Call, hosts: Hosts, *, big: bool = False, settle: float = SETT
         measured = json.loads(Path(figures.name).read_text())
         if big:
             measured["hosts_peak_mb"] = largest[0]
-    time.sleep(settle)
+    hosts.wait_until_idle()
     measured["hosts_cpu"] = hosts.cpu() - before
     return measured, done.stdout + done.stderr
 

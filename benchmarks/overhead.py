@@ -55,7 +55,7 @@ class Project:
         """Return the figures of the command `name`. Raises SystemExit if it did not do the work."""
         words, is_done = self._commands[name]
         environment = {**self._files, "PYPLAY_LEDGER": "always" if name == "ledger" else "apply"}
-        figures, output = measure(Call([sys.executable, "-m", "pyplay", *words], environment), self._hosts, settle=0.1)
+        figures, output = measure(Call([sys.executable, "-m", "pyplay", *words], environment), self._hosts)
         if not is_done(output):
             raise SystemExit(f"{name}: the work was not done:\n{output[-2000:]}")
         return figures

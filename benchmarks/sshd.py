@@ -89,6 +89,12 @@ class Hosts:
                     peak = max(peak, int(status["VmHWM"].split()[0]))
         return peak / 1024
 
+    def wait_until_idle(self) -> None:
+        """Wait until sshd has reaped its children, so that their CPU time is counted. Gives up after a second."""
+        end = time.monotonic() + 1
+        while _children(self.server) and time.monotonic() < end:
+            time.sleep(0.01)
+
     def cpu(self) -> float:
         """Return the CPU seconds that sshd and everything that it has started have used."""
         return self.account.seconds()

@@ -16,6 +16,7 @@ from typing import Any
 
 import pytest
 from hosts import OLDEST_AND_NEWEST, PYTHONS, builder, drive, local_options, runner, until, write_module
+from waiting import shell_wait
 
 from pyplay.connection.open import Connector
 from pyplay.diagnostics.errors import HostUnreachable, RunnerError
@@ -104,11 +105,10 @@ def test_calls_run_concurrently_and_answer_as_they_end(tmp_path: Path) -> None:
 
 def test_a_call_ends_when_its_child_does_and_what_it_started_lives_on(tmp_path: Path) -> None:
     mark = tmp_path / "daemon"
-    text = HEAD + f"os.system('nohup sh -c \"sleep 3; touch {mark}\" &')\nprint('{{}}')\n"
-    start = time.monotonic()
-    assert run_module(tmp_path, text) == {}
-    assert time.monotonic() - start < 2.5
+    (tmp_path / "daemon.sh").write_text(f"{shell_wait(tmp_path / 'answered')}; touch {mark}")
+    assert run_module(tmp_path, HEAD + f"os.system('nohup sh {tmp_path}/daemon.sh &')\nprint('{{}}')\n") == {}
     assert not mark.exists()
+    (tmp_path / "answered").touch()
     assert drive(until(mark.exists, 6))
 
 

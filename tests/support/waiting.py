@@ -23,6 +23,12 @@ def wait_until(condition: Callable[[], object], seconds: float = 60) -> bool:
     return True
 
 
+def shell_wait(*paths: Path | str) -> str:
+    """Return a shell command that waits until one of `paths` exists, or for about 30 seconds."""
+    exists = " || ".join(f"test -e {path}" for path in paths)
+    return f"for _ in $(seq 1500); do {exists} && break; sleep 0.02; done"
+
+
 def wait_for_age(path: Path, nanoseconds: int) -> None:
     """Wait until the last change of `path` is that old. Unlike its other times, a file's ctime cannot be set."""
     assert wait_until(lambda: time.time_ns() - path.stat().st_ctime_ns > nanoseconds)

@@ -85,7 +85,7 @@ def sshd(lab, options: str) -> Iterator[None]:
     try:
         yield
     finally:
-        lab.exec("h1", "kill $(cat /run/sshd-matrix.pid); sleep 0.1")
+        lab.exec("h1", "p=$(cat /run/sshd-matrix.pid); kill $p; while kill -0 $p; do sleep 0.02; done")
 
 
 @pytest.mark.lab

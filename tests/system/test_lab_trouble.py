@@ -124,9 +124,8 @@ def test_a_connection_lost_between_tasks_is_made_again(lab) -> None:
   gather_facts: false
   tasks:
     - command: echo before
-    - command: "pkill -u deploy -f 'sshd: deploy'"
+    - shell: "pkill -u deploy -f 'sshd: deploy' && while pgrep -u deploy -f 'sshd: deploy'; do sleep 0.05; done"
       delegate_to: h1root
-    - pause: {seconds: 1}
     - command: echo after
 """, inventory=lab.inventory(hosts="h1", extra="[aside]\nh1root ansible_host=198.18.0.11 ansible_user=root"))  # fmt: skip
     assert run.code == 0, run.out

@@ -9,7 +9,7 @@ import sys
 from typing import TYPE_CHECKING
 
 import pytest
-from waiting import wait_until
+from waiting import shell_wait, wait_until
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -60,7 +60,7 @@ def test_a_json_document_is_complete(pyplay: CommandLine, number: signal.Signals
 
 
 def test_an_ignored_signal_stays_ignored(pyplay: CommandLine) -> None:
-    pyplay.write({"site.yml": PLAY.replace("exec sleep 20", "sleep 1")})
+    pyplay.write({"site.yml": PLAY.replace("exec sleep 20", shell_wait("signalled"))})
     with subprocess.Popen(
         [sys.executable, "-m", "pyplay", "site.yml"], cwd=pyplay.root, env=pyplay.environ, stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE, text=True, start_new_session=True,
@@ -68,6 +68,7 @@ def test_an_ignored_signal_stays_ignored(pyplay: CommandLine) -> None:
     ) as process:  # fmt: skip
         assert wait_until((pyplay.root / "reached").exists)
         process.send_signal(signal.SIGHUP)
+        (pyplay.root / "signalled").touch()
         out, _ = process.communicate(timeout=60)
     assert (process.returncode, '"msg": "after"' in out) == (0, True)
 

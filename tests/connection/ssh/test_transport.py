@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 import asyncssh
 import pytest
 from hosts import drive, embedded, ssh_options, ssh_transport
+from waiting import wait_until
 
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.login.config import SshConfigs
@@ -556,10 +557,7 @@ def agent(tmp_path: Path) -> Iterator[str]:
     """Yield the socket of a fresh ssh-agent."""
     path = str(tmp_path / "agent")
     process = subprocess.Popen(["ssh-agent", "-D", "-a", path], stdout=subprocess.DEVNULL)
-    for _ in range(100):
-        if Path(path).exists():
-            break
-        subprocess.run(["sleep", "0.02"], check=True)
+    assert wait_until(Path(path).exists)
     yield path
     process.terminate()
     process.wait()

@@ -240,9 +240,10 @@ def test_a_container_that_stops_between_tasks_is_unreachable_from_then_on(
     (tmp_path / "docker").chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
     bench.variables = {"ansible_connection": "docker"}
-    stop = f"'touch {stopped}; (sleep 0.2; kill -9 -$(cat {group})) >/dev/null 2>&1 &'"
-    wait = "wait_for: {timeout: 1}\n  delegate_to: here\n  vars: {ansible_connection: local}"
-    before, last = bench.run_all(f"- shell: {stop}\n- {wait}\n- ping:")[::2]
+    stop = f"touch {stopped}; p=$(cat {group}); kill -9 -$p; while kill -0 $p; do sleep 0.02; done"
+    locally = "delegate_to: here\n  vars: {ansible_connection: local}\n  timeout: 30"
+    before, stopping, last = bench.run_all(f"- ping:\n- shell: '{stop}'\n  {locally}\n- ping:")
+    assert not stopping.failed
     assert not before.failed
     assert last.unreachable
     assert last.result["msg"].endswith("docker cannot start /bin/sh on the host: web is not running")

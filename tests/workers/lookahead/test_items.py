@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from bench import Bench
 from hosts import SharedDiskConnector, builder, call_in_lane, drive, runner
-from waiting import wait_for_age
+from waiting import shell_wait, wait_for_age
 
 from pyplay.diagnostics.errors import RunnerEnded
 from pyplay.diagnostics.model import Origin
@@ -171,7 +171,7 @@ def test_a_file_that_an_item_writes_on_the_controller_is_seen_by_the_next(tmp_pa
     assert (tmp_path / "4").read_text() == "old 0"
 
 
-def test_when_a_runner_dies_only_the_running_call_fails() -> None:
+def test_when_a_runner_dies_only_the_running_call_fails(tmp_path: Path) -> None:
     async def scene() -> None:
         module = builder().build("ansible.builtin.command")
 
@@ -179,8 +179,9 @@ def test_when_a_runner_dies_only_the_running_call_fails() -> None:
             return call_in_lane(client, module, {"_raw_params": line, "_uses_shell": True}, LanePlace(lane, 0))
 
         async with runner() as client:
-            ends = "sleep 0.1; kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9"
-            calls = [call("true", 1), call(ends, 1), call("true", 1), call("true", 1), call("sleep 9", 2)]
+            ends = f"{shell_wait(tmp_path / 'all-sent')}; kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9"
+            last = f"touch {tmp_path}/all-sent; sleep 9"
+            calls = [call("true", 1), call(ends, 1), call("true", 1), call("true", 1), call(last, 2)]
             answers = await asyncio.gather(*calls, return_exceptions=True)
         assert [type(answer) for answer in answers[1:]] == [RunnerEnded, CallHeld, CallHeld, RunnerEnded]
 

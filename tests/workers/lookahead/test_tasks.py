@@ -16,7 +16,7 @@ from hosts import SharedDiskConnector, builder, call_in_lane, drive, runner
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from profiled import calls_of
-from waiting import wait_for_age
+from waiting import shell_wait, wait_for_age
 
 from pyplay.shipping.session import CallHeld, LanePlace, RunnerSession
 from pyplay.source.settings import load_settings
@@ -40,14 +40,15 @@ if TYPE_CHECKING:
 VOLATILE = ("start", "end", "delta", "exception", "atime", "mtime", "ctime", "inode", "version")
 
 
-def noting(monkeypatch: pytest.MonkeyPatch, turns: Any, name_of: Callable[[Any], str]) -> list[str]:
-    """Return the names of `turns` of which something was sent ahead, as it is."""
+def noting(monkeypatch: pytest.MonkeyPatch, turns: Any, name_of: Callable[[Any], str], marks: Path) -> list[str]:
+    """Return a list that gets the name of each of `turns` that is sent ahead. Each also leaves a file in `marks`."""
     names: list[str] = []
     whole = turns.sent
 
     def noted(turn: Any) -> None:
         if turn.follows is not None:
             names.append(name_of(turn))
+            (marks / f"sent-{names[-1]}").touch()
         whole(turn)
 
     # Patched, only to watch: by design nothing shows what was sent ahead, and a hook would cost time on every task.
@@ -56,15 +57,20 @@ def noting(monkeypatch: pytest.MonkeyPatch, turns: Any, name_of: Callable[[Any],
 
 
 @pytest.fixture
-def sent(monkeypatch: pytest.MonkeyPatch) -> list[str]:
+def sent(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> list[str]:
     """Return the names of tasks that were sent ahead."""
-    return noting(monkeypatch, TaskTurn, lambda turn: turn._task.name)
+    return noting(monkeypatch, TaskTurn, lambda turn: turn._task.name, tmp_path)
 
 
 @pytest.fixture
-def items_sent(monkeypatch: pytest.MonkeyPatch) -> list[str]:
+def items_sent(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> list[str]:
     """Return the names of the tasks of items that were sent ahead of their tasks."""
-    return noting(monkeypatch, TaskItemTurn, lambda turn: turn._turn._task.name)
+    return noting(monkeypatch, TaskItemTurn, lambda turn: turn._turn._task.name, tmp_path)
+
+
+def until_sent(directory: Path, name: str) -> str:
+    """Return a shell command that waits until the task `name` is sent ahead, if `both` runs with look-ahead."""
+    return shell_wait(directory / f"sent-{name}", directory / "sequential")
 
 
 INTERPRETER = {"ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3"}
@@ -169,6 +175,8 @@ def both(
         before()
         work.mkdir()
         log.write_text("")
+        if not ahead:
+            (directory / "sequential").touch()
         bench = Told(str(directory), variables={"log": str(log), "work": str(work), "truth": True})
         bench.base["ansible_connection"] = connection
         bench.settings = load_settings(environ, str(directory))
@@ -176,6 +184,7 @@ def both(
             walk(bench, tasks_of(text), ahead=ahead, told=[] if told is None else told, budget=budget)
         )
         items = [(item.task_id, item.label, item.ignored, lasting(item.result)) for item in bench.emitted]
+        (directory / "sequential").unlink(missing_ok=True)
         found.append(([shown(result) for result in results], log.read_text(), items))
         work.rename(directory / f"done{ahead}-{os.urandom(4).hex()}")
     assert found[0] == found[1]
@@ -222,7 +231,8 @@ def test_loops_go_ahead_among_tasks(sent: list[str], items_sent: list[str], tmp_
 
 
 def test_a_loop_stops_where_the_task_before_it_fails(sent: list[str], items_sent: list[str], tmp_path: Path) -> None:
-    text = "- {name: a, ansible.builtin.command: 'true'}\n- {name: b, ansible.builtin.shell: 'sleep 0.1; false'}\n"
+    text = "- {name: a, ansible.builtin.command: 'true'}\n"
+    text += f"- {{name: b, ansible.builtin.shell: '{until_sent(tmp_path, 'c')}; false'}}\n"
     text += f"- {{name: l, {SAY.format(n='{{ item }}')}, loop: [1, 2, 3]}}\n- {{name: c, {SAY.format(n=4)}}}\n"
     results, log = both(tmp_path, text)
     assert len(results) == 2
@@ -248,7 +258,7 @@ def test_a_loop_that_must_wait_sends_its_items_when_it_is_due(
 
 def test_the_calls_of_one_task_go_concurrently(tmp_path: Path) -> None:
     def read(arguments: Mapping[str, Any]) -> tuple[str, bool]:
-        return arguments["call"].module.name, bool(arguments["place"] and arguments["place"].lane)
+        return arguments["request"].module.name, bool(arguments["place"] and arguments["place"].lane)
 
     (tmp_path / "tree").mkdir()
     for name in "ab":
@@ -293,7 +303,8 @@ def test_nothing_is_sent_ahead_after_items_that_a_new_runner_took(sent: list[str
 def test_items_after_one_that_ended_the_runner_run_in_a_new_one(
     items_sent: list[str], sent: list[str], tmp_path: Path
 ) -> None:
-    ends = "{{ 'sleep 0.4; kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9' if item == 1 else 'true' }}"
+    kill = f"{until_sent(tmp_path, 'b')}; kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9"
+    ends = f"{{{{ '{kill}' if item == 1 else 'true' }}}}"
     text = f"""
 - {{name: l, ansible.builtin.shell: "echo {{{{ item }}}} >> {{{{ log }}}}; {ends}", loop: [0, 1, 2, 3], ignore_errors: true}}
 - {{name: b, {SAY.format(n="b")}}}
@@ -305,7 +316,8 @@ def test_items_after_one_that_ended_the_runner_run_in_a_new_one(
 
 
 def test_nothing_starts_after_a_failure(sent: list[str], tmp_path: Path) -> None:
-    text = "- {name: a, ansible.builtin.command: 'true'}\n- {name: b, ansible.builtin.shell: 'sleep 0.1; false'}\n"
+    text = "- {name: a, ansible.builtin.command: 'true'}\n"
+    text += f"- {{name: b, ansible.builtin.shell: '{until_sent(tmp_path, 't3')}; false'}}\n"
     text += "".join(f"- {{name: t{n}, {SAY.format(n=n)}}}\n" for n in range(4))
     results, log = both(tmp_path, text)
     assert len(results) == 2
@@ -395,7 +407,7 @@ def test_a_local_file_that_a_task_may_write_is_read_in_its_turn(sent: list[str],
 
     text = f"""
 - {{name: a, ansible.builtin.command: 'true'}}
-- {{name: w, ansible.builtin.shell: 'sleep 0.1; echo new > {source}'}}
+- {{name: w, ansible.builtin.shell: '{until_sent(tmp_path, "c")}; echo new > {source}'}}
 - {{name: c, ansible.builtin.copy: {{src: "{source}", dest: "{{{{ work }}}}/there"}}}}
 - {{name: s, ansible.builtin.command: 'cat {{{{ work }}}}/there'}}
 """
@@ -565,11 +577,12 @@ def test_the_runner_bars_calls_after_one_that_failed(tmp_path: Path, ends: str) 
 
         async with runner() as client:
             calls = [
-                call(f"sleep 0.05; {ends}", None, 1),
+                call(f"{shell_wait(tmp_path / 'all-sent')}; {ends}", None, 1),
                 call(f"touch {tmp_path}/a", [], 2),
                 call(f"touch {tmp_path}/b", [], 2),
             ]
-            answers = await asyncio.gather(*calls, return_exceptions=True)
+            release = call_in_lane(client, module, {"_raw_params": f"touch {tmp_path}/all-sent"}, LanePlace(2, 0))
+            *answers, _ = await asyncio.gather(*calls, release, return_exceptions=True)
             held = [isinstance(answer, CallHeld) for answer in answers]
             well = ends == "true"
             assert held == [False, not well, not well]
@@ -590,14 +603,15 @@ def test_an_item_that_failed_bars_the_next_task_and_no_other_item(tmp_path: Path
         changed = [[str(tmp_path), 1, 2, 3]]
         async with runner() as client:
             calls = [
-                call("sleep 0.05", None, 1),
+                call(shell_wait(tmp_path / "all-sent"), None, 1),
                 call("false", [], 2),
                 call(f"touch {tmp_path}/a", [], 2),
                 call(f"touch {tmp_path}/b", changed, 2),  # is not started, and neither are those after it
                 call(f"touch {tmp_path}/c", [], 2),
                 call(f"touch {tmp_path}/d", [], 3),
             ]
-            answers = await asyncio.gather(*calls, return_exceptions=True)
+            release = call_in_lane(client, module, {"_raw_params": f"touch {tmp_path}/all-sent"}, LanePlace(2, 0))
+            *answers, _ = await asyncio.gather(*calls, release, return_exceptions=True)
             assert [isinstance(answer, CallHeld) for answer in answers] == [False, False, False, True, True, True]
             assert [(tmp_path / name).exists() for name in "abcd"] == [True, False, False, False]
 
