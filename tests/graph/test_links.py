@@ -18,6 +18,6 @@ TASK: Any = SimpleNamespace(args={})
 def test_the_work_for_one_use_does_not_grow_with_the_number_of_links(link: str, target: str) -> None:
     made = [(path_key(link.format(number))[0], target.format(number)) for number in range(2000)]
     with calls_of(path_key) as followed:
-        uses = links.through(made, TASK, [Use(path_key("/l/7/file")[0], writes=True, origin=None)])
+        uses = links.follow_links(made, TASK, [Use(path_key("/l/7/file")[0], writes=True, origin=None)])
     assert {use.key for use in uses} & {(PATH,), (PATH, "t", "7", "file")}
     assert len(followed) < 100
