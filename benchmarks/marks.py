@@ -125,7 +125,7 @@ MARKS = (
 
 def table(figures: Figures) -> Iterator[str]:
     """Yield the table of marks. Marks against rivals also show what the floor would reach."""
-    yield "| mark | asked | found | reached | the floor's own |"
+    yield "| mark | target | measured | reached | with the floor |"
     yield "|---|---:|---:|---|---:|"
     for mark in MARKS:
         yield mark.row(figures)

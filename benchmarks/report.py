@@ -32,9 +32,9 @@ def lines(kept: Mapping[str, Any]) -> Iterator[str]:
     machine, versions = kept["machine"], kept.get("versions", {})
     yield f"{machine['cores']} cores, {machine['system']}, Python {machine['python']}; medians; ratios are to pyplay."
     if versions:
-        yield "Rivals: " + ", ".join(f"{name}: {version}" for name, version in versions.items()) + "."
+        yield "Other tools: " + ", ".join(f"{name}: {version}" for name, version in versions.items()) + "."
     yield ""
-    yield "| | who | wall s | first result s | CPU s | hosts' CPU s | peak MB | wall : pyplay | CPU : pyplay |"
+    yield "| | tool | wall s | first result s | CPU s | hosts' CPU s | peak MB | wall : pyplay | CPU : pyplay |"
     yield "|---|---|---:|---:|---:|---:|---:|---:|---:|"
     for name, workload in kept["workloads"].items():
         title = workload["title"]
@@ -59,7 +59,7 @@ def cells(figures: Figures, workload: str, who: str) -> Iterator[str]:
 
 def grown(table: Mapping[str, list[dict[str, float]]]) -> Iterator[str]:
     """Yield the growth table, with the marginal cost at each size."""
-    yield "| growth of | number | wall s | CPU s | CPU ms for each more | peak MB |"
+    yield "| growth of | number | wall s | CPU s | CPU ms per extra unit | peak MB |"
     yield "|---|---:|---:|---:|---:|---:|"
     for kind, rows in table.items():
         for before, row in itertools.pairwise([None, *rows]):

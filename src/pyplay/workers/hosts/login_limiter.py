@@ -22,7 +22,7 @@ FIRST = 2
 """The initial and minimum window size, in hosts."""
 
 MOST = 40
-"""The maximum number of concurrent logins; more are no faster (see docs/performance.md)."""
+"""The maximum number of concurrent logins; more are no faster (see docs/optimizations.md)."""
 
 GROWTH = 2
 """The number of slots that a quick login adds."""
