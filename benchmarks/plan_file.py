@@ -23,7 +23,7 @@ from pyplay.plan.proposal import Proposal, read_proposal, write_proposal
 from pyplay.plan.snapshot.recorder import Recorder
 from pyplay.resources.model import Change, Resource, ResourceId
 from pyplay.source.sealing import Key
-from pyplay.workers.processes.zygote import collect_seldom
+from pyplay.workers.processes.zygote import relax_garbage_collection
 
 RESOURCES = 300
 
@@ -39,7 +39,7 @@ def step(number: int, owner: str) -> Step:
 
 def measure(count: int, own: int) -> None:
     """Print the row for `count` hosts, each with `own` steps that no other host has."""
-    collect_seldom()
+    relax_garbage_collection()
     times, builder, key = [time.process_time()], PlanBuilder(), Key(b"benchmark")
     hosts = [f"host{number}" for number in range(count)]
     builder.add_play("site", hosts)

@@ -400,7 +400,7 @@ class Stage:
         )
         probe = Batch(context, self.play, (), (), found)
         wrapped = [block if isinstance(block, Block) else Block(tasks=self.build.items([block])) for block in blocks]
-        batch = Batch(context, self.play, hosts.split(), select(wrapped, probe.wanted), found)
+        batch = Batch(context, self.play, hosts.split(), select(wrapped, probe.is_selected), found)
         STRATEGIES[strategy](batch).run()
         self.batch = batch
         return batch

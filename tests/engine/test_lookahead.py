@@ -12,7 +12,7 @@ from pyplay.playbook.model import Block
 from pyplay.source.options import RunOptions
 from pyplay.source.settings import Settings
 from pyplay.source.text import Trusted
-from pyplay.workers.lookahead.rules import FORESIGHT, WINDOW, may_be_foreseen
+from pyplay.workers.lookahead.rules import MAX_UPCOMING_TASKS, WINDOW, may_have_early_result
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -108,7 +108,7 @@ def test_announced_tasks_come_next(stages: Any, strategy: str, shape: list[Any],
     for host in {host for work in rounds for host in work.hosts}:
         mine: list[Round] = [work for work in rounds if host in work.hosts]
         for work, following in zip(mine, [*mine[1:], None], strict=True):
-            assert len(work.ahead) <= FORESIGHT
+            assert len(work.ahead) <= MAX_UPCOMING_TASKS
             words = ("skipped",) if work.task_id in work.skip_only else ("ok", "changed", "skipped")
             if work.ahead and told[host, work.task_id] in words:
                 assert following is not None
@@ -132,13 +132,13 @@ def test_a_single_host_learns_which_tasks_follow(stage: Any) -> None:
 
 
 def test_beyond_the_window_only_predictable_tasks_are_announced(stage: Any) -> None:
-    guarded = [stage.build.task(f"g{n}", action="file", when=(Trusted("x"),)) for n in range(2 * FORESIGHT)]
+    guarded = [stage.build.task(f"g{n}", action="file", when=(Trusted("x"),)) for n in range(2 * MAX_UPCOMING_TASKS)]
     stage.run([*plain(stage, "p"), *guarded, *plain(stage, *(f"q{n}" for n in range(2 * WINDOW)))], "a")
     tasks = stage.pool.tasks
     for work in stage.pool.rounds:
-        assert len(work.ahead) <= FORESIGHT
-        assert all(may_be_foreseen(tasks[number]) for number in work.ahead[WINDOW:])
-    assert len(stage.pool.rounds[0].ahead) == FORESIGHT
+        assert len(work.ahead) <= MAX_UPCOMING_TASKS
+        assert all(may_have_early_result(tasks[number]) for number in work.ahead[WINDOW:])
+    assert len(stage.pool.rounds[0].ahead) == MAX_UPCOMING_TASKS
     assert len(stage.pool.rounds[-2 * WINDOW].ahead) == WINDOW
 
 

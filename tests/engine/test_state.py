@@ -89,9 +89,9 @@ def test_a_handler_that_is_not_pending_is_skipped() -> None:
     assert flushing.phase is Phase.HANDLERS
     after, task = states.step(flushing)
     assert task is one
-    after, task = states.step(states.settle(after, one))
+    after, task = states.step(states.remove_pending(after, one))
     assert task is three
-    after, task = states.step(states.settle(after, three))
+    after, task = states.step(states.remove_pending(after, three))
     assert task is T
     assert after.phase is Phase.TASKS
 
@@ -102,9 +102,9 @@ def test_a_failing_handler_fails_the_flush_and_is_no_longer_pending() -> None:
     state, _ = states.step(states.begin([block]))
     flushing = states.flush(states.notify(state, [one, two]), Block(tasks=[one, two]))
     after, _ = states.step(flushing)
-    failed = states.fail(states.settle(after, one))
+    failed = states.fail(states.remove_pending(after, one))
     assert failed.phase is Phase.RESCUE
-    assert failed.owed == {two}
+    assert failed.pending_handlers == {two}
 
 
 @pytest.mark.parametrize(

@@ -110,7 +110,7 @@ def test_edges(tmp_path: Path, tasks: list[str], expected: str) -> None:
     ([RUN + ", depends_on: c", "meta: flush_handlers", RUN], ["Cycle: a → c → b → a"]),
 ])  # fmt: skip
 def test_cycles_show_each_step_with_its_location(tmp_path: Path, tasks: list[str], expected: list[str]) -> None:
-    faults = list(loaded(tmp_path, tasks).survey.faults())
+    faults = list(loaded(tmp_path, tasks).survey.check_dependencies())
     assert [fault.message for fault in faults] == expected
     assert all(sum("site.yml:" in note for note in fault.notes) == fault.message.count("→") for fault in faults)
 

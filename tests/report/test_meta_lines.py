@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import pytest
 
-from pyplay.engine.meta import EACH, ONCE
+from pyplay.engine.meta import BATCH_ACTIONS, HOST_ACTIONS
 from pyplay.report.meta_lines import meta_lines
 
 
-@pytest.mark.parametrize("action", ONCE)
+@pytest.mark.parametrize("action", BATCH_ACTIONS)
 def test_a_global_meta_action_is_reported_once(action: str) -> None:
     (line,) = meta_lines(action, ())
     assert line.startswith("META: ")
 
 
-@pytest.mark.parametrize("action", EACH)
+@pytest.mark.parametrize("action", HOST_ACTIONS)
 def test_a_per_host_meta_action_is_reported_for_each_host(action: str) -> None:
     assert len(meta_lines(action, ["a", "b"])) == 2
 

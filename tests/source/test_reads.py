@@ -23,8 +23,8 @@ from pyplay.source.settings import SETTINGS
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.variables.facts import may_be_injected
 from pyplay.variables.magic import FALLBACKS, HOST_MAGIC, MAGIC
-from pyplay.workers.hosts.connection_options import _OF_PARAMIKO  # pyright: ignore[reportPrivateUsage]
-from pyplay.workers.hosts.option_words import NAMES
+from pyplay.workers.hosts.connection_options import _PARAMIKO_OVERRIDES  # pyright: ignore[reportPrivateUsage]
+from pyplay.workers.hosts.option_sources import CONNECTION_VARIABLES
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -49,13 +49,13 @@ GENERAL = {
     "variables/magic.py": "the other name of the same thing",
     "templating/own_variables.py": "the accessor itself",
     "workers/hosts/connection_options.py": "hands on what its callers name, and the table of paramiko",
-    "workers/hosts/destinations.py": "the names of option_words.NAMES",
+    "workers/hosts/destinations.py": "the names of option_sources.CONNECTION_VARIABLES",
     "workers/hosts/engine_options.py": "the tables of engines",
     "workers/planning/ledger/witness.py": "the answers to private prompts, to seal them",
     "workers/plugins/action_values.py": "what an action plugin reads of `task_vars`",
     "workers/plugins/runtime.py": "ansible_connection and ansible_become_method, to see what their templates read",
     "workers/task/loops.py": "whether a loop's variable hides another",
-    "workers/hosts/option_words.py": "the accessor itself",
+    "workers/hosts/option_sources.py": "the accessor itself",
     "workers/contract/values.py": "the accessor itself",
     "workers/task/remote.py": "the program that the first line of a module names",
 }
@@ -137,8 +137,8 @@ def test_every_read_is_in_the_table(place: str, name: str) -> None:
 
 def option_names() -> Iterator[str]:
     """Yield every variable that is an option of something: of ours, or of Ansible's plugins."""
-    yield from NAMES
-    for names_of_paramiko in _OF_PARAMIKO.values():
+    yield from CONNECTION_VARIABLES
+    for names_of_paramiko in _PARAMIKO_OVERRIDES.values():
         yield from names_of_paramiko
     for engine in ALL:
         yield from (*engine.hosts, *engine.users, *engine.shells)

@@ -25,7 +25,7 @@ from ledger_rows import KEY, ledger_at
 
 from pyplay.cli.edge import run_command
 from pyplay.ledger.documents import INTENT
-from pyplay.workers.processes.worker_setup import TALKING
+from pyplay.workers.processes.worker_setup import HOST_ACCESS_MODULES
 
 VICTIMS = ("controller", "worker", "runner", "all")
 NAMES = [f"{kind}{number}" for number in range(5) for kind in ("directory", "new", "old")]
@@ -122,7 +122,11 @@ def main(rounds: int, seed: int = 0) -> None:
     """Kill `rounds` applies, and print how often each outcome occurred."""
     ctypes.CDLL(None).prctl(_SUBREAPER, 1)
     os.environ.update(PYPLAY_KEY=KEY, PYPLAY_LEDGER_URL=str(LEDGER))
-    for name in (*(f"pyplay.{name}" for name in LOADED), *TALKING, "cryptography.hazmat.primitives.ciphers.aead"):
+    for name in (
+        *(f"pyplay.{name}" for name in LOADED),
+        *HOST_ACCESS_MODULES,
+        "cryptography.hazmat.primitives.ciphers.aead",
+    ):
         importlib.import_module(name)
     gc.freeze()
     host, chance = Path("host").absolute(), random.Random(seed)

@@ -33,8 +33,8 @@ from pyplay.workers.hosts.access import start_runner
 from pyplay.workers.hosts.connections import Connections
 from pyplay.workers.lookahead.guard import refuse_ahead, refuse_outside
 from pyplay.workers.lookahead.items import LoopGate
-from pyplay.workers.processes.foretelling_pool import ForetellingPool
 from pyplay.workers.processes.inherited import WorkerSetup
+from pyplay.workers.processes.lookahead_pool import LookAheadPool
 from pyplay.workers.processes.shared_tasks import SharedTasks
 from pyplay.workers.processes.worker import run_worker
 from pyplay.workers.processes.zygote import Zygote
@@ -236,10 +236,8 @@ def started(setup: WorkerSetup, *, size: int = 2, terminal: Any = None) -> Worke
     terminal = terminal or ControllerTerminal()
     setup.interactive = terminal.interactive
     zygote = Zygote(lambda: None, lambda _: partial(run_worker, setup=setup))
-    zygote.settle([])
-    pool = ForetellingPool(
-        setup.known, setup.environment.secrets, size=size, terminal=terminal, progress=setup.progress
-    )
+    zygote.send_setup([])
+    pool = LookAheadPool(setup.known, setup.environment.secrets, size=size, terminal=terminal, progress=setup.progress)
     pool.start(zygote)
     return pool
 

@@ -16,7 +16,7 @@ from pyplay.source.settings import load_settings
 from pyplay.source.text import Trusted
 from pyplay.workers.hosts.connection_options import OptionReader
 from pyplay.workers.hosts.destinations import Destinations
-from pyplay.workers.hosts.option_words import defined_names
+from pyplay.workers.hosts.option_sources import defined_names
 
 if TYPE_CHECKING:
     from bench import Bench

@@ -1,1 +1,1 @@
-"""Walking hosts through a play: cursors, strategies, handlers, stats."""
+"""The engine decides which host runs which task next, and applies the results. It runs in the controller."""

@@ -1,4 +1,8 @@
-"""Create the engine's events, each with a timestamp and the run, play and task that it belongs to."""
+"""Create the engine's events, each with a timestamp and the run, play and task that it belongs to.
+
+The engine calls `Announcer` as `context.reporter`. Values that `no_log` hides are removed here, before any reporter
+receives them.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +10,7 @@ import os
 from time import time
 from typing import TYPE_CHECKING, Any
 
-from pyplay.engine.no_log import withheld_item, withheld_task
+from pyplay.engine.no_log import redact_item_result, redact_task_result
 from pyplay.report.events import (
     Event,
     ForHosts,
@@ -72,44 +76,46 @@ class Announcer:
         """Announce that a task begins; `fields` are passed to `TaskStart`."""
         if fields.get("private"):
             fields["args"] = {}
-        self._reporter.task_started(TaskStart(time=time(), subject=self._about(task_id), id=task_id, **fields))
+        self._reporter.task_started(TaskStart(time=time(), subject=self._subject_of(task_id), id=task_id, **fields))
 
     def host_started(self, host: str, task_id: int = 0) -> None:
         """Announce that a host has begun a task."""
-        self._reporter.host_started(HostStart(time=time(), subject=self._about(task_id), host=host))
+        self._reporter.host_started(HostStart(time=time(), subject=self._subject_of(task_id), host=host))
 
     def tasks_running(self, names: Sequence[str]) -> None:
-        """Announce which tasks run concurrently."""
+        """Announce the names of the tasks that are running concurrently (graph strategy)."""
         self._reporter.tasks_running(Running(time=time(), subject=self._task, names=tuple(names)))
 
     def item_ended(self, item: ItemResult, *, action: str) -> None:
         """Announce the result of a loop item or of an `until` attempt."""
         if item.private:
-            item = withheld_item(item)
-        self._reporter.item_ended(ItemEnd(time=time(), subject=self._about(item.task_id), item=item, action=action))
+            item = redact_item_result(item)
+        self._reporter.item_ended(
+            ItemEnd(time=time(), subject=self._subject_of(item.task_id), item=item, action=action)
+        )
 
     def host_ended(self, result: TaskResult, *, action: str) -> None:
         """Announce the result of a task on a host."""
         if result.private:
-            result = withheld_task(result)
+            result = redact_task_result(result)
         self._reporter.host_ended(
-            HostEnd(time=time(), subject=self._about(result.task_id), result=result, action=action)
+            HostEnd(time=time(), subject=self._subject_of(result.task_id), result=result, action=action)
         )
 
     def job_asked(self, report: JobReport) -> None:
         """Announce the status of an async task."""
-        self._reporter.job_asked(JobPoll(time=time(), subject=self._about(report.task_id), report=report))
+        self._reporter.job_asked(JobPoll(time=time(), subject=self._subject_of(report.task_id), report=report))
 
     def included(self, path: str, hosts: Sequence[str], label: Any, task_id: int = 0) -> None:
-        """Announce what a task included."""
+        """Announce that `hosts` included the file or role `path`. `label` is the label of the loop item, if any."""
         self._reporter.included(
-            Include(time=time(), subject=self._about(task_id), path=path, hosts=tuple(hosts), label=label)
+            Include(time=time(), subject=self._subject_of(task_id), path=path, hosts=tuple(hosts), label=label)
         )
 
     def meta_acted(self, action: str, hosts: Sequence[str], task_id: int = 0) -> None:
         """Announce a meta action."""
         self._reporter.meta_acted(
-            MetaAction(time=time(), subject=self._about(task_id), action=action, hosts=tuple(hosts))
+            MetaAction(time=time(), subject=self._subject_of(task_id), action=action, hosts=tuple(hosts))
         )
 
     def play_ended(self, outcome: PlayOutcome) -> None:
@@ -133,20 +139,22 @@ class Announcer:
     def task_sent(self, task_id: int, hosts: Sequence[str]) -> None:
         """Announce that a task is handed to the workers of `hosts`."""
         if self._detailed:
-            self._reporter.task_sent(ForHosts(time=time(), subject=self._about(task_id), hosts=tuple(hosts)))
+            self._reporter.task_sent(ForHosts(time=time(), subject=self._subject_of(task_id), hosts=tuple(hosts)))
 
     def include_resolved(self, result: TaskResult, *, action: str) -> None:
         """Announce that an include has been resolved for a host."""
         if self._detailed:
-            shown = withheld_task(result) if result.private else result
-            event = HostEnd(time=time(), subject=self._about(result.task_id), result=shown, action=action)
+            shown = redact_task_result(result) if result.private else result
+            event = HostEnd(time=time(), subject=self._subject_of(result.task_id), result=shown, action=action)
             self._reporter.include_resolved(event)
 
     def notified(self, task_id: int, host: str, handlers: Sequence[Task]) -> None:
         """Announce that a task has notified `handlers`."""
         if self._detailed:
             ids = tuple(handler.id for handler in handlers)
-            self._reporter.notified(Notification(time=time(), subject=self._about(task_id), host=host, handlers=ids))
+            self._reporter.notified(
+                Notification(time=time(), subject=self._subject_of(task_id), host=host, handlers=ids)
+            )
 
     def handlers_flushed(self, hosts: Sequence[str]) -> None:
         """Announce that `hosts` have reached the end of a section of the play."""
@@ -154,14 +162,14 @@ class Announcer:
             self._reporter.handlers_flushed(ForHosts(time=time(), subject=self._play, hosts=tuple(hosts)))
 
     def warn(self, diagnostic: Diagnostic) -> None:
-        """Pass a warning on."""
+        """Send a warning to the reporter."""
         self._reporter.warned(Warned(time=time(), subject=self._task, diagnostic=diagnostic))
 
     def caught_up(self) -> None:
         """Let reporters flush their buffered output."""
         self._reporter.caught_up()
 
-    def _about(self, task_id: int) -> Subject:
+    def _subject_of(self, task_id: int) -> Subject:
         if task_id != self._task.task:
             task = self._tasks.get(task_id)
             self._task = Subject(self._run.run, self._play.play, task_id, "" if task is None else task.address)

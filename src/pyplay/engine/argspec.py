@@ -1,7 +1,8 @@
-"""`validate_argspec`: the implicit task that checks a play's variables against a specification beside its playbook.
+"""The play keyword `validate_argspec`: an implicit task that checks the play's variables against a specification.
 
-The specification is in `PLAYBOOK.meta.yml` (`.yaml`, `.json`, none) under `argument_specs`, keyed by the play's name or
-the keyword's value. Source: the Ansible documentation, "Playbook argument validation"; observed with ansible-core 2.21.
+For `site.yml`, the specification is read from `site.meta.yml` (or `.meta.yaml`, `.meta.json`, `.meta`). That file has a
+mapping `argument_specs`, keyed by the value of the keyword, or by the play's name if the value is `true`.
+Source: the Ansible documentation, "Playbook argument validation"; observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.engine.gather import inherited
+from pyplay.engine.gather import inherited_fields
 from pyplay.source import outside
 from pyplay.source.shapes import is_map
 from pyplay.source.text import origin_of
@@ -40,7 +41,7 @@ def argspec_task(play: Play, renderer: Renderer, loader: Loader, read_file: Call
     path = _meta_file(play)
     context = {"type": "play", "name": name, "argument_spec_name": name, "path": path}
     arguments = {"argument_spec": _options(play, path, name, read_file(path)), "validate_args_context": context}
-    fields = inherited(play) | {"name": f"Validating arguments against arg spec {name}"}
+    fields = inherited_fields(play) | {"name": f"Validating arguments against arg spec {name}"}
     fields["tags"] = tuple(play.tags) or ("always",)
     return loader.make_task(play, "ansible.builtin.validate_argument_spec", arguments, **fields)
 
@@ -53,11 +54,11 @@ def _spec_name(play: Play, renderer: Renderer) -> str | None:
     if isinstance(value, str):
         return str(value)
     if value is not True:
-        raise _fault(play, f"'validate_argspec' takes true, false or a name, not {value!r}")
+        raise _error(play, f"'validate_argspec' takes true, false or a name, not {value!r}")
     name = renderer.keyword(play.name, "name")
     if name is None or name is OMIT or not str(name).strip():
         hint = "name the play, or replace 'true' with the name of a specification"
-        raise _fault(play, "A play name is required when validate_argspec is True: it selects the specification", hint)
+        raise _error(play, "A play name is required when validate_argspec is True: it selects the specification", hint)
     return str(name)
 
 
@@ -66,22 +67,22 @@ def _meta_file(play: Play) -> str:
     existing = next((path for path in candidates if outside.is_file(path)), None)
     if existing is None:
         listed = ", ".join(candidates)
-        raise _fault(play, f"the playbook has no meta file with argument specifications; tried {listed}")
+        raise _error(play, f"the playbook has no meta file with argument specifications; tried {listed}")
     return existing
 
 
 def _options(play: Play, path: str, name: str, document: Any) -> Any:
-    """Return the options of the specification `name` in `document`, the value of the file at `path`."""
+    """Return the options of the specification `name`. `document` is the parsed content of the file at `path`."""
     specs: Any = document.get("argument_specs") if is_map(document) else None
     spec: Any = specs.get(name) if is_map(specs) else None
     options: Any = spec.get("options") if is_map(spec) else None
     if is_map(options):
         return options
-    known = [str(key) for key in specs if key != name] if is_map(specs) else []
-    hint = did_you_mean(name, known) or f"add 'argument_specs: {{{name}: {{options: …}}}}' to it"
-    raise _fault(play, f"No argument spec named '{name}' in {path} that has 'options'", hint)
+    other_names = [str(key) for key in specs if key != name] if is_map(specs) else []
+    hint = did_you_mean(name, other_names) or f"add 'argument_specs: {{{name}: {{options: …}}}}' to it"
+    raise _error(play, f"No argument spec named '{name}' in {path} that has 'options'", hint)
 
 
-def _fault(play: Play, message: str, hint: str = "") -> PlaybookError:
+def _error(play: Play, message: str, hint: str = "") -> PlaybookError:
     origin: Origin = origin_of(play.validate_argspec) or play.origin
     return PlaybookError.of("validate-argspec", message, origin, help=hint)

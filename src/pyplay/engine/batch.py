@@ -1,4 +1,8 @@
-"""A batch: the hosts that run a play together, and which of them are still active."""
+"""A batch: the hosts that run a play together (see `serial`), and which of them are still active.
+
+`PlayRun` creates one `Batch` at a time and hands it to a strategy. Strategies and meta tasks use its methods to fail,
+end or restore hosts, so that the iterator and the run's `FailedHosts` always agree.
+"""
 
 from __future__ import annotations
 
@@ -41,17 +45,18 @@ class Batch:
         self.iterator = PlayIterator(blocks, hosts, handlers.block)
         self.live: dict[str, None] = dict.fromkeys(hosts)
         self.size = len(hosts) if size is None else size  # includes hosts that failed in earlier plays
-        self.ended = False  # end_play: no further batch either
-        self.broken = False  # max_fail_percentage: nothing runs any more
+        self.ended = False  # set by `meta: end_play`; the remaining batches are skipped, too
+        self.aborted = False  # set when max_fail_percentage is exceeded; the whole run stops
         self.play_hosts = tuple(play_hosts)  # the play's hosts across all batches; empty means just this batch
         self.vars_files = vars_files
-        self._shown_hosts: Sequence[str] | None = None
-        self._fallen: set[str] = set()  # hosts that failed without a rescue; some may still run an always, or handlers
-        self._left: set[str] = set()  # hosts that were unreachable, or whose include was missing
+        self._published_hosts: Sequence[str] | None = None
+        # Hosts whose failure was not rescued. Some of them may still run an `always` section or handlers.
+        self._unrescued: set[str] = set()
+        self._unlisted: set[str] = set()  # hosts that were unreachable, or whose include was missing
         self.forces_handlers = forces_handlers
-        self._forgiven: set[str] = set()  # failed hosts whose errors were cleared
+        self._cleared: set[str] = set()  # failed hosts whose errors were cleared
 
-    def wanted(self, task: Task) -> bool:
+    def is_selected(self, task: Task) -> bool:
         """Whether --tags, --skip-tags and --target select `task`."""
         options, targeted = self.context.options, self.context.targeted
         if targeted is not None and not targeted(task):
@@ -60,63 +65,63 @@ class Batch:
             return True
         return matches(self.renderer.tags(task), options.tags, options.skip_tags)
 
-    def hides(self, task: Task, host: str) -> bool:
-        """Whether `no_log` hides controller-generated output for `task` on `host`."""
+    def is_no_log(self, task: Task, host: str) -> bool:
+        """Whether `no_log` is set for `task` on `host`, so that output created by the controller must be hidden."""
         return self.renderer.may_be_set(task, "no_log", host, default=self.context.settings.no_log)
 
     def define(self, blocks: Iterable[Block]) -> None:
-        """Make the tasks of `blocks` known to the workers."""
+        """Send the definitions of the tasks in `blocks` to the workers."""
         tasks = list(walk(blocks))
         if tasks:
             self.context.pool.define(tasks)
 
     def fail(self, host: str) -> bool:
         """Mark the current task of `host` as failed; return whether a rescue will handle it."""
-        self._forgiven.discard(host)
+        self._cleared.discard(host)
         rescued = self.iterator.mark_failed(host)
         if not rescued:
-            self._fallen.add(host)
+            self._unrescued.add(host)
         self._drop_failed((host,))
         return rescued
 
     def halt(self, host: str) -> None:
         """Fail `host` permanently: it cannot be rescued, and its error cannot be cleared."""
-        self._forgiven.discard(host)
+        self._cleared.discard(host)
         self.context.failed_hosts.halted.add(host)
         self.iterator.abort((host,))
         self._drop_failed((host,))
 
     def fail_all(self, hosts: Iterable[str]) -> None:
         """Fail `hosts` at their current positions; enclosing blocks may rescue them."""
-        named = [host for host in hosts if host in self.live]
-        self._fallen.update(named)
-        self._forgiven.difference_update(named)
-        self.iterator.fail_all(named)
-        self._drop_failed(named)
+        live_hosts = [host for host in hosts if host in self.live]
+        self._unrescued.update(live_hosts)
+        self._cleared.difference_update(live_hosts)
+        self.iterator.fail_all(live_hosts)
+        self._drop_failed(live_hosts)
 
     def end_play(self) -> None:
         """End the play for all hosts and skip the remaining batches."""
         self.ended = True
-        self.let_go(list(self.live))
+        self.end_early(list(self.live))
 
     def abort(self) -> None:
         """Fail all remaining hosts without rescue."""
-        self.broken = True
+        self.aborted = True
         hosts = list(self.live)
-        self._forgiven.clear()
+        self._cleared.clear()
         self.iterator.abort(hosts)
         self._drop_failed(hosts)
 
     def _drop_failed(self, hosts: Iterable[str]) -> None:
         for host in hosts:
-            if self.iterator.failed(host) and host not in self._forgiven:
+            if self.iterator.failed(host) and host not in self._cleared:
                 self.context.failed_hosts.failed.add(host)
                 self.live.pop(host, None)
 
-    def set_aside(self, host: str) -> None:
+    def mark_unreachable(self, host: str) -> None:
         """Remove the unreachable `host` from the batch."""
         self.context.failed_hosts.unreachable.add(host)
-        self._left.add(host)
+        self._unlisted.add(host)
         self.live.pop(host, None)
 
     def end(self, hosts: Mapping[str, HostState]) -> None:
@@ -126,65 +131,69 @@ class Batch:
             self.live.pop(host, None)
         self._drop_failed(hosts)
 
-    def let_go(self, hosts: Iterable[str]) -> None:
+    def end_early(self, hosts: Iterable[str]) -> None:
         """End the play for `hosts`; a host with an unrescued failure counts as failed."""
-        named = list(hosts)
-        if self.forces_handlers:  # a failed host that was waiting for forced handlers leaves without its failure
-            self.iterator.forgive(named)
-        self.iterator.finish(named)
-        for host in named:
+        host_list = list(hosts)
+        if self.forces_handlers:  # a failed host that only stayed to run forced handlers does not count as failed
+            self.iterator.clear_failures(host_list)
+        self.iterator.finish(host_list)
+        for host in host_list:
             self.live.pop(host, None)
-        self._drop_failed(named)
+        self._drop_failed(host_list)
 
-    def leave(self, host: str) -> None:
-        """Hide `host` from the play's host lists in templates, although it may keep running."""
-        self._left.add(host)
+    def unlist(self, host: str) -> None:
+        """Remove `host` from `ansible_play_hosts` and `ansible_play_batch`, although it may keep running tasks."""
+        self._unlisted.add(host)
 
     def end_role(self, hosts: Iterable[str], role: Role) -> None:
         """Skip the rest of this use of `role` on `hosts`, keeping any pending failure."""
-        named = list(hosts)
-        self.iterator.end_role(named, role)
-        self._drop_failed(named)
+        host_list = list(hosts)
+        self.iterator.end_role(host_list, role)
+        self._drop_failed(host_list)
 
-    def bring_back(self) -> None:
-        """Clear all failures of the run. Unreachable hosts resume after the task at which they were lost.
+    def clear_errors(self) -> None:
+        """Clear all failures of the run (`meta: clear_host_errors`).
 
-        A host in an `always` section also continues after its block.
+        An unreachable host resumes after the task at which it became unreachable. A failed host that is still in an
+        `always` section continues with the tasks after the block.
         """
-        self.iterator.forgive(self.live)
-        lost = self.context.failed_hosts.unreachable.copy()
-        self._forgiven |= self._fallen
+        self.iterator.clear_failures(self.live)
+        unreachable_hosts = self.context.failed_hosts.unreachable.copy()
+        self._cleared |= self._unrescued
         self.context.failed_hosts.clear()
-        self.live = {host: None for host in self.hosts if host in self.live or host in lost}
+        self.live = {host: None for host in self.hosts if host in self.live or host in unreachable_hosts}
 
     @property
-    def failed_share(self) -> float:
+    def failed_percentage(self) -> float:
         """The percentage of the batch's hosts that failed."""
         failed = sum(host in self.context.failed_hosts.failed for host in self.hosts)
         return 100 * failed / self.size
 
     @property
-    def departures(self) -> int:
-        """Return a number that changes whenever a host leaves, or fails."""
-        return self.context.failed_hosts.count + len(self._fallen) + len(self._left)
+    def departure_count(self) -> int:
+        """A number that changes whenever a host leaves or fails. Strategies compare it to detect such changes."""
+        return self.context.failed_hosts.count + len(self._unrescued) + len(self._unlisted)
 
-    def share_hosts(self) -> None:
-        """Publish the batch's remaining hosts to templates, if they have changed.
+    def publish_hosts(self) -> None:
+        """Update the variables `ansible_play_batch` and `ansible_play_hosts` if the remaining hosts have changed.
 
-        A failed host is excluded even if it still runs tasks or its error is cleared. Source: observed with
-        ansible-core 2.21.
+        A failed host is excluded even if it still runs tasks or its error is cleared.
+        Source: observed with ansible-core 2.21.
         """
         gone = self.context.failed_hosts.gone
-        left = without(self.hosts, gone | self._fallen | self._left)
-        if left == self._shown_hosts:
+        remaining = without(self.hosts, gone | self._unrescued | self._unlisted)
+        if remaining == self._published_hosts:
             return
-        self._shown_hosts, here = left, list(left)
-        values: dict[str, Any] = {"ansible_play_batch": here, "ansible_play_hosts": self._left_of_play(here, gone)}
+        self._published_hosts, in_batch = remaining, list(remaining)
+        values: dict[str, Any] = {
+            "ansible_play_batch": in_batch,
+            "ansible_play_hosts": self._remaining_play_hosts(in_batch, gone),
+        }
         self.context.recorder.write("", "play", values)
 
-    def _left_of_play(self, left: list[str], gone: set[str]) -> list[str]:
-        """Return the play's remaining hosts across all batches, given the hosts `left` in this one."""
+    def _remaining_play_hosts(self, remaining: list[str], gone: set[str]) -> list[str]:
+        """Return the play's remaining hosts across all batches, given the hosts `remaining` in this batch."""
         if not self.play_hosts or self.play_hosts == self.hosts:
-            return left
-        staying, here = set(left), set(self.hosts)
-        return [host for host in self.play_hosts if host in staying or (host not in here and host not in gone)]
+            return remaining
+        staying, in_batch = set(remaining), set(self.hosts)
+        return [host for host in self.play_hosts if host in staying or (host not in in_batch and host not in gone)]

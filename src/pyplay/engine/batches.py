@@ -20,7 +20,7 @@ ORDERS = ("inventory", "reverse_inventory", "sorted", "reverse_sorted", "shuffle
 _PERCENT = late_pattern(r"\s*(\d+(?:\.\d+)?)\s*%\s*")
 
 
-def ordered(hosts: Sequence[str], order: Any) -> list[str]:
+def order_hosts(hosts: Sequence[str], order: Any) -> list[str]:
     """Return `hosts` (in inventory order) in the play's `order`. Raises PlaybookError for an unknown order."""
     if order in (None, "inventory"):
         return list(hosts)
@@ -34,10 +34,11 @@ def ordered(hosts: Sequence[str], order: Any) -> list[str]:
 
 
 def batches(hosts: Sequence[str], serial: Sequence[Any], origin: Origin | None = None) -> Iterator[list[str]]:
-    """Yield the batches that `serial` (rendered: numbers or percentages of all hosts) cuts `hosts` into.
+    """Split `hosts` into batches. `serial` holds the rendered sizes, as numbers or as percentages of all hosts.
 
-    The last size repeats until no host is left; a size of 0 or less, or none at all, takes all that are left. Raises
-    PlaybookError for an invalid size.
+    The last size repeats: `[1, 2]` splits five hosts into batches of 1, 2 and 2. A size of 0 or less takes all
+    remaining hosts, and so does an empty `serial`.
+    Raises PlaybookError for an invalid size.
     """
     sizes = [batch_size(size, len(hosts), origin) for size in serial]
     start, number = 0, 0

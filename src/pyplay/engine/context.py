@@ -1,4 +1,7 @@
-"""The components of a run, as one frozen value that `cli` creates and passes down."""
+"""`RunContext`, which holds the components of a run, and the interfaces that the engine needs from them.
+
+`cli` creates one context per run, and every part of the engine receives it as an argument.
+"""
 
 from __future__ import annotations
 
@@ -29,10 +32,14 @@ if TYPE_CHECKING:
 
 
 class Variables(Protocol):
-    """Where templates get their values: the variable manager."""
+    """The part of the variable manager that the engine uses to render templates."""
 
     def templar(self, host: str | None, play: Play, task: Task | None = None, *, connected: bool = True) -> Templar:
-        """Return the templar of a host, a play and perhaps a task. Without a host: extra vars and the play's vars."""
+        """Return a templar with the variables of `host`, `play` and `task`.
+
+        Without a host, only extra vars and the play's vars are visible. If `connected` is false, connection variables
+        have no default values.
+        """
         ...
 
 
@@ -66,7 +73,11 @@ class Loader(Protocol):
         apply: Mapping[str, Any] | None = None,
         key: str = "",
     ) -> list[Block]:
-        """Return the blocks of the file that `parent` includes as `path`, with `params`. Raises PlaybookError."""
+        """Load the file `path` for the include task `parent`, and return its blocks.
+
+        `params` are the variables of the loop item, and `key` is the item's part of the loaded tasks' addresses.
+        Raises PlaybookError.
+        """
         ...
 
     def load_role(
@@ -78,12 +89,19 @@ class Loader(Protocol):
         params: Mapping[str, Any] | None = None,
         **options: Any,
     ) -> tuple[Role, list[Block]]:
-        """Return the role that `parent` includes, and its blocks, with `params`. Raises PlaybookError."""
+        """Load the role `name` for the include task `parent`, and return it with its blocks.
+
+        `params` are the variables of the loop item.
+        Raises PlaybookError.
+        """
         ...
 
 
 class Observer:
-    """Follows a run for a plan or an apply (`engine.planning`). By default it changes nothing."""
+    """Hooks that the engine calls during a run. `engine.planning` overrides them to make or apply a plan.
+
+    The default implementations do nothing, and do not affect the run.
+    """
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Record the hosts that a play matched."""
@@ -101,13 +119,15 @@ class Observer:
         del iterator, task, host, error
         return False
 
-    def acting(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+    def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
         """Return the subset of `hosts` on which the meta task runs."""
         del iterator, task
         return hosts
 
-    def meeting(self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]) -> None:
-        """Record that `hosts` reached a meta task or a flush point of a play with these `handlers`."""
+    def meta_reached(
+        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]
+    ) -> None:
+        """Called when `hosts` reach a meta task or an implicit handler flush. `handlers` are the play's handlers."""
 
     def needs_planned_order(self, task: Task) -> bool:
         """Whether a plan is valid only if the tasks around `task` run one at a time."""
@@ -120,7 +140,7 @@ class Observer:
         return rounds
 
     def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Observe a result before it is counted."""
+        """Called with each task result, before the result is stored and counted."""
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Record that `result` notified `handlers`."""
@@ -130,9 +150,20 @@ class Observer:
 class RunContext:
     """The context shared by all parts of the engine. `failed_hosts` and `stats` accumulate during the run.
 
-    `reload_inventory` rereads all inventory sources. `encrypt` hashes a vars_prompt answer. `pool` runs the tasks.
-    `read_file` loads a YAML file, once per run, and raises PlaybookError. `playbook_ended` is called with each finished
-    playbook and the hosts that have dropped out. The reporter's `caught_up` is called at least every `beat` seconds.
+    Attributes:
+        pool: Runs the tasks.
+        reload_inventory: Rereads all inventory sources.
+        encrypt: Hashes the answer to a `vars_prompt`.
+        read_file: Loads a YAML file, once per run. Raises PlaybookError.
+        playbook_ended: Called with each finished playbook and the hosts that have failed or are unreachable.
+        has_early_result: Takes a host and a task id, and returns whether the worker has already sent that result. Only
+        look-ahead uses it.
+        finishes: Returns whether a task's module is marked `finish`, which means that it must not be interrupted. Only
+        the graph strategy uses it.
+        targeted: Returns whether --target selects a task. None without that option.
+        add_vars_plugins: Called with the `vars_plugins` folder of each dynamically included role.
+        find_strategy_plugin: Returns the file of the strategy plugin with a given name.
+        beat: The maximum time between two calls of the reporter's `caught_up`, in seconds.
     """
 
     options: RunOptions
@@ -150,11 +181,11 @@ class RunContext:
     encrypt: Callable[[str, Mapping[str, Any]], str]
     read_file: Callable[[str], Any]
     playbook_ended: Callable[[str, Sequence[str]], object]
-    is_foretold: Callable[[str, int], bool] | None = None  # by host and task id; for `lookahead` alone
-    finishes: Callable[[Task], bool] = lambda _: False  # whether its module is marked `finish`; for `graph` alone
-    targeted: Callable[[Task], bool] | None = None  # whether --target selects it
-    add_vars_plugins: Callable[[str], None] = lambda _: None  # takes the folder of a role that is included
-    find_strategy_plugin: Callable[[str], str | None] | None = None  # its file, by name
+    has_early_result: Callable[[str, int], bool] | None = None
+    finishes: Callable[[Task], bool] = lambda _: False
+    targeted: Callable[[Task], bool] | None = None
+    add_vars_plugins: Callable[[str], None] = lambda _: None
+    find_strategy_plugin: Callable[[str], str | None] | None = None
     beat: float | None = None
     observer: Observer = field(default_factory=Observer)
     failed_hosts: FailedHosts = field(default_factory=FailedHosts)

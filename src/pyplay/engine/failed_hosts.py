@@ -14,9 +14,10 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class FailedHosts:
-    """Hosts that failed and hosts that cannot be reached. Later plays leave both out, unless they are cleared.
+    """The failed and the unreachable hosts of a run. Later plays skip both, unless `clear_host_errors` runs.
 
-    `ended` are the hosts that left the current batch by end_host; `halted` are failed hosts that cannot be cleared.
+    `ended` holds the hosts that left the current batch through `meta: end_host`. `halted` holds the failed hosts whose
+    errors cannot be cleared.
     """
 
     failed: set[str] = field(default_factory=set[str])
@@ -26,12 +27,12 @@ class FailedHosts:
 
     @property
     def out(self) -> set[str]:
-        """The hosts that have dropped out of the run."""
+        """The hosts that have failed or are unreachable."""
         return self.failed | self.unreachable
 
     @property
     def gone(self) -> set[str]:
-        """The hosts that have dropped out of the current batch."""
+        """The hosts that have failed, are unreachable, or have left the current batch through `meta: end_host`."""
         return self.failed | self.unreachable | self.ended
 
     @property
@@ -40,18 +41,18 @@ class FailedHosts:
         return len(self.failed) + len(self.unreachable) + len(self.ended)
 
     def clear(self) -> None:
-        """Forget all failures."""
+        """Clear all failures, except those of halted hosts."""
         self.failed &= self.halted
         self.unreachable.clear()
 
     @property
     def hosts(self) -> list[str]:
-        """The hosts that have dropped out, sorted by name."""
+        """The hosts that have failed or are unreachable, sorted by name."""
         return sorted(self.out)
 
     @property
     def exit_code(self) -> int:
-        """The exit code: 4 with an unreachable host, else 2 with a failed one, else 0."""
+        """The exit code: 4 if any host is unreachable, otherwise 2 if any host has failed, otherwise 0."""
         if self.unreachable:
             return 4
         return 2 if self.failed else 0

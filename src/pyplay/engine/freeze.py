@@ -1,4 +1,4 @@
-"""Hashable keys of values that are not hashable."""
+"""Build dictionary keys from values that are not hashable, such as the arguments of an include."""
 
 from __future__ import annotations
 
@@ -10,17 +10,18 @@ if TYPE_CHECKING:
     from collections.abc import Hashable
 
 
-def frozen(value: Any) -> Hashable:
-    """Return a key that is equal for equal values, whatever they hold."""
+def hashable_key(value: Any) -> Hashable:
+    """Return a hashable key for `value`. Equal values get equal keys, even if they contain lists or dicts."""
     if isinstance(value, dict):
         pairs = dict[Any, Any](value)  # pyright: ignore[reportUnknownArgumentType]  # keys and values are of any type
-        return "dict", tuple((key, frozen(part)) for key, part in pairs.items())
+        return "dict", tuple((key, hashable_key(part)) for key, part in pairs.items())
     if isinstance(value, (list, tuple)):
         parts = list[Any](value)  # pyright: ignore[reportUnknownArgumentType]  # items are of any type
-        return "list", tuple(frozen(part) for part in parts)
+        return "list", tuple(hashable_key(part) for part in parts)
     if isinstance(value, Placeholder):
         return "stand-in", id(value)
-    if isinstance(value, int):  # a host could choose numbers whose hashes collide; those of texts are salted
+    # Use text, whose hash is salted. A hostile host could send many integers whose hashes collide.
+    if isinstance(value, int):
         return type(value).__name__, hex(value)
     try:
         hash(value)

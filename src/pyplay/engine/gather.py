@@ -22,11 +22,11 @@ def gather_task(play: Play, settings: Settings, loader: Loader) -> Task:
 
     It runs regardless of --tags, unless the play has its own tags.
     """
-    fields = inherited(play) | {"name": NAME, "tags": tuple(play.tags) or ("always",)}
+    fields = inherited_fields(play) | {"name": NAME, "tags": tuple(play.tags) or ("always",)}
     return loader.make_task(play, "ansible.builtin.gather_facts", _arguments(play, settings), **fields)
 
 
-def inherited(play: Play) -> dict[str, Any]:
+def inherited_fields(play: Play) -> dict[str, Any]:
     """Return the attributes that tasks of `play` inherit from its keywords."""
     rows = ((INHERITED.get(name), value) for name, value in play.keywords.items())
     return {row.field: value for row, value in rows if row is not None}
@@ -44,12 +44,12 @@ def _arguments(play: Play, settings: Settings) -> dict[str, Any]:
 
 
 def wants_facts(play: Play, gathering: str, flag: Callable[[Any], bool]) -> bool:
-    """Whether the play gathers facts, under the setting `gathering`; `flag` renders a boolean."""
+    """Whether the play gathers facts. `gathering` is the setting of that name; `flag` renders a boolean keyword."""
     if play.gather_facts is None:
         return gathering != "explicit"
     return flag(play.gather_facts)
 
 
-def known(facts: Mapping[str, Any]) -> bool:
-    """Whether the facts of a host were gathered (gathering = smart does not gather them again)."""
+def has_gathered_facts(facts: Mapping[str, Any]) -> bool:
+    """Whether `facts` show that a host's facts were already gathered. `gathering = smart` skips such hosts."""
     return "module_setup" in facts or "ansible_module_setup" in facts or "distribution" in facts

@@ -1,4 +1,4 @@
-"""Resolve notifications to handlers."""
+"""Find the handlers that a task's `notify` refers to, by handler name or `listen` topic."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
-from pyplay.engine.freeze import frozen
+from pyplay.engine.freeze import hashable_key
 from pyplay.engine.render import flattened
 from pyplay.engine.selection import walk
 from pyplay.playbook.model import Block
@@ -21,16 +21,18 @@ if TYPE_CHECKING:
 
 
 class UnknownHandlerError(AuthorError):
-    """A task notified a name that no handler has and none listens to."""
+    """A task notified a name that is neither the name of a handler nor a `listen` topic."""
 
 
 class Handlers:
-    """The handlers of one play, in the order in which a flush runs them, and their names.
+    """The handlers of one play, in the order in which a flush runs them.
 
-    `render` renders handler names; topics are not rendered. `warn` receives problems with handlers at the first lookup.
-    A handler matches its name and its `listen` topics, each also as `role : name` with the role's short or full name.
-    As in Ansible, the last loaded handler of a name wins (the play's over its roles'), but within one block the first
-    wins.
+    A notification matches a handler's name or one of its `listen` topics. For a role's handlers, it may also have the
+    form `role : name`, with the role's short or full name. As in Ansible, if several handlers have the same name, the
+    one loaded last wins (so the play's handlers override those of its roles), but within one block the first wins.
+
+    `render` renders handler names; topics are not rendered. `warn` is called at the first lookup, once for each handler
+    whose name cannot be rendered.
     """
 
     def __init__(
@@ -42,7 +44,7 @@ class Handlers:
         self.block = Block(tasks=[])
         self._render, self._warn = render, warn
         self._unusable: list[Diagnostic] = []
-        self._known: dict[Hashable, Task] = {}
+        self._first_copies: dict[Hashable, Task] = {}
         self._newest: dict[int, Task] = {}
         self._names: dict[str, Task] = {}
         self._topics: dict[str, dict[Origin, Task]] = {}  # if a handler is loaded again, the last copy wins
@@ -53,7 +55,8 @@ class Handlers:
     def add(self, block: Block) -> None:
         """Append a block of handlers, so that the handlers of roles included later run last.
 
-        Using a role again reloads its handlers: they keep their identity but get the newest variables.
+        If a role is used again, its handlers are loaded again. The first copy keeps its place and is the one that gets
+        notified, but the newest copy is the one that runs (see `newest`), because it has the newest variables.
         """
         tasks = [self._first_copy(task) for task in walk([block])]
         present = set(map(id, self.block.tasks))
@@ -64,13 +67,13 @@ class Handlers:
             for name in self._names_of(task):
                 named.setdefault(name, task)
             for topic in flattened(task.listen):
-                for name in qualified(str(topic), task):
+                for name in _qualified_names(str(topic), task):
                     self._topics.setdefault(name, {})[task.origin] = task
         self._names.update(named)
 
     def _first_copy(self, task: Task) -> Task:
-        """Register `task` as the newest copy of its handler, and return the first copy, which is its identity."""
-        first = self._known.setdefault(_key(task), task)
+        """Register `task` as the newest copy of its handler, and return the copy that was loaded first."""
+        first = self._first_copies.setdefault(_key(task), task)
         if first is not task:
             self._newest[first.id] = task
         return first
@@ -80,17 +83,17 @@ class Handlers:
         return self._newest.get(task.id, task)
 
     def _names_of(self, task: Task) -> list[str]:
-        rendered = self._rendered(task.name, task) if task.name is not None else None
+        rendered = self._render_name(task.name, task) if task.name is not None else None
         if not isinstance(rendered, str):
             return []
-        return qualified(rendered, task)
+        return _qualified_names(rendered, task)
 
-    def _rendered(self, raw: Any, task: Task) -> Any:
+    def _render_name(self, raw: Any, task: Task) -> Any:
         try:
             return self._render(raw, task)
         except AuthorError as error:  # a name that cannot be rendered cannot be notified
             if not task.listen:
-                self._unusable.append(_unusable(raw, error, origin_of(raw) or task.origin))
+                self._unusable.append(_unusable_warning(raw, error, origin_of(raw) or task.origin))
             return None
 
     def find(self, notification: str) -> tuple[Task, ...]:
@@ -107,25 +110,25 @@ class Handlers:
             handlers = self._by_notification[notification] = tuple(dict.fromkeys(candidates))
         return handlers
 
-    def knows(self, notification: str) -> bool:
-        """Whether `find` would find something."""
+    def has_handler(self, notification: str) -> bool:
+        """Whether `notification` matches at least one handler."""
         return notification in self._names or bool(self._topics.get(notification))
 
-    def unknown(self, notification: str, origin: Origin | None) -> UnknownHandlerError:
+    def unknown_error(self, notification: str, origin: Origin | None) -> UnknownHandlerError:
         """Return the error for a notification that matches no handler."""
-        known = list(dict.fromkeys([*self._names, *self._topics]))
-        close = nearest(notification, known)
-        if close:
-            help_ = f"did you mean {close!r}?"
-        elif known:
-            help_ = "handlers here: " + ", ".join(known[:20])
+        names = list(dict.fromkeys([*self._names, *self._topics]))
+        suggestion = nearest(notification, names)
+        if suggestion:
+            help_ = f"did you mean {suggestion!r}?"
+        elif names:
+            help_ = "handlers here: " + ", ".join(names[:20])
         else:
             help_ = "the play has no handlers"
         message = f"requested handler {notification!r} was not found: no handler has that name or listens to it"
         return UnknownHandlerError([Diagnostic("unknown-handler", message, origin, help=help_)])
 
 
-def _unusable(raw: Any, error: AuthorError, origin: Origin | None) -> Diagnostic:
+def _unusable_warning(raw: Any, error: AuthorError, origin: Origin | None) -> Diagnostic:
     return Diagnostic(
         "unusable-handler",
         f"the handler '{raw}' cannot be notified, because its name cannot be rendered: {error}",
@@ -135,7 +138,7 @@ def _unusable(raw: Any, error: AuthorError, origin: Origin | None) -> Diagnostic
     )
 
 
-def qualified(name: str, task: Task) -> list[str]:
+def _qualified_names(name: str, task: Task) -> list[str]:
     """Return the spellings that notify `name`: bare, and prefixed with the role's short or full name."""
     if task.role is None:
         return [name]
@@ -144,4 +147,4 @@ def qualified(name: str, task: Task) -> list[str]:
 
 def _key(task: Task) -> Hashable:
     """Return a handler's identity: its origin and the variables of its static imports."""
-    return task.origin, frozen(task.block_vars)
+    return task.origin, hashable_key(task.block_vars)

@@ -1,4 +1,8 @@
-"""Dynamic includes: each distinct call is loaded once and run by the hosts that made it."""
+"""Expand `include_tasks` and `include_role` in the controller.
+
+A worker evaluates the include's conditions, loop and arguments, and returns one `IncludeCall` per loop item. Each
+distinct call is loaded here once, and its tasks are queued for the hosts that made the call.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +11,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
-from pyplay.engine.freeze import frozen
+from pyplay.engine.freeze import hashable_key
 from pyplay.engine.selection import select
 from pyplay.playbook.addresses import loop_key
 from pyplay.playbook.compile import role_handlers
@@ -39,7 +43,7 @@ _ROLE_OPTIONS = (
 )
 
 
-_OF_HOSTS = frozenset(("missing-file", "missing-role", "missing-role-file", "two-loops"))
+_PER_HOST_ERRORS = frozenset(("missing-file", "missing-role", "missing-role-file", "two-loops"))
 """Include errors that fail only the requesting hosts, not the run. Source: observed with ansible-core."""
 
 MAX_ITEMS, MAX_INCLUDES = 5_000, 100_000
@@ -51,25 +55,25 @@ class MissingIncludeError(PlaybookError):
 
 
 @dataclass(slots=True)
-class _Group:
+class _IncludeGroup:
     """The hosts that made the same include call, and the block that it loaded."""
 
     call: IncludeCall
-    label: Any  # of the loop's item; None under no_log
-    key: str  # the loop item's address key
+    label: Any  # the label of the loop item; None under no_log
+    key: str  # the loop item's part of the included tasks' addresses
     hosts: list[str] = field(default_factory=list[str])
     block: Block | None = None
     path: str = ""
 
 
 class Includes:
-    """Expands the includes of one batch. `shared` caches them for strategies whose hosts arrive one by one."""
+    """Expands the includes of one batch. `on_load` is called with the loaded blocks before they run."""
 
     def __init__(
         self, batch: Batch, results: Results, on_load: Callable[[Task, Sequence[Block], Sequence[str]], None]
     ) -> None:
         self._batch, self._results = batch, results
-        self._shared: dict[tuple[int, Hashable], _Group] = {}
+        self._loaded_groups: dict[tuple[int, Hashable], _IncludeGroup] = {}
         self._on_load = on_load
         self._counts: Counter[str] = Counter()
 
@@ -79,21 +83,24 @@ class Includes:
         A missing file fails the hosts that requested it; an invalid one raises PlaybookError. `keep` caches the loaded
         blocks for hosts that reach the task later.
         """
-        groups = self._grouped(task, {host: made for host, made in calls.items() if self._admit(task, host, len(made))})
+        admitted = {host: made for host, made in calls.items() if self._admit(task, host, len(made))}
+        groups = self._group_calls(task, admitted)
         self._load(task, groups)
         if keep:
-            self._shared.update({(task.id, key): group for key, group in groups.items() if group.block is not None})
+            self._loaded_groups.update(
+                {(task.id, key): group for key, group in groups.items() if group.block is not None}
+            )
         routes: dict[str, list[int]] = {}
-        whole = Block()
+        combined = Block()
         for group in groups.values():
             if group.block is None:
                 continue
             self._report(task, group)
-            whole.tasks.append(group.block)
+            combined.tasks.append(group.block)
             for host in group.hosts:
-                routes.setdefault(host, []).append(len(whole.tasks) - 1)
+                routes.setdefault(host, []).append(len(combined.tasks) - 1)
         live = {host: tuple(route) for host, route in routes.items() if host in self._batch.live}
-        self._batch.iterator.insert(whole, live)
+        self._batch.iterator.insert(combined, live)
 
     def _admit(self, task: Task, host: str, count: int) -> bool:
         """Count the includes that `host` asks for. If there are too many, fail the host and return False."""
@@ -107,67 +114,68 @@ class Includes:
         self._counts[host] -= count
         hint = "put the loop on the included tasks instead"
         error = MissingIncludeError.of("too-many-includes", message, task.origin, help=hint)
-        self._results.fail(task, host, error, counts=True)
-        self._batch.leave(host)
+        self._results.fail(task, host, error, count_as_failed=True)
+        self._batch.unlist(host)
         return False
 
-    def _grouped(self, task: Task, calls: Mapping[str, Sequence[IncludeCall]]) -> dict[Hashable, _Group]:
-        groups: dict[Hashable, _Group] = {}
+    def _group_calls(self, task: Task, calls: Mapping[str, Sequence[IncludeCall]]) -> dict[Hashable, _IncludeGroup]:
+        groups: dict[Hashable, _IncludeGroup] = {}
         keys: Counter[str] = Counter()
-        for host, made in calls.items():
-            before: dict[Hashable, int] = {}  # how often the host made each call: a loop may repeat an item
-            for call in made:
+        for host, host_calls in calls.items():
+            repeats: dict[Hashable, int] = {}  # how often the host made each call: a loop may repeat an item
+            for call in host_calls:
                 label = self._batch.renderer.label(task, host, call.item_vars)
-                same = frozen((call.args, call.item_vars, call.apply, label))
-                key = same, before.get(same, 0)
-                before[same] = key[1] + 1
+                call_key = hashable_key((call.args, call.item_vars, call.apply, label))
+                key = call_key, repeats.get(call_key, 0)
+                repeats[call_key] = key[1] + 1
                 group = groups.get(key)
                 if group is None:
                     group = groups[key] = self._new_group(task, host, call, label, keys)
-                    known = self._shared.get((task.id, key))
-                    if known is not None:
-                        group.block, group.path = known.block, known.path
+                    loaded = self._loaded_groups.get((task.id, key))
+                    if loaded is not None:
+                        group.block, group.path = loaded.block, loaded.path
                 group.hosts.append(host)
         return groups
 
-    def _new_group(self, task: Task, host: str, call: IncludeCall, label: Any, keys: Counter[str]) -> _Group:
-        """Return a new group, started by `host`. `keys` counts the loop keys that the task has used."""
-        label = None if self._batch.hides(task, host) else label
+    def _new_group(self, task: Task, host: str, call: IncludeCall, label: Any, keys: Counter[str]) -> _IncludeGroup:
+        """Return a new group for `call`, which `host` made first. `keys` counts the loop keys used by the task."""
+        label = None if self._batch.is_no_log(task, host) else label
         if not call.item_vars:
-            return _Group(call, label, "")
+            return _IncludeGroup(call, label, "")
         key = loop_key(label, task.role.path if task.role else self._batch.play.basedir)
         keys[key] += 1
-        return _Group(call, label, key if keys[key] == 1 else f"{key}#{keys[key]}")
+        return _IncludeGroup(call, label, key if keys[key] == 1 else f"{key}#{keys[key]}")
 
-    def _load(self, task: Task, groups: Mapping[Hashable, _Group]) -> None:
+    def _load(self, task: Task, groups: Mapping[Hashable, _IncludeGroup]) -> None:
         missing: dict[str, list[Diagnostic]] = {}
         for group in groups.values():
             if group.block is not None:
                 continue
-            known = len(self._batch.play.roles)
+            role_count = len(self._batch.play.roles)
             try:
-                blocks = self._blocks(task, group)
+                blocks = self._load_blocks(task, group)
             except AuthorError as error:
-                if not self._is_of_hosts(error, task, group.hosts):
+                if not self._fails_only_hosts(error, task, group.hosts):
                     raise
                 for host in group.hosts:
                     missing.setdefault(host, []).extend(error.diagnostics)
                 continue
-            for role in self._batch.play.roles[known:]:  # included roles, and roles imported by included tasks
-                self._take_handlers(role)
+            for role in self._batch.play.roles[role_count:]:  # included roles, and roles imported by included tasks
+                self._add_role_handlers(role)
             in_handlers = self._batch.iterator.state(group.hosts[0]).in_handlers
             if not in_handlers:
                 self._on_load(task, blocks, group.hosts)
-            chosen = blocks if in_handlers else select(blocks, self._batch.wanted)
-            # Workers learn of a role through its tasks. Its end mark may be the only one.
+            chosen = blocks if in_handlers else select(blocks, self._batch.is_selected)
+            # Workers receive a role only as an attribute of its tasks. If tags have removed all of them, the task that
+            # marks the end of the role still has to be sent.
             self._batch.define([*chosen, *(block for block in blocks if block.ends_role and not in_handlers)])
             group.block = Block(tasks=list(chosen))
-        for host, faults in missing.items():  # the task fails once, however many loop items are missing
-            self._results.fail(task, host, MissingIncludeError(list(dict.fromkeys(faults))), counts=True)
-            self._batch.leave(host)
+        for host, diagnostics in missing.items():  # the task fails once, however many loop items are missing
+            self._results.fail(task, host, MissingIncludeError(list(dict.fromkeys(diagnostics))), count_as_failed=True)
+            self._batch.unlist(host)
 
-    def _is_of_hosts(self, error: AuthorError, task: Task, hosts: Sequence[str]) -> bool:
-        """Whether `error` fails only the `hosts` that met it: one host's data must not end the run for others."""
+    def _fails_only_hosts(self, error: AuthorError, task: Task, hosts: Sequence[str]) -> bool:
+        """Whether `error` fails only `hosts` instead of the run. One host's data must not stop the other hosts."""
         if isinstance(error, MissingIncludeError):
             return True
         if self._batch.context.failed_hosts.out.union(hosts).issuperset(self._batch.hosts):
@@ -175,12 +183,12 @@ class Includes:
         is_cycle = error.diagnostics[0].code == "include-cycle"  # a retry that never succeeds, for example
         return is_cycle or self._batch.renderer.reads_data((*task.args.values(), task.loop, task.apply), hosts[0], task)
 
-    def _blocks(self, task: Task, group: _Group) -> list[Block]:
+    def _load_blocks(self, task: Task, group: _IncludeGroup) -> list[Block]:
         call = group.call
         handler = self._batch.iterator.state(group.hosts[0]).in_handlers
         params = call.item_vars
         if task.kind is TaskKind.INCLUDE_ROLE:
-            return self._role_blocks(task, group, params, handler=handler)
+            return self._load_role_blocks(task, group, params, handler=handler)
         loader = self._batch.context.loader
         name = str(call.args.get("file") or call.args.get("_raw_params") or "")
         group.path = loader.find_tasks(name, task, handler=handler) or ""
@@ -191,11 +199,16 @@ class Includes:
         try:
             return loader.load_tasks(name, task, handler=handler, params=params, apply=call.apply, key=group.key)
         except PlaybookError as error:
-            if all(diagnostic.code in _OF_HOSTS or diagnostic.code == "not-a-list" for diagnostic in error.diagnostics):
+            if all(
+                diagnostic.code in _PER_HOST_ERRORS or diagnostic.code == "not-a-list"
+                for diagnostic in error.diagnostics
+            ):
                 raise MissingIncludeError(error.diagnostics) from error
             raise
 
-    def _role_blocks(self, task: Task, group: _Group, params: Mapping[str, Any], *, handler: bool) -> list[Block]:
+    def _load_role_blocks(
+        self, task: Task, group: _IncludeGroup, params: Mapping[str, Any], *, handler: bool
+    ) -> list[Block]:
         args = group.call.args
         name = str(args.get("name") or args.get("role") or args.get("_raw_params") or "")
         options = {key: args[key] for key in _ROLE_OPTIONS if key in args}
@@ -205,7 +218,7 @@ class Includes:
             )
         except PlaybookError as error:
             rescuable = read_boolean(args.get("rescuable")) is not False
-            if rescuable and error.diagnostics[0].code in _OF_HOSTS:  # ansible-core stops at the first
+            if rescuable and error.diagnostics[0].code in _PER_HOST_ERRORS:  # ansible-core stops at the first error
                 raise MissingIncludeError(error.diagnostics) from error
             raise
         paths = dict.fromkeys(block.role.path for block in blocks if block.role)
@@ -217,18 +230,18 @@ class Includes:
         if role.public or all(other.public or other.name != role.name for other in roles):
             roles.append(role)  # all later tasks of the play see its name, and its variables if it is public
         else:
-            self._take_handlers(role)
+            self._add_role_handlers(role)
         group.path = name
         return blocks
 
-    def _take_handlers(self, role: Role) -> None:
+    def _add_role_handlers(self, role: Role) -> None:
         for block in role_handlers(role):
             self._batch.define([block])
             self._batch.handlers.add(block)
 
-    def _report(self, task: Task, group: _Group) -> None:
+    def _report(self, task: Task, group: _IncludeGroup) -> None:
         context = self._batch.context
-        private = self._batch.hides(task, group.hosts[0])
+        private = self._batch.is_no_log(task, group.hosts[0])
         context.reporter.included(group.path, group.hosts, CENSORED_ITEM if private else group.label, task.id)
         for host in group.hosts:
             context.stats.ok(host)

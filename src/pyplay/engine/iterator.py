@@ -1,10 +1,10 @@
 """PlayIterator: where each host of a batch is in the play, as one frozen HostState per host.
 
-The cursor marks the task that the batch is at, and keeps the hosts in lock-step. `peek` returns a host's next task and
-next state, but does not move the host; `commit` does that.
+`peek` returns a host's next task and next state without moving the host; `commit` moves it. For the linear strategy, a
+*cursor* marks the task that the batch has reached, and `next_round` returns the hosts that run the next task together.
 
-Hosts that took the same path share one state object, so a peek at the whole batch costs one step per distinct state,
-not per host.
+Hosts that took the same path share one state object. Finding the next task for the whole batch therefore costs one step
+per distinct state, not one per host.
 """
 
 from __future__ import annotations
@@ -21,9 +21,11 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Block, Role, Task
 
 
-# Limits on the caches of steps and changes. `next_round` clears them early, but some strategies never call it.
-_KEPT = 50_000  # for each cache, under any strategy
-_KEPT_BY_ROUNDS = 256  # for steps, in `next_round`: a step computed in advance is used within a few rounds
+# Size limits for the caches `_steps` and `_changes`.
+_MAX_CACHE_SIZE = 50_000  # applies to both caches; needed for strategies that never call `next_round`
+_MAX_LOCKSTEP_CACHE_SIZE = (
+    256  # applies to `_steps` in `next_round`; a cached step is used within a few rounds or never
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +41,7 @@ class Lockstep:
 
 
 class PlayIterator:
-    """Walks hosts through `blocks`. `handlers` holds the play's handlers; a host walks through them on a flush."""
+    """Tracks the position of each host in `blocks`. `handlers` is the block of handlers that a flush runs."""
 
     def __init__(self, blocks: Iterable[Block], hosts: Iterable[str], handlers: Block) -> None:
         self.start = states.begin(blocks)
@@ -60,12 +62,12 @@ class PlayIterator:
 
     def step(self, state: HostState) -> tuple[HostState, Task | None]:
         """Return `states.step(state)`, cached for other hosts that reach `state`."""
-        known = self._steps.get(id(state))
-        if known is None:
-            if len(self._steps) > _KEPT:
+        cached = self._steps.get(id(state))
+        if cached is None:
+            if len(self._steps) > _MAX_CACHE_SIZE:
                 self._steps.clear()
-            known = self._steps[id(state)] = state, *states.step(state)
-        return known[1], known[2]
+            cached = self._steps[id(state)] = state, *states.step(state)
+        return cached[1], cached[2]
 
     def commit(self, host: str, state: HostState) -> None:
         """Set the state of `host`."""
@@ -78,27 +80,27 @@ class PlayIterator:
     def next_round(self, hosts: Collection[str]) -> Lockstep:
         """Advance the cursor, and return its task and which of `hosts` run it. Host states do not change.
 
-        The cursor moves to the nearest later task that some host is at. Hosts restored to an earlier position by
-        clear_host_errors are picked up when it wraps around.
+        The cursor moves forward to the nearest task that is some host's next task. If there is none, it wraps around,
+        which picks up hosts that `clear_host_errors` restored to an earlier position.
         """
-        if len(self._steps) > _KEPT_BY_ROUNDS:
+        if len(self._steps) > _MAX_LOCKSTEP_CACHE_SIZE:
             self._steps.clear()
         self._changes.clear()
-        now = [*map(self._states.__getitem__, hosts)]
-        if len(set(map(id, now))) == 1:  # fast path: usually all hosts share one state
-            after, task = self.step(now[0])
+        current_states = [*map(self._states.__getitem__, hosts)]
+        if len(set(map(id, current_states))) == 1:  # fast path: usually all hosts share one state
+            after, task = self.step(current_states[0])
             if task is None:
                 return Lockstep(None, {}, dict.fromkeys(hosts, after))
-            self._steps.pop(id(now[0]))  # no host will reach this state again
+            self._steps.pop(id(current_states[0]))  # no host will reach this state again
             self._cursor = after
             return Lockstep(task, dict.fromkeys(hosts, after), {})
-        places = dict(zip(map(id, now), now, strict=True))
+        places = dict(zip(map(id, current_states), current_states, strict=True))
         peeks = {key: self.step(state) for key, state in places.items()}
         distinct = {id(after): (after, task) for after, task in peeks.values() if task is not None}
         task = self._advance_cursor(list(distinct.values())) if distinct else None
         on_task: dict[str, HostState] = {}
         ended: dict[str, HostState] = {}
-        for host, state in zip(hosts, now, strict=True):
+        for host, state in zip(hosts, current_states, strict=True):
             after, candidate = peeks[id(state)]
             if candidate is None:
                 ended[host] = after
@@ -111,25 +113,28 @@ class PlayIterator:
         self._cursor = self._states[host]
 
     def _advance_cursor(self, peeks: Sequence[tuple[HostState, Task]]) -> Task:
-        """Move the cursor to the nearest of these places and return the task there."""
-        at, places = self._cursor.position, [(after.position, number) for number, (after, _) in enumerate(peeks)]
-        ahead = [place for place in places if place[0] > at]
+        """Move the cursor to the nearest of the (state, task) pairs in `peeks`, and return that task."""
+        cursor_position, places = (
+            self._cursor.position,
+            [(after.position, number) for number, (after, _) in enumerate(peeks)],
+        )
+        ahead = [place for place in places if place[0] > cursor_position]
         self._cursor, task = peeks[min(ahead or places)[1]]
         return task
 
     def _change(self, hosts: Iterable[str], key: Hashable, change: Callable[[HostState], HostState]) -> None:
         """Apply `change`, cached under `key`, to each host. Hosts that shared a state share the new one."""
         changes = self._changes
-        if len(changes) > _KEPT:
+        if len(changes) > _MAX_CACHE_SIZE:
             changes.clear()
-        known: tuple[HostState, HostState] | None = None
+        cached: tuple[HostState, HostState] | None = None
         for host in hosts:
             state = self._states[host]
-            if known is None or known[0] is not state:  # most hosts have the same state as the previous one
-                known = changes.get((id(state), key))
-                if known is None:
-                    known = changes[id(state), key] = state, change(state)
-            self._states[host] = known[1]
+            if cached is None or cached[0] is not state:  # most hosts have the same state as the previous one
+                cached = changes.get((id(state), key))
+                if cached is None:
+                    cached = changes[id(state), key] = state, change(state)
+            self._states[host] = cached[1]
 
     def mark_failed(self, host: str) -> bool:
         """Fail the host's current task; return whether a rescue will handle it, now or after an `always`."""
@@ -145,9 +150,9 @@ class PlayIterator:
         """End the play for `hosts`; a pending failure makes a host fail."""
         self._change(hosts, "finish", states.finish)
 
-    def forgive(self, hosts: Iterable[str]) -> None:
+    def clear_failures(self, hosts: Iterable[str]) -> None:
         """Forget the failures that are pending for `hosts` (clear_host_errors)."""
-        self._change(hosts, "forgive", states.forgive)
+        self._change(hosts, "forgive", states.clear_failures)
 
     def abort(self, hosts: Iterable[str]) -> None:
         """Fail `hosts`, bypassing rescue and always (max_fail_percentage)."""
@@ -166,9 +171,9 @@ class PlayIterator:
         """Mark `handlers` as pending on `hosts`."""
         self._change(hosts, ("notify", handlers), lambda state: states.notify(state, handlers))
 
-    def settle(self, hosts: Iterable[str], handler: Task) -> None:
+    def remove_pending(self, hosts: Iterable[str], handler: Task) -> None:
         """Remove the dispatched `handler` from the pending handlers of `hosts`."""
-        self._change(hosts, ("settle", handler), lambda state: states.settle(state, handler))
+        self._change(hosts, ("settle", handler), lambda state: states.remove_pending(state, handler))
 
     def use_role(self, hosts: Iterable[str], role: Role) -> None:
         """Record that a task of `role` ran on `hosts`."""
@@ -179,17 +184,17 @@ class PlayIterator:
         self._change(hosts, ("end", role), lambda state: states.end_role(state, role))
 
     def failed(self, host: str) -> bool:
-        """Whether a failure ended the walk of `host`."""
+        """Whether a failure has ended the play for `host`."""
         return self._states[host].failed
 
-    def start_at(self, wanted: Callable[[Task], bool]) -> bool:
-        """Put every host before the first task that is `wanted`; False (and nothing changes) if there is none."""
+    def start_at(self, is_start: Callable[[Task], bool]) -> bool:
+        """Move every host to just before the first task for which `is_start` is true. Return False if there is none."""
         state = self.start
         while True:
             after, task = states.step(state)
             if task is None:
                 return False
-            if not task.implicit and wanted(task):
+            if not task.implicit and is_start(task):
                 self._states = dict.fromkeys(self._states, state)
                 return True
             state = after

@@ -46,18 +46,18 @@ class ListedPlay:
     task_tags: tuple[str, ...]
 
 
-CHECKED = (
+_HOSTLESS_KEYWORDS = (
     "hosts", "name", "serial", "order", "strategy", "max_fail_percentage", "any_errors_fatal", "gather_facts",
     "gather_subset", "gather_timeout", "fact_path", "force_handlers",
 )  # fmt: skip
-"""Keywords of a play that are known without any host."""
+"""The play keywords that can be rendered without a host."""
 
 
 def check_plays(plays: Iterable[Play], variables: Variables) -> None:
     """Render each play's host-independent keywords, as a run would. Raises AuthorError at the first error."""
     for play in plays:
         renderer = Renderer(variables, play)
-        for keyword in CHECKED:
+        for keyword in _HOSTLESS_KEYWORDS:
             for part in flattened(getattr(play, keyword)):
                 renderer.keyword(part, keyword)
 
@@ -82,21 +82,21 @@ def list_plays(
 
 
 def _tasks(play: Play, renderer: Renderer, options: RunOptions) -> Iterator[ListedTask]:
-    def wanted(task: Task) -> bool:
+    def is_selected(task: Task) -> bool:
         return matches(renderer.tags(task), options.tags, options.skip_tags)
 
-    for task in _plain(select(compile_play(play), wanted)):
+    for task in _main_tasks(select(compile_play(play), is_selected)):
         if not task.implicit:
             yield ListedTask(
                 task.label if task.name else task.action, tuple(sorted(set(renderer.tags(task)))), task.address
             )
 
 
-def _plain(items: Iterable[Task | Block]) -> Iterator[Task]:
+def _main_tasks(items: Iterable[Task | Block]) -> Iterator[Task]:
     """Yield the tasks outside `rescue` and `always`, which Ansible does not list either."""
     for item in items:
         if isinstance(item, Block):
-            yield from _plain(item.tasks)
+            yield from _main_tasks(item.tasks)
         else:
             yield item
 
@@ -107,7 +107,7 @@ def as_text(
     """Return the lines of one play as `ansible-playbook` prints them; the listings can be combined."""
     lines = [f"  play #{play.number} ({','.join(play.pattern)}): {play.name}\tTAGS: [{','.join(play.tags)}]"]
     if hosts:
-        lines += [f"    pattern: {_quoted(play.pattern)}", f"    hosts ({len(play.hosts)}):"]
+        lines += [f"    pattern: {_format_list(play.pattern)}", f"    hosts ({len(play.hosts)}):"]
         lines += [f"      {host}" for host in play.hosts]
     if tasks:
         lines.append("    tasks:")
@@ -119,5 +119,5 @@ def as_text(
     return "\n".join(lines) + "\n"
 
 
-def _quoted(names: Iterable[Any]) -> str:
+def _format_list(names: Iterable[Any]) -> str:
     return repr([str(name) for name in names])

@@ -1,13 +1,13 @@
-"""Predict a host's next tasks, so that its worker can send them ahead.
+"""The controller's half of look-ahead: predict a host's next tasks, so that its worker can send them early.
 
-This is used only where lock-step cannot be observed. It does not affect iteration: each task is still peeked, committed
-and dispatched after the previous one ends, and wrong predictions are dropped. Only a failure can make a prediction
-wrong, because prediction stops at meta tasks, flushes, handlers and repeated roles (whether those are skipped depends
-on which of their tasks ran).
+Predictions are made only if hosts never wait for each other, so the user cannot observe a difference. They do not
+affect iteration: each task is still dispatched after the previous one ends, and wrong predictions are dropped. Only a
+failure can make a prediction wrong, because predicting stops at meta tasks, handler flushes, handlers and repeated
+roles.
 
-Tasks with more complex effects, such as includes, are marked *skip only*: the worker looks past them only if their
-conditions skip them. The prediction extends beyond the tasks that are sent ahead, to tasks whose result may be known in
-advance.
+Tasks with more complex effects, such as includes, are marked *skip only*: the worker continues past such a task only if
+its `when` is false. The first `WINDOW` predicted tasks may be sent to the host. Later ones are included only if the
+worker may be able to compute their results without the host. `workers.lookahead` is the other half.
 """
 
 from __future__ import annotations
@@ -20,7 +20,13 @@ from pyplay.playbook.model import TaskKind
 from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract.messages import Round
 from pyplay.workers.lookahead.messages import RoundAhead
-from pyplay.workers.lookahead.rules import FORESIGHT, WINDOW, may_be_foreseen, may_be_skipped_ahead, may_send_task_ahead
+from pyplay.workers.lookahead.rules import (
+    MAX_UPCOMING_TASKS,
+    WINDOW,
+    may_be_skipped_ahead,
+    may_have_early_result,
+    may_send_task_ahead,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -30,10 +36,10 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Role, Task
 
 
-Ahead = tuple[tuple[int, ...], tuple[int, ...]]
-"""The `ahead` and `skip_only` of a `RoundAhead`."""
+UpcomingIds = tuple[tuple[int, ...], tuple[int, ...]]
+"""The ids of the upcoming tasks, and the ids of the skip-only tasks: `ahead` and `skip_only` of a `RoundAhead`."""
 
-NOTHING: Ahead = ((), ())
+_NO_UPCOMING: UpcomingIds = ((), ())
 _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 
 
@@ -41,80 +47,89 @@ _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 class _Prediction:
     """A host's upcoming tasks, each with its expected state, and the roles seen since the prediction began.
 
-    Whether a repeated use of such a role is skipped depends on which of its tasks run.
+    Predicting stops at a second use of one of these roles, because whether that use is skipped depends on which tasks
+    of the first use actually run.
     """
 
     steps: deque[tuple[HostState, Task]] = field(default_factory=deque["tuple[HostState, Task]"])
     roles: dict[Any, Role] = field(default_factory=dict[Any, "Role"])
 
-    def meets(self, task: Task) -> bool:
+    def add_role(self, task: Task) -> bool:
         """Record the role of `task`; return False if it repeats a role already seen and may be skipped."""
         role = task.role
         return role is None or self.roles.setdefault(role.identity, role) is role or role.allow_duplicates
 
 
 class UpcomingTasks:
-    """Predicts the tasks of one batch's hosts. `allowed` says whether the strategy hides the order of hosts."""
+    """Predicts the tasks of one batch's hosts.
+
+    `allowed` is true if the strategy never makes them wait for each other.
+    """
 
     def __init__(self, batch: Batch, *, allowed: bool) -> None:
         context, files = batch.context, batch.vars_files
-        self._batch, self._is_foretold = batch, context.is_foretold
-        self._on = allowed and context.settings.send_ahead and not context.stepper.active
-        self._on = self._on and not context.settings.enable_task_debugger and not (files and files.varying)
-        self._plans: dict[str, _Prediction] = {}
+        self._batch, self._has_early_result = batch, context.has_early_result
+        self._enabled = allowed and context.settings.send_ahead and not context.stepper.active
+        self._enabled = self._enabled and not context.settings.enable_task_debugger and not (files and files.varying)
+        self._predictions: dict[str, _Prediction] = {}
         self._skip_only: dict[int, bool] = {}
 
     def rounds(self, task: Task, hosts: Sequence[str], position: int) -> list[Round]:
         """Return the rounds that dispatch `task`: one per group of `hosts` with the same upcoming tasks."""
-        if not self._on:
+        if not self._enabled:
             return [Round(task.id, tuple(hosts), position)]
-        groups: dict[Ahead, list[str]] = {}
+        groups: dict[UpcomingIds, list[str]] = {}
         for host in hosts:
-            groups.setdefault(self._after(task, host), []).append(host)
+            groups.setdefault(self._predict_after(task, host), []).append(host)
         return [RoundAhead(task.id, tuple(group), position, *ahead) for ahead, group in groups.items()]
 
-    def _after(self, task: Task, host: str) -> Ahead:
+    def _predict_after(self, task: Task, host: str) -> UpcomingIds:
         """Return the tasks that follow `task`, which was just dispatched to `host`."""
-        plan, state = self._plans.get(host), self._batch.iterator.state(host)
-        if plan and plan.steps and self._is_next(plan, task, state):
-            plan.steps.popleft()
+        prediction, state = self._predictions.get(host), self._batch.iterator.state(host)
+        if prediction and prediction.steps and self._is_next(prediction, task, state):
+            prediction.steps.popleft()
         else:
-            plan = self._plans[host] = _Prediction()
-            plan.meets(task)
-        if self._is_foretold is not None and self._is_foretold(host, task.id):
-            return NOTHING  # nothing will be sent
+            prediction = self._predictions[host] = _Prediction()
+            prediction.add_role(task)
+        if self._has_early_result is not None and self._has_early_result(host, task.id):
+            return _NO_UPCOMING  # the result is already here, so this round never reaches the worker
         if task.kind not in _INCLUDES:
-            self._extend(plan, task, state)
-        if not plan.steps:
-            return NOTHING
-        ids = tuple([following.id for _, following in plan.steps])
+            self._extend(prediction, task, state)
+        if not prediction.steps:
+            return _NO_UPCOMING
+        ids = tuple([following.id for _, following in prediction.steps])
         return (ids, tuple([number for number in (task.id, *ids) if self._skip_only.get(number)]))
 
     @staticmethod
-    def _is_next(plan: _Prediction, task: Task, state: HostState) -> bool:
-        """Whether the prediction held. Frames are compared because a failure can lead to the same `always` task."""
-        planned, following = plan.steps[0]
-        return following is task and planned.frames == state.frames
+    def _is_next(prediction: _Prediction, task: Task, state: HostState) -> bool:
+        """Whether `task` at `state` is the predicted next step.
 
-    def _extend(self, plan: _Prediction, task: Task, state: HostState) -> None:
-        if state.in_handlers or not self._knows(task):
+        Comparing tasks is not enough, because a failure can lead to the same `always` task in a different state.
+        """
+        expected, following = prediction.steps[0]
+        return following is task and expected.frames == state.frames
+
+    def _extend(self, prediction: _Prediction, task: Task, state: HostState) -> None:
+        if state.in_handlers or not self._is_predictable(task):
             return
-        step, steps = self._batch.iterator.step, plan.steps
+        step, steps = self._batch.iterator.step, prediction.steps
         after = steps[-1][0] if steps else state
-        while len(steps) < FORESIGHT:
+        while len(steps) < MAX_UPCOMING_TASKS:
             after, following = step(after)
-            if following is None or not self._knows(following):
+            if following is None or not self._is_predictable(following):
                 return
-            if (len(steps) >= WINDOW and not may_be_foreseen(following)) or not plan.meets(following):
+            if (len(steps) >= WINDOW and not may_have_early_result(following)) or not prediction.add_role(following):
                 return
             steps.append((after, following))
 
-    def _knows(self, task: Task) -> bool:
-        """Whether `task` may be part of a stretch. Also records whether it is skip only."""
+    def _is_predictable(self, task: Task) -> bool:
+        """Whether `task` may be part of a prediction. Also records whether it is skip only."""
         if task.id not in self._skip_only:
             settings = self._batch.context.settings
-            sure = may_send_task_ahead(task, settings) and all(self._batch.handlers.knows(name) for name in task.notify)
-            if not sure and not may_be_skipped_ahead(task):
+            can_send = may_send_task_ahead(task, settings) and all(
+                self._batch.handlers.has_handler(name) for name in task.notify
+            )
+            if not can_send and not may_be_skipped_ahead(task):
                 return False
-            self._skip_only[task.id] = not sure
+            self._skip_only[task.id] = not can_send
         return True

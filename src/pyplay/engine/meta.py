@@ -1,4 +1,7 @@
-"""Meta actions, which control the engine itself. Their conditions are evaluated here, with the latest values."""
+"""Run meta tasks (`flush_handlers`, `end_play` …), which control the engine itself.
+
+They never reach a worker. Their `when` conditions are evaluated in the controller, with the latest variables.
+"""
 
 from __future__ import annotations
 
@@ -38,11 +41,11 @@ def _clear_facts(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
 
 
 def _clear_host_errors(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    batch.bring_back()
+    batch.clear_errors()
 
 
 def _end_batch(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    batch.let_go(list(batch.live))
+    batch.end_early(list(batch.live))
 
 
 def _end_play(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
@@ -50,7 +53,7 @@ def _end_play(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
 
 
 def _end_host(batch: Batch, _task: Task, hosts: Sequence[str]) -> None:
-    batch.let_go(hosts)
+    batch.end_early(hosts)
     batch.context.failed_hosts.ended.update(hosts)
 
 
@@ -65,29 +68,29 @@ def _reset_connection(batch: Batch, _task: Task, hosts: Sequence[str]) -> None:
         batch.context.pool.reset_connection(host)
 
 
-ONCE: dict[str, Callable[[Batch, Task, Sequence[str]], None]] = {
+BATCH_ACTIONS: dict[str, Callable[[Batch, Task, Sequence[str]], None]] = {
     "refresh_inventory": _refresh_inventory,
     "clear_facts": _clear_facts,
     "clear_host_errors": _clear_host_errors,
     "end_batch": _end_batch,
     "end_play": _end_play,
 }
-"""Actions that happen once for all hosts; the first host's values decide their `when`."""
+"""Actions that run once for the whole batch. Their `when` is evaluated for the first host only."""
 
-EACH: dict[str, Callable[[Batch, Task, Sequence[str]], None]] = {
+HOST_ACTIONS: dict[str, Callable[[Batch, Task, Sequence[str]], None]] = {
     "noop": _noop,
     "flush_handlers": _flush_handlers,
     "end_host": _end_host,
     "end_role": _end_role,
     "reset_connection": _reset_connection,
 }
-"""Actions that happen for each host whose own `when` holds."""
+"""Actions that run on each host for which `when` is true."""
 
 UNCONDITIONAL = frozenset(("noop", "refresh_inventory", "reset_connection"))
 """Actions that ignore `when`, as in ansible-core, which warns about it."""
 
 
-def act(
+def run_meta(
     batch: Batch, results: Results, task: Task, hosts: Sequence[str], announce: Callable[[Task, str], None]
 ) -> None:
     """Run the meta task for `hosts`; `announce` is called before a host is reported as skipped or failed.
@@ -97,47 +100,51 @@ def act(
     raw = task.args.get("_raw_params")
     name = str(batch.renderer.value(raw, hosts[0], task)).strip()
     if task.when and name in UNCONDITIONAL:
-        batch.context.reporter.warn(_without_condition(name, task))
+        batch.context.reporter.warn(_ignored_when_warning(name, task))
         announce(task, hosts[0])
-    if name in ONCE:
-        if name in UNCONDITIONAL or _chosen(batch, results, task, hosts[:1], announce):
-            ONCE[name](batch, task, hosts)
+    if name in BATCH_ACTIONS:
+        if name in UNCONDITIONAL or _filter_by_when(batch, results, task, hosts[:1], announce):
+            BATCH_ACTIONS[name](batch, task, hosts)
             batch.context.reporter.meta_acted(name, (), task.id)
-    elif name in EACH:
-        chosen = hosts if name in UNCONDITIONAL else _chosen(batch, results, task, hosts, announce)
+    elif name in HOST_ACTIONS:
+        chosen = hosts if name in UNCONDITIONAL else _filter_by_when(batch, results, task, hosts, announce)
         if chosen:
-            EACH[name](batch, task, chosen)
+            HOST_ACTIONS[name](batch, task, chosen)
             if not task.implicit:
                 batch.context.reporter.meta_acted(name, chosen, task.id)
     else:
-        close = nearest(name, [*ONCE, *EACH])
-        help_ = f"did you mean {close!r}?" if close else "one of " + ", ".join(sorted([*ONCE, *EACH]))
+        suggestion = nearest(name, [*BATCH_ACTIONS, *HOST_ACTIONS])
+        help_ = (
+            f"did you mean {suggestion!r}?"
+            if suggestion
+            else "one of " + ", ".join(sorted([*BATCH_ACTIONS, *HOST_ACTIONS]))
+        )
         raise PlaybookError.of(
             "unknown-meta", f"unknown meta action: {name}", origin_of(raw) or task.origin, help=help_
         )
 
 
-def _without_condition(name: str, task: Task) -> Diagnostic:
+def _ignored_when_warning(name: str, task: Task) -> Diagnostic:
     message = f"meta {name} ignores 'when' and always runs"
     return Diagnostic("meta-when", message, origin_of(task.when[0]) or task.origin, severity=Severity.WARNING)
 
 
-def _chosen(
+def _filter_by_when(
     batch: Batch, results: Results, task: Task, hosts: Sequence[str], announce: Callable[[Task, str], None]
 ) -> Sequence[str]:
     """Return the hosts whose conditions hold. The others are shown as skipped but not counted in the recap."""
     chosen: list[str] = []
     for host in hosts:
         try:
-            holds = batch.renderer.conditions(task.when, host, task)
+            is_true = batch.renderer.conditions(task.when, host, task)
         except AuthorError as error:
             announce(task, host)
             results.fail(task, host, error)
             continue
-        if holds:
+        if is_true:
             chosen.append(host)
         else:
             announce(task, host)
-            result = replace(skip(task, host), private=batch.hides(task, host))
+            result = replace(skip(task, host), private=batch.is_no_log(task, host))
             batch.context.reporter.host_ended(result, action=task.resolved_action)
-    return batch.context.observer.acting(batch.iterator, task, chosen)
+    return batch.context.observer.filter_meta_hosts(batch.iterator, task, chosen)

@@ -12,28 +12,28 @@ if TYPE_CHECKING:
 
     from pyplay.workers.contract.messages import ItemResult, TaskResult
 
-_STATES = ("changed", "failed", "skipped", "unreachable", "attempts", "retries")
-_NOTICES = ("warnings", "deprecations")
+_STATUS_KEYS = ("changed", "failed", "skipped", "unreachable", "attempts", "retries")
+_NOTICE_KEYS = ("warnings", "deprecations")
 _HIDDEN = "(hidden by no_log)"
 
 
-def withheld_task(ended: TaskResult) -> TaskResult:
-    """Return `ended` without its values."""
-    result = _states(ended.result)
-    if ended.looped and "results" in ended.result:
-        result["results"] = [_states(item) for item in ended.result["results"] if is_map(item)]
-    return replace(ended.without_requests(), result=result, label=None)
+def redact_task_result(original: TaskResult) -> TaskResult:
+    """Return `original` without its values."""
+    result = _status_only(original.result)
+    if original.looped and "results" in original.result:
+        result["results"] = [_status_only(item) for item in original.result["results"] if is_map(item)]
+    return replace(original.without_requests(), result=result, label=None)
 
 
-def withheld_item(ended: ItemResult) -> ItemResult:
-    """Return `ended` without its item and values."""
-    return replace(ended, result=_states(ended.result), label=None)
+def redact_item_result(original: ItemResult) -> ItemResult:
+    """Return `original` without its item and values."""
+    return replace(original, result=_status_only(original.result), label=None)
 
 
-def _states(result: Mapping[str, Any]) -> dict[str, Any]:
-    kept: dict[str, Any] = {
-        key: value if isinstance(value, int) else bool(value) for key, value in result.items() if key in _STATES
+def _status_only(result: Mapping[str, Any]) -> dict[str, Any]:
+    redacted: dict[str, Any] = {
+        key: value if isinstance(value, int) else bool(value) for key, value in result.items() if key in _STATUS_KEYS
     }
-    kept |= {key: [_HIDDEN] for key in _NOTICES if result.get(key)}
-    kept |= {key: result[key] for key in ("_ansible_origin", "ansible_loop_var") if key in result}
-    return {**kept, "exception": _HIDDEN} if "exception" in result else kept
+    redacted |= {key: [_HIDDEN] for key in _NOTICE_KEYS if result.get(key)}
+    redacted |= {key: result[key] for key in ("_ansible_origin", "ansible_loop_var") if key in result}
+    return {**redacted, "exception": _HIDDEN} if "exception" in result else redacted

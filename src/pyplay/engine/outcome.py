@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.workers.contract.messages import TaskResult
-from pyplay.workers.contract.values import author_failure as fault_result
+from pyplay.workers.contract.values import author_failure as error_result
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.errors import AuthorError
@@ -25,8 +25,8 @@ def worker_failure(task: Task, host: str, lost: WorkerLost) -> TaskResult:
 
 
 def author_failure(task: Task, host: str, error: AuthorError) -> TaskResult:
-    """Return a failed result for an author's `error`, in the form that a worker would produce."""
-    result = fault_result(error)
+    """Return a failed result for `error`, a mistake in the playbook, in the form that a worker would produce."""
+    result = error_result(error)
     return TaskResult(host=host, task_id=task.id, result=result, failed=True, name=task.name or "")
 
 

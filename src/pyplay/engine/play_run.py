@@ -1,4 +1,4 @@
-"""Running one play: its hosts, its blocks, its batches one after another."""
+"""Run one play: select its hosts, compile its blocks, and hand each batch of hosts to the play's strategy."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError, TemplateError
 from pyplay.engine import gather
 from pyplay.engine.batch import Batch
-from pyplay.engine.batches import batches, ordered
+from pyplay.engine.batches import batches, order_hosts
 from pyplay.engine.failed_hosts import without
 from pyplay.engine.handlers import Handlers
 from pyplay.engine.render import Renderer, flattened
@@ -41,11 +41,11 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class StartAt:
-    """The --start-at-task pattern, until it matches. Earlier tasks are skipped, except fact gathering."""
+    """Holds the --start-at-task pattern until a task matches it. Earlier tasks are skipped, except fact gathering."""
 
     pattern: str | None = None
 
-    def found_in(self, batch: Batch) -> bool:
+    def seek(self, batch: Batch) -> bool:
         """Move the hosts of `batch` to the start task; return False if it has not been found yet."""
         pattern = self.pattern
         if pattern is None:
@@ -53,21 +53,23 @@ class StartAt:
 
         from fnmatch import fnmatch  # noqa: PLC0415  # only needed for --start-at-task
 
-        def wanted(task: Task) -> bool:
+        def is_start(task: Task) -> bool:
             names = (task.name or "", task.label)
             return any(name == pattern or fnmatch(name, pattern) for name in names)
 
-        if batch.iterator.start_at(wanted):
+        if batch.iterator.start_at(is_start):
             self.pattern = None
         return self.pattern is None
 
 
-_DEFAULTED = ("name", "gather_facts", "max_fail_percentage", "strategy", "order", "force_handlers")
+_OMITTABLE_KEYWORDS = ("name", "gather_facts", "max_fail_percentage", "strategy", "order", "force_handlers")
 
 
 def _without_omitted(play: Play, renderer: Renderer) -> Play:
     """Return `play` with the keywords that render to `omit` reset to their defaults."""
-    templates = [name for name in _DEFAULTED if isinstance(raw := getattr(play, name), str) and is_template(raw)]
+    templates = [
+        name for name in _OMITTABLE_KEYWORDS if isinstance(raw := getattr(play, name), str) and is_template(raw)
+    ]
     omitted: dict[str, Any] = {name: None for name in templates if _is_omitted(getattr(play, name), renderer)}
     serial = tuple(raw for raw in play.serial if not _is_omitted(raw, renderer))
     if len(serial) != len(play.serial):
@@ -113,43 +115,43 @@ class PlayRun:
         self._prompt(renderer)
         matched = self.hosts(renderer)
         context.observer.play_began(play, matched)
-        in_order = ordered(matched, renderer.keyword(play.order, "order"))
-        begun = PlayStart(
+        in_order = order_hosts(matched, renderer.keyword(play.order, "order"))
+        start_event = PlayStart(
             name=renderer.play_name(),
             path=play.origin.shown,
             check_mode=self._shown_check_mode(renderer),
         )
         if not matched:
-            context.reporter.play_started(begun, play.id)
+            context.reporter.play_started(start_event, play.id)
             context.reporter.no_hosts_matched()
             return True
         hosts = without(matched, context.failed_hosts.out)
         if not hosts:
-            context.reporter.play_started(begun, play.id)
+            context.reporter.play_started(start_event, play.id)
             return True
         files = VarsFiles(context, play, renderer)
         context.failed_hosts.failed.update(files.read(hosts))
         forced = self._forces_handlers(renderer)
-        blocks, handlers = self._compiled(forced=forced)
+        blocks, handlers = self._compile(forced=forced)
         context.recorder.write("", "play", {"ansible_play_hosts_all": list(matched)})
         serial = [part for raw in play.serial for part in flattened(renderer.keyword(raw, "serial"))]
         renderer.number(play.max_fail_percentage, "max_fail_percentage")  # fail on a bad value before any task runs
         check = None
         if play.validate_argspec is not None:
             check = argspec.argspec_task(play, renderer, context.loader, context.read_file)
-        for chosen in batches(in_order, serial, play.origin):
-            walking = without(chosen, context.failed_hosts.out)
-            context.reporter.play_started(replace(begun, hosts=tuple(walking)), play.id)
-            if not walking:
+        for batch_hosts in batches(in_order, serial, play.origin):
+            active_hosts = without(batch_hosts, context.failed_hosts.out)
+            context.reporter.play_started(replace(start_event, hosts=tuple(active_hosts)), play.id)
+            if not active_hosts:
                 continue
             context.failed_hosts.ended.clear()
             batch = Batch(
                 context,
                 play,
-                walking,
+                active_hosts,
                 blocks,
                 self._handlers(renderer, handlers),
-                size=len(chosen),
+                size=len(batch_hosts),
                 play_hosts=hosts,
                 vars_files=files,
                 forces_handlers=forced,
@@ -161,18 +163,20 @@ class PlayRun:
         return True
 
     def _run_batch(self, batch: Batch, renderer: Renderer, check: Task | None) -> bool:
-        """Walk one batch; False if every host of it failed, unless a task ended the play.
+        """Run one batch, and return whether the run continues. `check` is the `validate_argspec` task, if any.
 
-        As in ansible-core, hosts that failed in earlier plays belong to the batch, but do not count as failing in it.
+        The run stops if max_fail_percentage was exceeded, or if every host of the batch failed and no task ended the
+        play. As in ansible-core, hosts that failed in earlier plays belong to the batch, but do not count as failing in
+        it.
         """
-        walking = len(without(batch.hosts, self.context.failed_hosts.out))
-        if self.start_at.found_in(batch):
+        active_count = len(without(batch.hosts, self.context.failed_hosts.out))
+        if self.start_at.seek(batch):
             if check is not None:
                 self._put_first(batch, check, batch.hosts)
             self._gather_first(batch, renderer)
             self._strategy(renderer)(batch).run()
-        failed = walking - len(without(batch.hosts, self.context.failed_hosts.out))
-        return not batch.broken and (batch.ended or failed < batch.size)
+        failed = active_count - len(without(batch.hosts, self.context.failed_hosts.out))
+        return not batch.aborted and (batch.ended or failed < batch.size)
 
     def hosts(self, renderer: Renderer, *, warn_of_unknown: bool = True) -> list[str]:
         """Return the names of the hosts that the play's pattern matches, in its order. Raises InventoryError."""
@@ -198,11 +202,11 @@ class PlayRun:
 
     def _shown_check_mode(self, renderer: Renderer) -> bool:
         """Whether the play begins in check mode, as far as that is known without a host."""
-        mode, asked = self.play.keywords.get("check_mode"), self.context.options.check
+        mode, from_option = self.play.keywords.get("check_mode"), self.context.options.check
         try:
-            return asked if mode is None or renderer.value(mode) is OMIT else renderer.flag(mode, "check_mode")
+            return from_option if mode is None or renderer.value(mode) is OMIT else renderer.flag(mode, "check_mode")
         except TemplateError:
-            return asked
+            return from_option
 
     def _forces_handlers(self, renderer: Renderer) -> bool:
         """Whether failed hosts still run their pending handlers."""
@@ -210,14 +214,14 @@ class PlayRun:
             return renderer.flag(self.play.force_handlers, "force_handlers")
         return self.context.options.force_handlers or self.context.settings.force_handlers
 
-    def _compiled(self, *, forced: bool) -> tuple[list[Block], list[Block]]:
+    def _compile(self, *, forced: bool) -> tuple[list[Block], list[Block]]:
         """Return the play's blocks filtered by tags, and its handler blocks."""
         context, play = self.context, self.play
         compiled = compile_play(play)
         if forced:
             compiled = force_handlers(compiled)
-        probe = Batch(context, play, (), (), Handlers((), lambda raw, _task: raw))
-        return select(compiled, probe.wanted), compile_handlers(play)
+        empty_batch = Batch(context, play, (), (), Handlers((), lambda raw, _task: raw))
+        return select(compiled, empty_batch.is_selected), compile_handlers(play)
 
     def _handlers(self, renderer: Renderer, blocks: Sequence[Block]) -> Handlers:
         return Handlers(blocks, lambda raw, task: renderer.value(raw, None, task), self.context.reporter.warn)
@@ -227,14 +231,16 @@ class PlayRun:
         context, gathering = self.context, self.context.settings.gathering
         if not gather.wants_facts(self.play, gathering, lambda raw: renderer.flag(raw, "gather_facts")):
             return
-        hosts = [h for h in batch.hosts if gathering != "smart" or not gather.known(context.recorder.facts(h))]
+        hosts = [
+            h for h in batch.hosts if gathering != "smart" or not gather.has_gathered_facts(context.recorder.facts(h))
+        ]
         task = gather.gather_task(self.play, context.settings, context.loader)
         if hosts:
             self._put_first(batch, task, hosts)
 
     def _put_first(self, batch: Batch, task: Task, hosts: Sequence[str]) -> None:
         """Queue the implicit `task` first on `hosts`, if tags select it."""
-        if batch.wanted(task):
+        if batch.is_selected(task):
             self.context.pool.define([task])
             batch.iterator.insert(Block(tasks=[task]), dict.fromkeys(hosts, (0,)))
 

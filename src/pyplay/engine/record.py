@@ -1,4 +1,8 @@
-"""Record the values that tasks produce, in the controller's store and in the log that workers read."""
+"""Record the variables that tasks produce, such as facts and registered results.
+
+Each change is a `Delta`. It is applied to the controller's variable store and appended to a log, from which every
+worker updates its own copy of the store.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class DeltaStore(Protocol):
-    """The controller's own view of all values: the variable store."""
+    """The controller's variable store."""
 
     def apply(self, delta: Delta) -> None:
         """Apply one change."""
@@ -23,7 +27,7 @@ class DeltaStore(Protocol):
 
 
 class DeltaLog(Protocol):
-    """The log that workers read: the log's writer."""
+    """The writing end of the log that workers read."""
 
     def append(self, delta: Delta) -> int:
         """Write one change and return the length of the log after it."""
@@ -31,7 +35,7 @@ class DeltaLog(Protocol):
 
 
 class FactKeeper(Protocol):
-    """Keeps facts for later runs: the fact cache."""
+    """The fact cache, which stores facts for later runs."""
 
     def save(self, host: str, facts: Mapping[str, Any], /) -> None:
         """Keep all facts of `host`."""
@@ -43,9 +47,9 @@ class FactKeeper(Protocol):
 
 
 class Recorder:
-    """Applies each change to the store and logs it once for all workers. A round may read up to `position`.
+    """Applies each change to the store and logs it once for all workers.
 
-    `keeper` receives facts as they arrive.
+    `position` is the current length of the log. Facts are also passed to `keeper`, the fact cache, as they arrive.
     """
 
     def __init__(self, store: DeltaStore, log: DeltaLog, keeper: FactKeeper | None = None) -> None:
@@ -69,5 +73,5 @@ class Recorder:
             self.write(host, layer, values)
 
     def facts(self, host: str) -> Mapping[str, Any]:
-        """Return the facts that are known of `host`."""
+        """Return the facts of `host`."""
         return self._store.facts(host)

@@ -1,4 +1,7 @@
-"""Render the values that the controller evaluates: names, tags, `when` of meta, run_once, throttle, serial."""
+"""Render the values that the controller evaluates itself. Workers render everything else.
+
+These are task and play names, tags, the `when` of meta tasks, and keywords such as `run_once`, `throttle` and `serial`.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +13,7 @@ from pyplay.playbook.model import TaskKind
 from pyplay.source.text import Trusted, origin_of
 from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
-from pyplay.workers.contract.values import KEYWORD, number, truth
+from pyplay.workers.contract.values import KEYWORD_ERROR_PREFIX, number, truth
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -35,8 +38,11 @@ class Renderer:
         return self._variables.templar(host, self._play, task).resolve(raw)
 
     def reads_data(self, raws: Iterable[Any], host: str, task: Task | None = None) -> bool:
-        """Whether `raws` depend on a fact or result of `host`. If so, an error in them fails only that host."""
-        from pyplay.variables.trust import reads_data  # noqa: PLC0415  # only after a fault
+        """Whether rendering `raws` reads a fact or task result of `host`.
+
+        If so, an error should fail only that host.
+        """
+        from pyplay.variables.trust import reads_data  # noqa: PLC0415  # only needed after an error
 
         return reads_data(raws, self._variables.templar(host, self._play, task))
 
@@ -48,7 +54,10 @@ class Renderer:
         return value is not OMIT and truth(value, keyword, origin_of(raw) or self._play.origin)
 
     def may_be_set(self, task: Task, keyword: str, host: str, *, default: bool) -> bool:
-        """Return a flag of `task`. It counts as set if it cannot be rendered, since it may use the loop item."""
+        """Return the boolean `keyword` of `task`, or `default` if the task does not set it.
+
+        A value that cannot be rendered here, for example because it uses the loop item, counts as true.
+        """
         raw = getattr(task, keyword)
         if raw is None:
             return default
@@ -63,38 +72,38 @@ class Renderer:
             return float(raw or 0)
         return number(self.keyword(raw, keyword, host, task) or 0, keyword, origin_of(raw) or self._play.origin)
 
-    def whole(self, raw: Any, keyword: str, host: str, task: Task) -> int:
+    def integer(self, raw: Any, keyword: str, host: str, task: Task) -> int:
         """Render an integer keyword; `omit` means 0. Raises AuthorError if it is not an integer."""
-        lead = f"Failed to convert the {keyword} value to an integer:"
+        prefix = f"Failed to convert the {keyword} value to an integer:"
         try:
             value = self.value(raw, host, task)
             return 0 if value is OMIT else int(value)
         except AuthorError as error:
-            raise error.with_prefix(lead) from error
+            raise error.with_prefix(prefix) from error
         except (TypeError, ValueError, OverflowError) as error:
-            raise PlaybookError.of("not-number", f"{lead} {error}", origin_of(raw) or task.origin) from error
+            raise PlaybookError.of("not-number", f"{prefix} {error}", origin_of(raw) or task.origin) from error
 
     def keyword(self, raw: Any, keyword: str, host: str | None = None, task: Task | None = None) -> Any:
         """Render a keyword's value. Raises AuthorError with the keyword prefixed to its message."""
         try:
             return self.value(raw, host, task)
         except AuthorError as error:
-            raise error.with_prefix(KEYWORD.format(keyword)) from error
+            raise error.with_prefix(KEYWORD_ERROR_PREFIX.format(keyword)) from error
 
     def conditions(self, when: Iterable[Any], host: str, task: Task) -> bool:
         """Whether every condition holds on `host`. Raises TemplateError."""
         conditions = list(when)
         if not conditions:
             return True
-        templar = self._unconnected(host, task)
+        templar = self._templar_without_connection(host, task)
         return all(templar.condition(condition) for condition in conditions)
 
-    def _unconnected(self, host: str | None, task: Task) -> Templar:
+    def _templar_without_connection(self, host: str | None, task: Task) -> Templar:
         """Return the templar for names and meta tasks, which see no connection defaults, as in ansible-core."""
         return self._variables.templar(host, self._play, task, connected=False)
 
     def tags(self, task: Task) -> list[str]:
-        """Return the task's tags: templates rendered, lists flattened, texts with commas split."""
+        """Return the task's tags, with templates rendered, lists flattened and comma-separated strings split."""
         return [tag for raw in task.tags for tag in self.tag_names(raw, task)]
 
     def tag_names(self, raw: Any, task: Task | None = None) -> list[str]:
@@ -102,7 +111,7 @@ class Renderer:
         try:
             value = self.value(raw, None, task)
         except AuthorError:
-            value = raw  # a tag that needs a host's variables selects nothing, as written
+            value = raw  # the tag needs a host's variables, so keep it unrendered
         return [tag for name in flattened(value) for part in str(name).split(",") if (tag := part.strip())]
 
     def label(self, task: Task, host: str, item_vars: Mapping[str, Any]) -> Any:
@@ -124,22 +133,23 @@ class Renderer:
         text = task.name
         if text is not None and task.kind is not TaskKind.META and is_template(text):
             try:
-                value = self._unconnected(host, task).resolve(text)
-                text = "" if value is None or value is OMIT else str(value)  # in a plan, an unknown raises here
+                value = self._templar_without_connection(host, task).resolve(text)
+                # during planning, str() raises for a value that is not known yet
+                text = "" if value is None or value is OMIT else str(value)
             except AuthorError:
-                text = self._in_parts(text, host, task)
-        return task.titled((text or "").rstrip() or unnamed(task)).lstrip()
+                text = self._render_parts(text, host, task)
+        return task.titled((text or "").rstrip() or _default_name(task)).lstrip()
 
-    def _in_parts(self, text: str, host: str | None, task: Task) -> str:
+    def _render_parts(self, text: str, host: str | None, task: Task) -> str:
         """Render each expression in `text` separately, replacing failed ones with their errors."""
         shown: list[str] = []
-        faults = 0
+        error_count = 0
         for part in _EXPRESSION.split(text):
             try:
-                shown.append(str(self._unconnected(host, task).resolve(Trusted(part, origin_of(text)))))
+                shown.append(str(self._templar_without_connection(host, task).resolve(Trusted(part, origin_of(text)))))
             except AuthorError as error:
-                faults += 1
-                shown.append(f"<< error {faults} - {error.diagnostics[0].message} >>")
+                error_count += 1
+                shown.append(f"<< error {error_count} - {error.diagnostics[0].message} >>")
         return "".join(shown)
 
     def play_name(self) -> str:
@@ -148,7 +158,7 @@ class Renderer:
         return ",".join(map(str, flattened(self.keyword(raw, "name")))).strip()
 
 
-def unnamed(task: Task) -> str:
+def _default_name(task: Task) -> str:
     """Return the name of an unnamed task: its action, plus the unrendered role name for include_role."""
     if task.kind is TaskKind.INCLUDE_ROLE:
         return f"{task.action} : {task.args.get('name', task.args.get('role', ''))}"

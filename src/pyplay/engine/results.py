@@ -22,9 +22,11 @@ if TYPE_CHECKING:
 
 
 class Results:
-    """Processes the results of one batch as they arrive; effects that wait for the barrier are applied by `settle`.
+    """Processes the results of one batch as they arrive.
 
-    `includes` holds the requested includes, and `fatal` the hosts whose failure fails all hosts.
+    Handler notifications and the reloading of vars_files wait until the strategy calls `apply_deferred`. `includes`
+    holds the include requests that have not been expanded yet. `fatal` holds the hosts whose failure must fail all
+    other hosts, too (any_errors_fatal, run_once).
     """
 
     def __init__(self, batch: Batch) -> None:
@@ -36,17 +38,23 @@ class Results:
         self._hosts_with_new_values: dict[str, None] = {}  # they may select different vars_files
 
     def take(
-        self, task: Task, result: TaskResult, sharers: Iterable[str] = (), *, shown: bool = False, counts: bool = False
+        self,
+        task: Task,
+        result: TaskResult,
+        sharers: Iterable[str] = (),
+        *,
+        shown: bool = False,
+        count_as_failed: bool = False,
     ) -> TaskResult:
-        """Process one result and return it as it was counted.
+        """Process one result, and return it with any changes to its status.
 
-        `sharers` also receive its values (run_once). A result that was already `shown` is not reported again. With
-        `counts`, the recap shows a failure even if it is rescued.
+        The hosts in `sharers` also receive the result's variables (run_once). If `shown` is set, the result has already
+        been reported. If `count_as_failed` is set, the recap counts a failure as failed even if it is rescued.
         """
         hosts = (result.host, *(host for host in sharers if host != result.host))
         result = self._context.changes.take(result, hosts)
         if result.notify and result.changed and not result.failed:
-            result = self._with_known_handlers(task, result)
+            result = self._fail_on_unknown_handler(task, result)
         self._context.observer.took(self._batch.iterator, task, result)
         self._record(result, hosts)
         if (
@@ -55,7 +63,7 @@ class Results:
             and (result.store or result.register or result.projected)
         ):
             self._hosts_with_new_values.update(dict.fromkeys(hosts))
-        self._count(task, result, hosts, counts=counts)
+        self._count(task, result, hosts, count_as_failed=count_as_failed)
         if not result.skipped and not result.unreachable and task.role is not None:
             self._batch.iterator.use_role((result.host,), task.role)
         if result.changed and not result.failed:
@@ -72,47 +80,50 @@ class Results:
 
     def take_includes(self) -> dict[str, Sequence[IncludeCall]]:
         """Return the includes requested since the last call."""
-        asked, self.includes = self.includes, {}
-        return asked
+        requests, self.includes = self.includes, {}
+        return requests
 
-    def fail(self, task: Task, host: str, error: AuthorError, *, counts: bool = False) -> None:
+    def fail(self, task: Task, host: str, error: AuthorError, *, count_as_failed: bool = False) -> None:
         """Fail `task` on `host` with a controller-side error; `no_log` hides it like any result."""
         if self._context.observer.defers_task(self._batch.iterator, task, host, error):
             return
-        result = replace(author_failure(task, host, error), private=self._batch.hides(task, host))
+        result = replace(author_failure(task, host, error), private=self._batch.is_no_log(task, host))
         include = self._resolved.get(host)
         if include is not None and include.task_id == task.id:
             result = replace(result, delegate=include.delegate, delegate_address=include.delegate_address)
-        self.take(task, result, counts=counts)
+        self.take(task, result, count_as_failed=count_as_failed)
 
     def lost(self, task: Task, lost: WorkerLost, host: str, sharers: Iterable[str] = ()) -> None:
         """Handle the death of the worker that was running `task` on `host`."""
         self.take(task, worker_failure(task, host, lost), sharers)
 
-    def _count(self, task: Task, result: TaskResult, hosts: Sequence[str], *, counts: bool) -> None:
+    def _count(self, task: Task, result: TaskResult, hosts: Sequence[str], *, count_as_failed: bool) -> None:
         stats, host = self._context.stats, result.host
         if result.ignored and (result.failed or result.unreachable):
             stats.ignored(host, changed=result.changed)
         elif result.unreachable:
             stats.unreachable(host)
-            self._batch.set_aside(host)
+            self._batch.mark_unreachable(host)
             self._mark_fatal(task, result)
         elif result.failed:
-            self._failed(task, result, hosts, counts=counts)
+            self._handle_failure(task, result, hosts, count_as_failed=count_as_failed)
         elif result.skipped:
             stats.skipped(host)
         elif not result.includes:
             stats.ok(host, changed=result.changed)
 
-    def _failed(self, task: Task, result: TaskResult, hosts: Sequence[str], *, counts: bool) -> None:
+    def _handle_failure(self, task: Task, result: TaskResult, hosts: Sequence[str], *, count_as_failed: bool) -> None:
         """Handle a failure, exposing its details to the rescue sections of all `hosts` that share the task."""
         host = result.host
         if result.halts:
             self._batch.halt(host)
             self._context.stats.failed(host)
         elif self.fail_host(task, host):
-            (self._context.stats.failed if counts else self._context.stats.rescued)(host)
-            values = {"ansible_failed_task": described(task, result), "ansible_failed_result": public(result.result)}
+            (self._context.stats.failed if count_as_failed else self._context.stats.rescued)(host)
+            values = {
+                "ansible_failed_task": _describe_task(task, result),
+                "ansible_failed_result": public(result.result),
+            }
             self._context.recorder.write_all(hosts, "set_facts", values)
         else:
             self._context.stats.failed(host)
@@ -143,14 +154,23 @@ class Results:
         for call in result.stats:
             self._context.stats.add_custom(result.host, call)
 
-    def _with_known_handlers(self, task: Task, result: TaskResult) -> TaskResult:
-        """Return `result`, or a failure if its host has made it notify a handler that does not exist."""
+    def _fail_on_unknown_handler(self, task: Task, result: TaskResult) -> TaskResult:
+        """Return `result`, or a failure if data from its host produced the name of a handler that does not exist.
+
+        An unknown handler normally ends the whole run, which one host's data must not be able to cause.
+        """
         batch = self._batch
         for name in result.notify:
-            if batch.handlers.knows(name) or name in task.notify or not self._context.settings.error_on_missing_handler:
+            if (
+                batch.handlers.has_handler(name)
+                or name in task.notify
+                or not self._context.settings.error_on_missing_handler
+            ):
                 continue
             if batch.renderer.reads_data((*task.notify, task.loop), result.host, task):
-                failure = author_failure(task, result.host, batch.handlers.unknown(name, notify_origin(task, name)))
+                failure = author_failure(
+                    task, result.host, batch.handlers.unknown_error(name, notify_origin(task, name))
+                )
                 return replace(result, result={**failure.result, "changed": True}, failed=True, looped=False)
         return result
 
@@ -161,13 +181,13 @@ class Results:
             self._context.reporter.notified(task.id, result.host, handlers)
             self._context.observer.notified(result, handlers)
             return
-        error = self._batch.handlers.unknown(name, notify_origin(task, name))
+        error = self._batch.handlers.unknown_error(name, notify_origin(task, name))
         if self._context.settings.error_on_missing_handler:
             raise error
         for diagnostic in error.diagnostics:
             self._context.reporter.warn(diagnostic)
 
-    def settle(self) -> None:
+    def apply_deferred(self) -> None:
         """Deliver the round's notifications, and reload vars_files for hosts with new values."""
         for handlers, hosts in self._notified.items():
             self._batch.iterator.notify(hosts, handlers)
@@ -183,9 +203,9 @@ def notify_origin(task: Task, name: str) -> Origin:
     return origin_of(name) or next((o for raw in task.notify if raw == name and (o := origin_of(raw))), task.origin)
 
 
-def described(task: Task, result: TaskResult) -> dict[str, Any]:
-    """Return `ansible_failed_task` for rescue sections: the task's keywords as written, its name rendered."""
-    return {row.name: listed(getattr(task, row.field)) for row in TASK_FIELDS if row.described} | {
+def _describe_task(task: Task, result: TaskResult) -> dict[str, Any]:
+    """Return the value of `ansible_failed_task`: the task's keywords as written, and its rendered name."""
+    return {row.name: _tuple_to_list(getattr(task, row.field)) for row in TASK_FIELDS if row.described} | {
         "loop_with": task.loop_with,
         "name": result.name or task.name or "",
         "action": task.action,
@@ -197,6 +217,6 @@ def described(task: Task, result: TaskResult) -> dict[str, Any]:
     }
 
 
-def listed(value: Any) -> Any:
+def _tuple_to_list(value: Any) -> Any:
     """Convert a tuple to a list, as playbooks expect; return other values unchanged."""
     return list[Any](value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # any

@@ -1,4 +1,4 @@
-"""The run: plays one after another, the recap, the exit code."""
+"""The engine's entry point: run the plays one after another, report the recap and return the exit code."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.engine.context import RunContext
     from pyplay.playbook.model import Play
 
-Loaded: TypeAlias = "tuple[str, Sequence[Play]]"
+LoadedPlaybook: TypeAlias = "tuple[str, Sequence[Play]]"
 """A playbook's name on the command line, and its plays. An ad-hoc command has no name."""
 
 INTERRUPTED = 99
@@ -31,7 +31,7 @@ class PlaybookRun:
     def __init__(self, context: RunContext) -> None:
         self._context = context
 
-    def run(self, playbooks: Sequence[Loaded]) -> int:
+    def run(self, playbooks: Sequence[LoadedPlaybook]) -> int:
         """Run the plays of `playbooks` through `context.pool`, which is always closed afterwards.
 
         As in ansible-core, no further playbook runs after one with failed hosts.
@@ -54,10 +54,10 @@ class PlaybookRun:
         context.reporter.run_ended(context.stats.frozen(), context.stats.custom)
         return INTERRUPTED if interrupted else context.failed_hosts.exit_code
 
-    def _run_playbooks(self, playbooks: Sequence[Loaded]) -> None:
+    def _run_playbooks(self, playbooks: Sequence[LoadedPlaybook]) -> None:
         start_at = StartAt(self._context.options.start_at_task)
-        everything = [play for _, plays in playbooks for play in plays]
-        last_use = self._last_use(everything)
+        all_plays = [play for _, plays in playbooks for play in plays]
+        last_use = self._last_use(all_plays)
         numbers = count()
         for position, (playbook, plays) in enumerate(playbooks):
             if position:
@@ -69,7 +69,9 @@ class PlaybookRun:
                 break
         if start_at.pattern is not None:
             tasks = self._context.loader.tasks.values()
-            self._context.reporter.warn(_no_start(start_at.pattern, [task.name or task.action for task in tasks]))
+            self._context.reporter.warn(
+                _no_start_task_warning(start_at.pattern, [task.name or task.action for task in tasks])
+            )
 
     def _run_play(self, play: Play, start_at: StartAt, number: int, last_use: Mapping[str, int]) -> bool:
         """Run one play and release the hosts that no later play uses; return whether the run continues."""
@@ -97,13 +99,13 @@ class PlaybookRun:
         return last_play
 
 
-def _no_start(name: str, known: Sequence[str]) -> Diagnostic:
-    """Return the warning that --start-at-task matched none of the `known` tasks, so nothing ran."""
-    match = nearest(name, sorted(set(known)))
-    shown = "run --list-tasks to see the names; tasks from include_tasks and include_role are not known in advance"
+def _no_start_task_warning(name: str, task_names: Sequence[str]) -> Diagnostic:
+    """Return the warning that --start-at-task matched none of the `task_names` tasks, so nothing ran."""
+    match = nearest(name, sorted(set(task_names)))
+    hint = "run --list-tasks to see the names; tasks from include_tasks and include_role are not known in advance"
     return Diagnostic(
         "no-start-task",
         f"--start-at-task '{name}' matches no task, so nothing was run",
         severity=Severity.WARNING,
-        help=f"did you mean '{match}'?" if match else shown,
+        help=f"did you mean '{match}'?" if match else hint,
     )

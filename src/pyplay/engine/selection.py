@@ -11,31 +11,31 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence
 
 
-def select(blocks: Iterable[Block], wanted: Callable[[Task], bool]) -> list[Block]:
-    """Return copies of `blocks` with the tasks that are `wanted`; the compiler's flush points always stay.
+def select(blocks: Iterable[Block], is_selected: Callable[[Task], bool]) -> list[Block]:
+    """Return copies of `blocks` that contain only the selected tasks and the implicit handler flushes.
 
-    A block left without tasks is left out, with its rescue and always; the block that ends a role stays, since hosts
-    that pass it have completed the role. The compiler's end marker inside it is skipped.
+    A block is dropped if all its sections become empty. The block that ends a role is always kept, because a host
+    completes the role by passing it, but the implicit marker task inside it is removed.
     """
-    return [block for item in blocks if (block := _selected_block(item, wanted)) is not None]
+    return [block for item in blocks if (block := _select_block(item, is_selected)) is not None]
 
 
-def _selected_block(block: Block, wanted: Callable[[Task], bool]) -> Block | None:
-    tasks = _selected(block.tasks, wanted)
-    rescue, always = _selected(block.rescue, wanted), _selected(block.always, wanted)
+def _select_block(block: Block, is_selected: Callable[[Task], bool]) -> Block | None:
+    tasks = _select_items(block.tasks, is_selected)
+    rescue, always = _select_items(block.rescue, is_selected), _select_items(block.always, is_selected)
     if not (tasks or rescue or always or block.ends_role):
         return None
     return replace(block, tasks=tasks, rescue=rescue, always=always)
 
 
-def _selected(items: Iterable[Task | Block], wanted: Callable[[Task], bool]) -> list[Task | Block]:
+def _select_items(items: Iterable[Task | Block], is_selected: Callable[[Task], bool]) -> list[Task | Block]:
     selected: list[Task | Block] = []
     for item in items:
         if isinstance(item, Block):
-            block = _selected_block(item, wanted)
+            block = _select_block(item, is_selected)
             if block is not None:
                 selected.append(block)
-        elif is_flush(item) or (not item.implicit and wanted(item)):
+        elif is_flush(item) or (not item.implicit and is_selected(item)):
             selected.append(item)
     return selected
 
@@ -52,7 +52,7 @@ def walk(items: Iterable[Task | Block]) -> Iterator[Task]:
 
 
 def is_flush(task: Task) -> bool:
-    """Whether `task` is a flush point that the compiler put in."""
+    """Whether `task` is one of the implicit handler flushes that `compile_play` inserts between a play's sections."""
     return task.implicit and task.kind is TaskKind.META and task.args.get("_raw_params") == "flush_handlers"
 
 

@@ -4,15 +4,15 @@ A state is a stack of frames, outermost first: each says which section of which 
 comes next. An entered block, an included file and a flush of handlers each push a frame, and the host later resumes the
 frame below. An empty stack is COMPLETE.
 
-    TASKS ──end──────────────▶ ALWAYS ──end──▶ leave (fail further out where a failure is pending)
+    TASKS ──end──────────────▶ ALWAYS ──end──▶ leave the block (a pending failure propagates outwards)
       │ failure, has rescue       ▲
       ├──────────▶ RESCUE ──end───┤  (the failure is cleared)
       │              │ failure    │
       └──────────────┴────────────┘  (the failure is pending until always has run)
     HANDLERS: one pass over the play's handlers, running the pending ones; a failure propagates to the frame below.
 
-Nothing here runs, prints or knows hosts. Hosts with equal states have equal futures, which is what makes peeking at
-10,000 hosts cheap.
+This module runs no tasks and does not refer to hosts by name. Hosts with equal states run the same tasks next, so the
+next task of 10,000 hosts can usually be computed once.
 """
 
 from __future__ import annotations
@@ -86,13 +86,15 @@ class Frame:
 class HostState:
     """The position of one host in a play.
 
-    `owed` holds the handlers that were notified but have not run. `used` holds the identities of roles that ran a task,
-    and `done` the completed roles, whose later uses are skipped. `failed` means that a failure ended the play for this
-    host.
+    Attributes:
+        pending_handlers: The handlers that were notified but have not run.
+        used: The identities of the roles that ran a task.
+        done: The identities of the completed roles, whose later uses are skipped.
+        failed: Whether a failure has ended the play for this host.
     """
 
     frames: tuple[Frame, ...] = ()
-    owed: frozenset[Task] = frozenset()
+    pending_handlers: frozenset[Task] = frozenset()
     used: frozenset[Any] = frozenset()
     done: frozenset[Any] = frozenset()
     failed: bool = False
@@ -109,12 +111,12 @@ class HostState:
 
     @property
     def guarded(self) -> bool:
-        """Whether a failure now would be rescued, possibly after the `always` of inner blocks."""
+        """Whether a failure at this point would be rescued, possibly after the `always` sections of inner blocks."""
         return any(frame.phase is Phase.TASKS and frame.block.rescue for frame in self.frames)
 
     @property
     def position(self) -> Position:
-        """The place of the task that was entered last."""
+        """The position of the task that was entered last."""
         numbers: list[int] = []
         for frame in self.frames:
             numbers += (frame.phase, frame.place)
@@ -134,45 +136,48 @@ def step(state: HostState) -> tuple[HostState, Task | None]:
         item = top.next_item()
         if item is None:
             frames.pop()
-            outcome = _leave(top)
+            outcome = _next_section(top)
             if outcome is not None:
                 frames.append(outcome)
             elif top.failed:
                 frames = list(_unwind(frames))
                 if not frames:
-                    return HostState((), state.owed, state.used, done, failed=True), None
-            done = _completed(top, state.used, done)
+                    return HostState((), state.pending_handlers, state.used, done, failed=True), None
+            done = _completed_roles(top, state.used, done)
             continue
         frames[-1] = Frame(top.block, top.phase, top.index + 1, top.failed, top.route)
         if isinstance(item, Block):
             frames.append(Frame(item))
-        elif _wanted(item, frames, state.owed, done):
-            return HostState(tuple(frames), state.owed, state.used, done, state.failed), item
-    return HostState((), state.owed, state.used, done, state.failed), None
+        elif _should_run(item, frames, state.pending_handlers, done):
+            return HostState(tuple(frames), state.pending_handlers, state.used, done, state.failed), item
+    return HostState((), state.pending_handlers, state.used, done, state.failed), None
 
 
-def _wanted(task: Task, frames: Sequence[Frame], owed: Collection[Task], done: Collection[Any]) -> bool:
+def _should_run(task: Task, frames: Sequence[Frame], pending_handlers: Collection[Task], done: Collection[Any]) -> bool:
     """Whether a host at `frames` runs `task`, given its pending handlers and completed roles.
 
     Handlers run even if their role has completed.
     """
     if frames[-1].phase is Phase.HANDLERS:
-        return task in owed
+        return task in pending_handlers
     role = task.role
     if role is None or role.allow_duplicates or role.identity not in done:
         return True
     return any(frame.phase is Phase.HANDLERS for frame in frames)
 
 
-def _leave(frame: Frame) -> Frame | None:
+def _next_section(frame: Frame) -> Frame | None:
     """Return the next frame after a section ends without a new failure, or None to resume the outer frame."""
     if frame.phase in (Phase.TASKS, Phase.RESCUE) and frame.block.always:
         return Frame(frame.block, Phase.ALWAYS)
     return None
 
 
-def _completed(frame: Frame, used: Collection[Any], done: frozenset[Any]) -> frozenset[Any]:
-    """Return the completed roles once `frame` has ended: the last block of a role completes it if a task ran."""
+def _completed_roles(frame: Frame, used: Collection[Any], done: frozenset[Any]) -> frozenset[Any]:
+    """Return the completed roles after `frame` has ended.
+
+    Leaving the last block of a role completes the role, provided that at least one of its tasks ran.
+    """
     block = frame.block
     if not block.ends_role or block.role is None or frame.failed or frame.phase is Phase.HANDLERS:
         return done
@@ -204,16 +209,16 @@ def finish(state: HostState) -> HostState:
     A host that leaves an `always` with a pending failure has failed, unless an outer rescue would have handled it.
     Source: observed in ansible-core 2.21.
     """
-    return replace(state, frames=(), failed=_lost(state.frames))
+    return replace(state, frames=(), failed=_has_unrescued_failure(state.frames))
 
 
-def _lost(frames: Iterable[Frame]) -> bool:
+def _has_unrescued_failure(frames: Iterable[Frame]) -> bool:
     """Whether a failure is pending that no rescue among `frames`, outermost first, would handle."""
-    guarded = lost = False
+    guarded = unrescued = False
     for frame in frames:
-        lost = lost or (frame.failed and not guarded)
+        unrescued = unrescued or (frame.failed and not guarded)
         guarded = guarded or (frame.phase is Phase.TASKS and bool(frame.block.rescue))
-    return lost
+    return unrescued
 
 
 def abort(state: HostState) -> HostState:
@@ -221,7 +226,7 @@ def abort(state: HostState) -> HostState:
     return replace(state, frames=(), failed=True)
 
 
-def forgive(state: HostState) -> HostState:
+def clear_failures(state: HostState) -> HostState:
     """Return `state` with pending failures cleared, so that the host continues after its `always`."""
     if not any(frame.failed for frame in state.frames):
         return state
@@ -238,20 +243,28 @@ def flush(state: HostState, handlers: Block) -> HostState:
 
     A flush requested by a handler has no effect, because one is already in progress.
     """
-    if not state.owed or state.in_handlers:
+    if not state.pending_handlers or state.in_handlers:
         return state
     return replace(state, frames=(*state.frames, Frame(handlers, Phase.HANDLERS)))
 
 
 def notify(state: HostState, handlers: Iterable[Task]) -> HostState:
     """Return `state` with `handlers` added to the pending ones."""
-    owed = state.owed | frozenset(handlers)
-    return state if len(owed) == len(state.owed) else replace(state, owed=owed)
+    pending_handlers = state.pending_handlers | frozenset(handlers)
+    return (
+        state
+        if len(pending_handlers) == len(state.pending_handlers)
+        else replace(state, pending_handlers=pending_handlers)
+    )
 
 
-def settle(state: HostState, handler: Task) -> HostState:
+def remove_pending(state: HostState, handler: Task) -> HostState:
     """Return `state` with the dispatched `handler` removed from the pending ones."""
-    return replace(state, owed=state.owed - {handler}) if handler in state.owed else state
+    return (
+        replace(state, pending_handlers=state.pending_handlers - {handler})
+        if handler in state.pending_handlers
+        else state
+    )
 
 
 def use_role(state: HostState, role: Role) -> HostState:
@@ -267,7 +280,7 @@ def end_role(state: HostState, role: Role) -> HostState:
     depth = next((n for n, frame in enumerate(state.frames) if frame.block.role is role), None)
     if not depth:
         return state
-    if _lost(state.frames[depth:]):
+    if _has_unrescued_failure(state.frames[depth:]):
         return fail(replace(state, frames=state.frames[:depth]))
     outer = state.frames[depth - 1]
     while isinstance(item := outer.next_item(), Block) and item.role is role:

@@ -35,15 +35,15 @@ class _Counts:
 
 @dataclass(slots=True)
 class Stats:
-    """Counts outcomes per host, as the recap of Ansible does: each result of a task counts once, loops included.
+    """Counts task outcomes per host for the recap. As in Ansible, a task with a loop counts once.
 
-    `custom` are the values of set_stats, under the host's name or `_run` for the whole run.
+    `custom` holds the values of `set_stats`, keyed by host name, or by `_run` for the whole run.
     """
 
     hosts: dict[str, _Counts] = field(default_factory=dict[str, _Counts])
     custom: dict[str, dict[str, Any]] = field(default_factory=dict[str, dict[str, Any]])
 
-    def _of(self, host: str) -> _Counts:
+    def _counts_of(self, host: str) -> _Counts:
         counts = self.hosts.get(host)
         if counts is None:
             counts = self.hosts[host] = _Counts()
@@ -51,44 +51,44 @@ class Stats:
 
     def ok(self, host: str, *, changed: bool = False) -> None:
         """Count a successful task; one that changed something counts as ok and as changed."""
-        counts = self._of(host)
+        counts = self._counts_of(host)
         counts.ok += 1
         counts.changed += changed
 
     def ignored(self, host: str, *, changed: bool = False) -> None:
         """Count a failure that was ignored: it counts as ok, too."""
         self.ok(host, changed=changed)
-        self._of(host).ignored += 1
+        self._counts_of(host).ignored += 1
 
     def failed(self, host: str) -> None:
         """Count a failure that nothing rescues."""
-        self._of(host).failed += 1
+        self._counts_of(host).failed += 1
 
     def rescued(self, host: str) -> None:
         """Count a rescued failure."""
-        self._of(host).rescued += 1
+        self._counts_of(host).rescued += 1
 
     def unreachable(self, host: str) -> None:
         """Count an unreachable host."""
-        self._of(host).unreachable += 1
+        self._counts_of(host).unreachable += 1
 
     def skipped(self, host: str) -> None:
         """Count a task that was skipped."""
-        self._of(host).skipped += 1
+        self._counts_of(host).skipped += 1
 
     def add_custom(self, host: str, call: dict[str, Any]) -> None:
         """Apply one set_stats call of `host`, with the module's `data`, `per_host` and `aggregate`."""
         target = self.custom.setdefault(host if call.get("per_host") else "_run", {})
         data: dict[str, Any] = call.get("data") or {}
         for name, value in data.items():
-            target[name] = _aggregated(target[name], value) if call.get("aggregate", True) and name in target else value
+            target[name] = _aggregate(target[name], value) if call.get("aggregate", True) and name in target else value
 
     def frozen(self) -> dict[str, HostStats]:
         """Return the counts of every host that had a result, sorted by name."""
         return {host: self.hosts[host].frozen() for host in sorted(self.hosts)}
 
 
-def _aggregated(old: Any, new: Any) -> Any:
+def _aggregate(old: Any, new: Any) -> Any:
     """Combine two values of a statistic: add numbers, concatenate strings and lists, merge mappings."""
     if isinstance(old, dict) and isinstance(new, dict):
         return {**old, **new}  # pyright: ignore[reportUnknownVariableType]  # values are of any type

@@ -27,20 +27,20 @@ if TYPE_CHECKING:
 
 
 class VarsFiles:
-    """The vars_files of one play. `varying` means that they may differ between hosts."""
+    """The vars_files of one play. `varying` is true if a file name is a template, and so may differ between hosts."""
 
     def __init__(self, context: RunContext, play: Play, renderer: Renderer) -> None:
         self._context, self._play, self._renderer = context, play, renderer
         self._entries = [choices(entry) for entry in play.vars_files]
         self.varying = any(is_template(name) for choices in self._entries for name in choices)
         self._merging = context.settings.hash_behaviour == "merge"
-        self._chosen: dict[str, tuple[str, ...]] = {}
+        self._paths_by_host: dict[str, tuple[str, ...]] = {}
         self._merged: dict[tuple[str, ...], dict[str, Any]] = {}
 
     def read(self, hosts: Iterable[str]) -> list[str]:
         """Load the files for `hosts`, or once for all hosts if the names do not vary.
 
-        A name is skipped until its variables are known. A missing file causes a warning.
+        A file is skipped while its name uses an undefined variable. A missing file causes a warning.
         Returns the hosts that fail because their facts cause an error. Raises AuthorError for any other error.
         """
         failed: list[str] = []
@@ -49,64 +49,64 @@ class VarsFiles:
                 self._read(host)
             except AuthorError as error:
                 names = (name for choices in self._entries for name in choices)
-                if not host or self._awaits_apply(error) or not self._renderer.reads_data(names, host):
+                if not host or self._needs_unknown_value(error) or not self._renderer.reads_data(names, host):
                     raise
-                for fault in error.with_prefix(f"{host} fails because its vars_files cannot be read:").diagnostics:
-                    self._context.reporter.warn(replace(fault, source=""))
+                for diagnostic in error.with_prefix(f"{host} fails because its vars_files cannot be read:").diagnostics:
+                    self._context.reporter.warn(replace(diagnostic, source=""))
                 self._context.stats.failed(host)
                 failed.append(host)
         return failed
 
-    def _awaits_apply(self, error: AuthorError) -> bool:
-        from pyplay.templating.unknowns.value import find_causing_unknown  # noqa: PLC0415  # only after a fault
+    def _needs_unknown_value(self, error: AuthorError) -> bool:
+        from pyplay.templating.unknowns.value import find_causing_unknown  # noqa: PLC0415  # only needed after an error
 
         return find_causing_unknown(error) is not None
 
     def _read(self, host: str) -> None:
         paths = tuple(path for choices in self._entries if (path := self._path(choices, host)) is not None)
-        if self._chosen.get(host, ()) == paths:
+        if self._paths_by_host.get(host, ()) == paths:
             return
-        values = self._values(paths)
-        if host in self._chosen:
+        values = self._merged_values(paths)
+        if host in self._paths_by_host:
             self._context.recorder.write(host, "reset", {"vars_files": True})
-        self._chosen[host] = paths
+        self._paths_by_host[host] = paths
         self._context.recorder.write(host, "vars_files", values)
 
     def _path(self, choices: Sequence[Any], host: str) -> str | None:
         """Return the first existing file of `choices`, or None if none can be determined yet."""
-        undecided = False
+        has_undefined = False
         searched: list[str] = []
         for raw in choices:
             try:
                 name = str(self._renderer.value(raw, host or None))
             except UndefinedError:
-                undecided = True
+                has_undefined = True
                 continue
-            looked_at = places(name, self._play.basedir)
-            existing = next((place for place in looked_at if outside.is_file(place)), None)
+            candidates = places(name, self._play.basedir)
+            existing = next((place for place in candidates if outside.is_file(place)), None)
             if existing is not None:
                 return existing
-            searched += dict.fromkeys(looked_at)
-        if not undecided:
+            searched += dict.fromkeys(candidates)
+        if not has_undefined:
             origin = origin_of(choices[0]) or self._play.origin
             message, help_ = f"vars file not found: {choices[0]}", "searched " + ", ".join(searched)
             warning = Diagnostic("missing-file", message, origin, help=help_, severity=Severity.WARNING)
             self._context.reporter.warn(warning)
         return None
 
-    def _values(self, paths: tuple[str, ...]) -> Mapping[str, Any]:
+    def _merged_values(self, paths: tuple[str, ...]) -> Mapping[str, Any]:
         merged = self._merged.get(paths)
         if merged is None:
             merged = SourceMap()
             for path in paths:
-                values = self._mapping(path)
+                values = self._read_mapping(path)
                 for warning in reserved_variables(values):
                     self._context.reporter.warn(warning)
                 add_vars(merged, values, merging=self._merging)
             self._merged[paths] = merged
         return merged
 
-    def _mapping(self, path: str) -> Mapping[str, Any]:
+    def _read_mapping(self, path: str) -> Mapping[str, Any]:
         value = self._context.read_file(path)
         parts: Sequence[Any] = value if is_list(value) else [value]
         variables = SourceMap()

@@ -1,1 +1,1 @@
-"""The forked worker pool, its messages, and running one task on one host."""
+"""The worker processes, which run tasks on hosts, and the controller's interface to them."""

@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from pyplay.engine.freeze import frozen
+from pyplay.engine.freeze import hashable_key
 from pyplay.templating.filters.plain import freeze
 
 
-@pytest.mark.parametrize("key", [freeze, frozen])
+@pytest.mark.parametrize("key", [freeze, hashable_key])
 def test_the_keys_of_colliding_numbers_do_not_collide(key: Any) -> None:
     assert len({hash(key({"a": [number * sys.hash_info.modulus]})) for number in range(100)}) == 100
 

@@ -13,7 +13,7 @@ from pyplay.source.options import RunOptions
 from pyplay.source.settings import load_settings
 from pyplay.source.text import Trusted
 from pyplay.workers.hosts.connection_options import OptionReader
-from pyplay.workers.hosts.option_words import defined_names
+from pyplay.workers.hosts.option_sources import defined_names
 
 if TYPE_CHECKING:
     from bench import Bench

@@ -14,7 +14,7 @@ from pyplay.connection.ssh.time_limits import SlowLogin
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.workers.hosts.connection_options import Destination
 from pyplay.workers.hosts.connections import Connections
-from pyplay.workers.hosts.login_limiter import FIRST
+from pyplay.workers.hosts.login_limiter import MIN_WINDOW
 
 if TYPE_CHECKING:
     from collections.abc import Coroutine
@@ -299,10 +299,10 @@ def slow_login() -> HostUnreachable:
 @pytest.mark.parametrize("error", [silence(), slow_login()])
 def test_a_host_that_times_out_under_load_is_tried_once_more(network: Network, error: Exception) -> None:
     """With many hosts on a slow machine, starting too many at once must not make any of them unreachable."""
-    names = [f"h{number}" for number in range(FIRST + 1)]
+    names = [f"h{number}" for number in range(MIN_WINDOW + 1)]
 
     async def what(connections: Connections) -> None:
-        network.trouble = [None] * FIRST + [error]
+        network.trouble = [None] * MIN_WINDOW + [error]
         await asyncio.gather(*(connections.runner(to(name), name) for name in names))
 
     network.pause = 0.15  # long enough for late logins to stop being counted
@@ -322,7 +322,7 @@ def test_a_host_that_times_out_alone_is_not_tried_again(network: Network, error:
 
 def test_other_errors_are_not_retried_under_load(network: Network) -> None:
     async def what(connections: Connections) -> None:
-        network.trouble = [None] * FIRST + [RunnerError("there is no Python")]
+        network.trouble = [None] * MIN_WINDOW + [RunnerError("there is no Python")]
         with pytest.raises(RunnerError, match="there is no Python"):
             await asyncio.gather(*(connections.runner(to(name), name) for name in "abc"))
 

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from pyplay.workers.hosts.departures import departing
+from pyplay.workers.hosts.departures import blocking_users
 
 
 @pytest.mark.parametrize(
@@ -25,5 +25,5 @@ from pyplay.workers.hosts.departures import departing
     ],
 )
 def test_which_runners_must_stop(module: str, args: dict[str, Any], users: set[str]) -> None:
-    departs = departing(module, args)
+    departs = blocking_users(module, args)
     assert {user for user in ("t", "u") if departs is not None and departs(user)} == users

@@ -18,7 +18,7 @@ from pyplay.connection.engines.registry import ALL, ENGINES
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.options import RunOptions
 from pyplay.workers.hosts.connection_options import OptionReader
-from pyplay.workers.hosts.option_words import defined_names
+from pyplay.workers.hosts.option_sources import defined_names
 
 if TYPE_CHECKING:
     from pyplay.connection.base import ConnectionOptions

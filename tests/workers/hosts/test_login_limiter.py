@@ -8,44 +8,60 @@ from typing import TYPE_CHECKING
 import pytest
 from waiting import simulate
 
-from pyplay.workers.hosts.login_limiter import FIRST, GROWTH, LONG, MOST, QUICK, UNCOUNTED, LoginLimiter, LoginWindow
+from pyplay.workers.hosts.login_limiter import (
+    GROWTH,
+    MAX_UNCOUNTED,
+    MAX_WINDOW,
+    MIN_WINDOW,
+    QUICK_SECONDS,
+    SLOW_SECONDS,
+    LoginLimiter,
+    LoginWindow,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
 
 @pytest.mark.parametrize(
-    ("seconds", "beside", "answered", "hosts", "uncounted"),
+    ("seconds", "concurrent", "answered", "hosts", "uncounted"),
     [
-        pytest.param(0.1, 10, True, 10 + GROWTH, UNCOUNTED, id="a quick one makes room"),
-        pytest.param(0.1, 10, False, 10 + GROWTH, UNCOUNTED, id="so does one that is refused at once"),
-        pytest.param(QUICK + 1, 10, True, 10, UNCOUNTED, id="a slower one changes nothing"),
-        pytest.param(LONG + 1, 10, True, 5, 0, id="one that took long takes room away, and patience"),
-        pytest.param(LONG + 1, 40, True, 10, 0, id="it does not give room"),
-        pytest.param(LONG + 1, 1, True, FIRST, 0, id="there is always some"),
-        pytest.param(LONG + 1, 10, False, 10, UNCOUNTED, id="a dead host says nothing of how busy anybody is"),
+        pytest.param(0.1, 10, True, 10 + GROWTH, MAX_UNCOUNTED, id="a quick one makes room"),
+        pytest.param(0.1, 10, False, 10 + GROWTH, MAX_UNCOUNTED, id="so does one that is refused at once"),
+        pytest.param(QUICK_SECONDS + 1, 10, True, 10, MAX_UNCOUNTED, id="a slower one changes nothing"),
+        pytest.param(SLOW_SECONDS + 1, 10, True, 5, 0, id="one that took long takes room away, and patience"),
+        pytest.param(SLOW_SECONDS + 1, 40, True, 10, 0, id="it does not give room"),
+        pytest.param(SLOW_SECONDS + 1, 1, True, MIN_WINDOW, 0, id="there is always some"),
+        pytest.param(
+            SLOW_SECONDS + 1, 10, False, 10, MAX_UNCOUNTED, id="a dead host says nothing of how busy anybody is"
+        ),
     ],
 )
-def test_the_window_adapts(seconds: float, beside: int, answered: bool, hosts: int, uncounted: int) -> None:  # noqa: FBT001  # a table
+def test_the_window_adapts(seconds: float, concurrent: int, answered: bool, hosts: int, uncounted: int) -> None:  # noqa: FBT001  # a table
     room = LoginWindow(hosts=10)
-    room.learn(seconds, beside, answered=answered)
+    room.adjust(seconds, concurrent, answered=answered)
     assert (room.hosts, room.uncounted) == (hosts, uncounted)
 
 
 def test_the_window_has_a_maximum() -> None:
     room = LoginWindow()
     for _ in range(100):
-        room.learn(0.1, 1, answered=True)
-    assert room.hosts == MOST
-    assert not room.has_place(MOST, MOST)
+        room.adjust(0.1, 1, answered=True)
+    assert room.hosts == MAX_WINDOW
+    assert not room.has_room(MAX_WINDOW, MAX_WINDOW)
 
 
 @pytest.mark.parametrize(
-    ("under_way", "late", "place"),
-    [(FIRST, 0, False), (FIRST, 1, True), (FIRST + UNCOUNTED, FIRST + UNCOUNTED, False), (FIRST - 1, 0, True)],
+    ("in_progress", "late", "place"),
+    [
+        (MIN_WINDOW, 0, False),
+        (MIN_WINDOW, 1, True),
+        (MIN_WINDOW + MAX_UNCOUNTED, MIN_WINDOW + MAX_UNCOUNTED, False),
+        (MIN_WINDOW - 1, 0, True),
+    ],
 )
-def test_a_limited_number_of_late_logins_is_not_counted(under_way: int, late: int, place: bool) -> None:  # noqa: FBT001  # a table
-    assert LoginWindow().has_place(under_way, late) is place
+def test_a_limited_number_of_late_logins_is_not_counted(in_progress: int, late: int, place: bool) -> None:  # noqa: FBT001  # a table
+    assert LoginWindow().has_room(in_progress, late) is place
 
 
 class Hosts:
@@ -70,9 +86,9 @@ def test_a_fleet_begins_with_few_and_continues_with_many() -> None:
         fleet = [asyncio.create_task(hosts.ready(lambda: asyncio.sleep(0.001))) for _ in range(300)]
         await asyncio.sleep(0)
         await asyncio.sleep(0)
-        assert hosts.now == FIRST
+        assert hosts.now == MIN_WINDOW
         await asyncio.gather(*fleet)
-        assert hosts.most == MOST
+        assert hosts.most == MAX_WINDOW
 
     simulate(go())
 
@@ -81,9 +97,9 @@ def test_dead_hosts_do_not_hold_up_others() -> None:
 
     async def go() -> None:
         hosts, never = Hosts(), asyncio.Event()
-        dead = [asyncio.create_task(hosts.ready(never.wait)) for _ in range(UNCOUNTED)]
+        dead = [asyncio.create_task(hosts.ready(never.wait)) for _ in range(MAX_UNCOUNTED)]
         await asyncio.gather(*(hosts.ready(lambda: asyncio.sleep(0)) for _ in range(5)))
-        assert hosts.now == UNCOUNTED
+        assert hosts.now == MAX_UNCOUNTED
         for task in dead:
             task.cancel()
         await asyncio.gather(*dead, return_exceptions=True)
@@ -94,14 +110,14 @@ def test_dead_hosts_do_not_hold_up_others() -> None:
 def test_a_host_that_is_silent_alone_does_not_slow_down_the_others() -> None:
 
     async def go() -> None:
-        hosts, together = Hosts(), asyncio.Barrier(UNCOUNTED)
+        hosts, together = Hosts(), asyncio.Barrier(MAX_UNCOUNTED)
         for _ in range(2):  # the first pair counts as a sign of load, and the second shows that there was none
             async with hosts.limiter.turn() as one, hosts.limiter.turn() as other:
-                await asyncio.sleep(LONG + 1)
+                await asyncio.sleep(SLOW_SECONDS + 1)
                 one.note_silence()
                 other.note_silence()
         async with asyncio.timeout(30):
-            await asyncio.gather(*(hosts.ready(together.wait) for _ in range(UNCOUNTED)))
+            await asyncio.gather(*(hosts.ready(together.wait) for _ in range(MAX_UNCOUNTED)))
 
     simulate(go())
 
@@ -109,7 +125,7 @@ def test_a_host_that_is_silent_alone_does_not_slow_down_the_others() -> None:
 def test_a_cancelled_login_gives_its_slot_to_the_next() -> None:
     async def go() -> None:
         hosts, never, done = Hosts(), asyncio.Event(), asyncio.Event()
-        first = [asyncio.create_task(hosts.ready(never.wait)) for _ in range(FIRST)]
+        first = [asyncio.create_task(hosts.ready(never.wait)) for _ in range(MIN_WINDOW)]
         waiting = [asyncio.create_task(hosts.ready(never.wait)) for _ in range(3)]
         last = asyncio.create_task(hosts.ready(done.wait))
         await asyncio.sleep(0)

@@ -21,7 +21,7 @@ from pyplay.diagnostics.errors import RunnerEnded
 from pyplay.diagnostics.model import Origin
 from pyplay.playbook.model import LoopControl, Task, TaskKind
 from pyplay.shipping.session import CallHeld, LanePlace
-from pyplay.workers.lookahead.guard import LAG
+from pyplay.workers.lookahead.guard import TIMESTAMP_LAG_NS
 from pyplay.workers.lookahead.rules import may_send_items_ahead
 
 if TYPE_CHECKING:
@@ -161,7 +161,7 @@ def test_a_file_that_an_item_writes_on_the_controller_is_seen_by_the_next(tmp_pa
     """As on a host that shares a disk with the controller, or is the controller."""
     for name in ("0", "1", "2"):
         (tmp_path / name).write_text(f"old {name}")
-    wait_for_age(tmp_path / "2", 2 * LAG)
+    wait_for_age(tmp_path / "2", 2 * TIMESTAMP_LAG_NS)
     task = (
         "{ansible.builtin.copy: {src: 'DIR/{{ item }}', dest: 'DIR/{{ item | int + 1 }}'}, loop: ['0', '1', '2', '3']}"
     )

@@ -23,9 +23,9 @@ from pyplay.source.settings import load_settings
 from pyplay.source.yaml import load_text
 from pyplay.workers.hosts.access import start_runner
 from pyplay.workers.hosts.connections import Connections
-from pyplay.workers.lookahead.guard import LAG
+from pyplay.workers.lookahead.guard import TIMESTAMP_LAG_NS
 from pyplay.workers.lookahead.items import LoopGate
-from pyplay.workers.lookahead.rules import FORESIGHT, WINDOW, may_be_skipped_ahead, may_send_task_ahead
+from pyplay.workers.lookahead.rules import MAX_UPCOMING_TASKS, WINDOW, may_be_skipped_ahead, may_send_task_ahead
 from pyplay.workers.lookahead.tasks import COMPUTE_SECONDS, TaskItemTurn, TaskLookAhead, TaskTurn
 from pyplay.workers.task.context import TaskContext
 from pyplay.workers.task.evaluate import Evaluator
@@ -99,7 +99,7 @@ def ahead_of(tasks: list[Task], bench: Bench) -> tuple[list[Task], set[int]]:
 
     following = list(takewhile(known, tasks))
     skip_only = {task.id for task in following if not may_send_task_ahead(task, bench.settings)}
-    return following[1 : 1 + FORESIGHT], skip_only
+    return following[1 : 1 + MAX_UPCOMING_TASKS], skip_only
 
 
 async def walk(
@@ -116,7 +116,7 @@ async def walk(
         evaluator=Evaluator(), remote=lambda request: TaskRemote(request, context, means),
         emit=bench.emit, prompter=bench.prompter, sleep=asyncio.sleep,
     )  # fmt: skip
-    lookahead, results, foretold = (
+    lookahead, results, early_results = (
         TaskLookAhead(context, "h1", LoopGate(bench.settings), budget=budget),
         [],
         list[Any](),
@@ -124,12 +124,12 @@ async def walk(
     try:
         for number, task in enumerate(tasks):
             bench.at = task.id
-            if foretold:
+            if early_results:
                 told.append(str(task.name))
-                found = foretold.pop(0)
+                found = early_results.pop(0)
             else:
                 following, skip_only = ahead_of(tasks[number:], bench) if ahead else ([], set[int]())
-                found, *foretold = await lookahead.run(task, following, skip_only)
+                found, *early_results = await lookahead.run(task, following, skip_only)
             assert found.task_id == task.id
             bench._keep(found)
             results.append(found)
@@ -204,13 +204,13 @@ def test_independent_tasks_go_ahead(sent: list[str], tmp_path: Path) -> None:
 def test_few_tasks_are_in_flight_however_many_are_announced(sent: list[str], tmp_path: Path) -> None:
     told: list[str] = []
     text = "".join(f"- {{name: t{n}, {SAY.format(n=n)}, when: truth}}\n" for n in range(40))
-    text += "".join(f"- {{name: s{n}, {SAY.format(n=n)}, when: not truth}}\n" for n in range(FORESIGHT))
-    with calls_of(TaskLookAhead._begun, lambda arguments: len(arguments["self"]._flying) + 1) as most:
+    text += "".join(f"- {{name: s{n}, {SAY.format(n=n)}, when: not truth}}\n" for n in range(MAX_UPCOMING_TASKS))
+    with calls_of(TaskLookAhead._start_early, lambda arguments: len(arguments["self"]._started) + 1) as most:
         _, log = both(tmp_path, text, told=told, budget=60)  # the profiler slows everything down
     assert log.split() == [str(n) for n in range(40)]
     assert len(sent) == 39
     assert max(most) == WINDOW
-    assert told == [f"s{n}" for n in range(FORESIGHT)]
+    assert told == [f"s{n}" for n in range(MAX_UPCOMING_TASKS)]
 
 
 def test_loops_go_ahead_among_tasks(sent: list[str], items_sent: list[str], tmp_path: Path) -> None:
@@ -362,7 +362,7 @@ def test_a_task_that_reads_an_earlier_result_waits(sent: list[str], tmp_path: Pa
     (tmp_path / "takes.j2").write_text("{% include 'taken.j2' %}")
     (tmp_path / "taken.j2").write_text("taken")
     (tmp_path / "dated.j2").write_text("{{ template_run_date.year > 0 }}")
-    wait_for_age(tmp_path / "dated.j2", 2 * LAG)
+    wait_for_age(tmp_path / "dated.j2", 2 * TIMESTAMP_LAG_NS)
     both(tmp_path, f"- {{name: w, ansible.builtin.command: echo new, register: said}}\n- {reader}\n")
     assert not sent
 
@@ -383,7 +383,7 @@ def test_the_clock_is_read_in_its_turn(tmp_path: Path) -> None:
 
 def test_a_self_contained_template_goes_ahead(sent: list[str], tmp_path: Path) -> None:
     (tmp_path / "alone.j2").write_text("a word from {{ truth }}, to include")
-    wait_for_age(tmp_path / "alone.j2", 2 * LAG)
+    wait_for_age(tmp_path / "alone.j2", 2 * TIMESTAMP_LAG_NS)
     first = "- {name: a, ansible.builtin.command: 'true'}\n"
     both(tmp_path, f"{first}- {{name: b, ansible.builtin.template: {{src: alone.j2, dest: '{{{{ work }}}}/x'}}}}\n")
     assert sent == ["b"]
@@ -403,7 +403,7 @@ def test_a_local_file_that_a_task_may_write_is_read_in_its_turn(sent: list[str],
 
     def before() -> None:
         source.write_text("old")
-        wait_for_age(source, 2 * LAG)
+        wait_for_age(source, 2 * TIMESTAMP_LAG_NS)
 
     text = f"""
 - {{name: a, ansible.builtin.command: 'true'}}
@@ -623,7 +623,7 @@ def test_the_runner_bars_a_call_built_from_a_file_that_changed(tmp_path: Path, c
     source = tmp_path / "source"
     source.write_text("")
     state = source.stat()
-    stamp = [str(source), state.st_ctime_ns, state.st_size, state.st_ino]
+    file_stamp = [str(source), state.st_ctime_ns, state.st_size, state.st_ino]
 
     async def scene() -> None:
         module = builder().build("ansible.builtin.command")
@@ -635,7 +635,7 @@ def test_the_runner_bars_a_call_built_from_a_file_that_changed(tmp_path: Path, c
                     client,
                     module,
                     {"_raw_params": "true"},
-                    LanePlace(1, 2, [stamp, [f"{tmp_path}/elsewhere", 1, 2, 3]]),
+                    LanePlace(1, 2, [file_stamp, [f"{tmp_path}/elsewhere", 1, 2, 3]]),
                 ),
             ]
             answers = await asyncio.gather(*calls, return_exceptions=True)

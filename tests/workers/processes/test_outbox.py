@@ -9,7 +9,7 @@ from bench import PickleCodec
 
 from pyplay.templating.secrets import SecretTexts
 from pyplay.workers.contract.messages import TaskResult
-from pyplay.workers.lookahead.messages import Foretold
+from pyplay.workers.lookahead.messages import EarlyResults
 from pyplay.workers.processes.frames import FrameReader
 from pyplay.workers.processes.outbox import Outbox
 from pyplay.workers.processes.wire import Secrets
@@ -71,8 +71,10 @@ def test_answers_of_a_long_iteration_are_sent_before_its_end() -> None:
 
 
 def test_early_results_are_sent_with_the_previous_result() -> None:
-    foretold = Foretold((result("h"),))
-    assert frames_of(lambda outbox, _: outbox.put(result("h"), foretold), SecretTexts()) == [[result("h"), foretold]]
+    early_results = EarlyResults((result("h"),))
+    assert frames_of(lambda outbox, _: outbox.put(result("h"), early_results), SecretTexts()) == [
+        [result("h"), early_results]
+    ]
 
 
 def test_secrets_are_sent_before_messages_that_may_show_them() -> None:

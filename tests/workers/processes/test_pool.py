@@ -192,7 +192,7 @@ def test_no_prompt_appears_before_earlier_results_are_delivered(make_pool: Calla
     (result,) = answers(pool, 1)
     (worker,) = pool._workers
     for message in (PromptRequest(1, "Pausing", "show"), result, PromptRequest(2, "who", echo=True)):
-        pool._take(worker, message)
+        pool._handle_message(worker, message)
     assert list(pool.receive()) == [result]
     assert said == []
     assert list(pool.receive(0.01)) == []
@@ -243,7 +243,7 @@ os.kill(os.getpid(), 9)
 def test_a_worker_ends_quietly_if_its_answers_are_not_read(tmp_path: Path) -> None:
     setup = setup_of(Bench(tmp_path), {0: numbered(0, "debug:")})
     zygote = Zygote(lambda: None, lambda _: partial(run_worker, setup=setup))
-    zygote.settle([])
+    zygote.send_setup([])
     worker = zygote.fork()
     worker.socket.sendall(frame(setup.known.codec.encode(RunRound(Round(0, ("h1", "h2"), 0)))))
     assert select.select([worker.socket], [], [], 20)[0]

@@ -18,7 +18,7 @@ from pyplay.source.settings import load_settings
 from pyplay.source.text import origin_of
 from pyplay.workers.processes.inputs import WorkerInputs
 from pyplay.workers.processes.preload import early_zygote
-from pyplay.workers.processes.send_inputs import MOST_BYTES, packed, send_inputs
+from pyplay.workers.processes.send_inputs import MAX_PICKLE_BYTES, pickle_inputs, send_inputs
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -136,7 +136,7 @@ def inputs_with(**changes: Any) -> WorkerInputs:
 
 
 def test_small_inputs_go_to_the_running_zygote_and_large_ones_to_a_new_one() -> None:
-    for extra_vars, kept in ({"x": "y"}, True), ({"x": "y" * MOST_BYTES}, False), ({"x": lambda: 0}, False):
+    for extra_vars, kept in ({"x": "y"}, True), ({"x": "y" * MAX_PICKLE_BYTES}, False), ({"x": lambda: 0}, False):
         early = early_zygote()
         given = inputs_with(extra_vars=extra_vars)
         log = os.open(os.devnull, os.O_RDWR)
@@ -151,7 +151,7 @@ def test_small_inputs_go_to_the_running_zygote_and_large_ones_to_a_new_one() -> 
 
 
 def test_packed_inputs_are_complete() -> None:
-    data = packed(inputs_with(extra_vars={"x": [1, "z"]}))
+    data = pickle_inputs(inputs_with(extra_vars={"x": [1, "z"]}))
     assert data is not None
     found = pickle.loads(data)  # our own
     assert (found.extra_vars, found.secrets, found.directories) == ({"x": [1, "z"]}, ("hush",), ["/"])
@@ -164,7 +164,7 @@ def test_tasks_travel_with_their_roles_and_without_blocks(tmp_path: Path) -> Non
     (tmp_path / "site.yml").write_text("- hosts: all\n  roles: [r]\n")
     loader = plain_loader(load_settings({}, str(tmp_path)))
     loader.load_playbook(tmp_path / "site.yml")
-    data = packed(inputs_with(plays=loader.plays, roles=loader.roles, tasks=loader.tasks))
+    data = pickle_inputs(inputs_with(plays=loader.plays, roles=loader.roles, tasks=loader.tasks))
     assert data is not None
     found = pickle.loads(data)  # our own
     assert found.tasks.keys() == loader.tasks.keys()

@@ -29,7 +29,7 @@ def test_the_zygote_ends_quietly_when_the_controller_is_gone_before_its_answer(t
     before, after = os.pipe()  # the other end is closed when the zygote is gone
     zygote = Zygote(lambda: None, slowly)
     os.close(after)
-    zygote.settle([])
+    zygote.send_setup([])
     ours, theirs = socket.socketpair()
     socket.send_fds(zygote._socket, [b"fork"], [theirs.fileno()])
     theirs.close()
@@ -49,12 +49,12 @@ def test_the_zygote_loads_settles_and_forks_in_this_order() -> None:
         os.write(theirs, b"w")
         channel.close()
 
-    def settle(_: object) -> Any:
+    def send_setup(_: object) -> Any:
         os.write(theirs, b"s")
         return work
 
-    zygote = Zygote(lambda: os.write(theirs, b"l"), settle)
-    zygote.settle([])
+    zygote = Zygote(lambda: os.write(theirs, b"l"), send_setup)
+    zygote.send_setup([])
     workers = [zygote.fork() for _ in range(2)]
     for worker in workers:
         assert worker.socket.recv(1) == b""
@@ -71,7 +71,7 @@ def test_an_expected_worker_is_forked_before_it_is_requested() -> None:
     ours, theirs = os.pipe()
     before = files()
     zygote = Zygote(nothing, lambda _: lambda _: os.write(theirs, b"w"))
-    zygote.settle([])
+    zygote.send_setup([])
     zygote.expect()
     assert os.read(ours, 9) == b"w"
     first, second = zygote.fork(), zygote.fork()
@@ -90,7 +90,7 @@ def test_an_unused_worker_ends_with_the_zygote(capfd: pytest.CaptureFixture[str]
     ours, theirs = os.pipe()
     before = files()
     zygote = Zygote(nothing, lambda _: lambda channel: os.write(theirs, channel.recv(1) or b"end"))
-    zygote.settle([])
+    zygote.send_setup([])
     zygote.expect()
     assert select.select([zygote._socket], [], [], 60)[0]  # it has answered
     zygote.close()
@@ -133,13 +133,13 @@ def test_a_zygote_that_is_killed_at_any_time_is_reported_as_killed(end: signal.S
     before = files()
     zygote = Zygote(nothing, nothing)
     if when != "before settle":
-        zygote.settle([])
+        zygote.send_setup([])
     if when == "expecting":
         zygote.expect()
     if when == "after fork":
         zygote.fork().socket.close()
     os.kill(zygote._pid, end)
-    zygote.settle([])
+    zygote.send_setup([])
     with pytest.raises(WorkerError, match=f"has exited: {told}") as caught:
         zygote.fork()
     assert not caught.value.is_bug
@@ -150,7 +150,7 @@ def test_a_zygote_that_is_killed_at_any_time_is_reported_as_killed(end: signal.S
 
 def test_a_zygote_that_dies_of_a_bug_reports_it_once(capfd: pytest.CaptureFixture[str]) -> None:
     zygote = Zygote(nothing, buggy)
-    zygote.settle([])
+    zygote.send_setup([])
     with pytest.raises(WorkerError, match="has exited: exit status 70") as caught:
         zygote.fork()
     zygote.close()
@@ -163,7 +163,7 @@ def test_a_zygote_that_dies_of_a_bug_reports_it_once(capfd: pytest.CaptureFixtur
 def test_a_process_that_the_system_refuses_is_not_a_bug() -> None:
     before = files()
     zygote = Zygote(forbid_processes, nothing)
-    zygote.settle([])
+    zygote.send_setup([])
     with pytest.raises(WorkerError, match=r"out of system resources.*Resource temporarily unavailable"):
         zygote.fork()
     zygote.close()

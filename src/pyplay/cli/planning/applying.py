@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from pyplay.cli.running.session import Session
-    from pyplay.engine.run import Loaded
+    from pyplay.engine.run import LoadedPlaybook
     from pyplay.ledger.locks import Locks
     from pyplay.workers.processes.zygote import Zygote
 
@@ -39,7 +39,7 @@ _DONE = {
 
 def apply_plan(
     session: Session,
-    playbooks: Sequence[Loaded],
+    playbooks: Sequence[LoadedPlaybook],
     plan: Plan,
     options: ApplyOptions,
     early: Zygote | None = None,
@@ -80,7 +80,7 @@ def _summary(applier: Applier) -> Iterator[str]:
     for host, planned in applier.plan.hosts.items():
         if planned.status is HostStatus.PLANNED and (steps := applier.not_applied(host)):
             yield f"Not applied on {host}: {_listed([step.name for step in steps])}"
-    for host, names in applier.unforeseen.changes.items():
+    for host, names in applier.unplanned.changes.items():
         yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
     counts = {word: sum(applier.changes[change] for change in changes) for word, changes in _DONE.items()}
     changes = ", ".join(f"{count} {word}" for word, count in counts.items() if count) or "no changes"

@@ -9,10 +9,10 @@ from pyplay.diagnostics.errors import PlaybookError
 
 if TYPE_CHECKING:
     from pyplay.cli.running.session import Session
-    from pyplay.engine.run import Loaded
+    from pyplay.engine.run import LoadedPlaybook
 
 
-def load(session: Session) -> list[Loaded]:
+def load(session: Session) -> list[LoadedPlaybook]:
     """Return the session's playbooks. Raises AuthorError with every error that can be found without a host."""
     try:
         playbooks = session.load_plays()

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.engine.planning.bookkeeper import Follower
-    from pyplay.engine.run import Loaded
+    from pyplay.engine.run import LoadedPlaybook
     from pyplay.plan.model import Plan
     from pyplay.report.output import Output
     from pyplay.workers.processes.zygote import Zygote
@@ -47,7 +47,7 @@ def preview(params: Mapping[str, Any], early: Zygote | None = None) -> tuple[dic
         return describe(session, make_plan(session, load(session), early)), session
 
 
-def make_plan(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> Plan:
+def make_plan(session: Session, playbooks: Sequence[LoadedPlaybook], early: Zygote | None = None) -> Plan:
     """Probe the hosts and return the plan. Raises AuthorError as a run does, and KeyboardInterrupt."""
     own_declarations(session.all_directories)  # reports their errors before a host is touched
     return plan_with_ledger(session, partial(_walked, session, playbooks, early))
@@ -55,7 +55,7 @@ def make_plan(session: Session, playbooks: Sequence[Loaded], early: Zygote | Non
 
 def _walked(
     session: Session,
-    playbooks: Sequence[Loaded],
+    playbooks: Sequence[LoadedPlaybook],
     early: Zygote | None,
     follower: Follower | None,
     owed: Mapping[str, Any],

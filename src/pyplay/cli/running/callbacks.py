@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from pyplay.cli.running.session import Session
     from pyplay.cli.running.variables import LateVariables
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.engine.run import Loaded
+    from pyplay.engine.run import LoadedPlaybook
     from pyplay.templating.plugins.class_plugins import PluginFile
     from pyplay.variables.log import LogWriter
 
@@ -37,7 +37,7 @@ _WITHOUT = "the run continues without it"
 
 
 def add_callbacks(
-    session: Session, playbooks: Sequence[Loaded], variables: LateVariables, log: LogWriter
+    session: Session, playbooks: Sequence[LoadedPlaybook], variables: LateVariables, log: LogWriter
 ) -> CallbackProcesses | None:
     """Start the plugins that the settings name and those that run automatically. Return them if there are any."""
     screen, classes = session.screen, session.plugins.classes
@@ -67,7 +67,9 @@ def add_callbacks(
 class CallbackProcesses(Reporter):
     """Hands each event to the plugins, in the order in which they were added. Leaving its block ends them."""
 
-    def __init__(self, session: Session, playbooks: Sequence[Loaded], variables: LateVariables, log: LogWriter) -> None:
+    def __init__(
+        self, session: Session, playbooks: Sequence[LoadedPlaybook], variables: LateVariables, log: LogWriter
+    ) -> None:
         self._session, self._variables, self._log, loader = session, variables, log, session.loader
         self._run = RunAccess(
             settings=session.settings,

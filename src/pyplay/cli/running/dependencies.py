@@ -25,7 +25,7 @@ def survey_of(session: Session, plays: Sequence[Play], variables: Variables | No
 def dependency_faults(session: Session, plays: Sequence[Play], variables: Variables) -> Iterator[Diagnostic]:
     """Yield unknown names in `depends_on`, cycles, and a warning if `--parallelism` bounds nothing."""
     survey = survey_of(session, plays, variables)
-    yield from survey.faults()
+    yield from survey.check_dependencies()
     if session.options.parallelism and not any(map(survey.uses_graph, plays)):
         message = "--parallelism has no effect: no play has 'strategy: graph'"
         yield Diagnostic(

@@ -11,15 +11,15 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.cli.running.session import Session
-    from pyplay.engine.run import Loaded
+    from pyplay.engine.run import LoadedPlaybook
 
 
-def listing_text(session: Session, params: Mapping[str, Any], plays: Sequence[Loaded]) -> str:
+def listing_text(session: Session, params: Mapping[str, Any], plays: Sequence[LoadedPlaybook]) -> str:
     """Return the listing of the `plays` of each playbook. Raises AuthorError."""
     return "".join(_lines(session, params, plays))
 
 
-def _lines(session: Session, params: Mapping[str, Any], plays: Sequence[Loaded]) -> Iterator[str]:
+def _lines(session: Session, params: Mapping[str, Any], plays: Sequence[LoadedPlaybook]) -> Iterator[str]:
     what = {"hosts": params["list_hosts"], "tasks": params["list_tasks"], "tags": params["list_tags"]}
     everything = [play for _, each in plays for play in each]
     variables = LateVariables(session, everything)

@@ -10,11 +10,11 @@ from pyplay.cli.running.variables import LateVariables, ask_vars_plugins
 from pyplay.startup.dataclass import replace
 from pyplay.variables.codec import Codec
 from pyplay.variables.log import LogWriter
-from pyplay.workers.processes.foretelling_pool import ForetellingPool
 from pyplay.workers.processes.inputs import WorkerInputs
+from pyplay.workers.processes.lookahead_pool import LookAheadPool
 from pyplay.workers.processes.send_inputs import send_inputs
 from pyplay.workers.processes.shared_tasks import SharedTasks
-from pyplay.workers.processes.zygote import collect_seldom
+from pyplay.workers.processes.zygote import relax_garbage_collection
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pyplay.cli.running.session import Session
     from pyplay.engine.context import Observer
     from pyplay.engine.planning.bookkeeper import Follower
-    from pyplay.engine.run import Loaded
+    from pyplay.engine.run import LoadedPlaybook
     from pyplay.playbook.model import Task
     from pyplay.workers.processes.zygote import Zygote
     from pyplay.workers.task.task_run import RunMode
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 def run_playbooks(
     session: Session,
-    playbooks: Sequence[Loaded],
+    playbooks: Sequence[LoadedPlaybook],
     early: Zygote | None = None,
     *,
     mode: RunMode | Callable[[], RunMode] | None = None,
@@ -66,14 +66,14 @@ def run_playbooks(
     )
     codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
     known = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_base_directory)
-    pool = ForetellingPool(known, session.secrets, terminal=terminal, progress=inputs.progress)
+    pool = LookAheadPool(known, session.secrets, terminal=terminal, progress=inputs.progress)
     if early is not None and session.plugins.may_have_run:  # values may use plugin classes that the early zygote lacks
         early.close()
         early = None
     zygote = send_inputs(inputs, log.fd, early)
     gc.freeze()  # with `unfreeze`, this makes the loaded objects old, so that no collection goes through them now
     gc.unfreeze()
-    collect_seldom()
+    relax_garbage_collection()
     try:
         pool.start(zygote)
         return _walked(session, playbooks, log, pool, observer, follower=follower)
@@ -92,9 +92,9 @@ def _check_settings(session: Session) -> None:
 
 def _walked(
     session: Session,
-    playbooks: Sequence[Loaded],
+    playbooks: Sequence[LoadedPlaybook],
     log: LogWriter,
-    pool: ForetellingPool,
+    pool: LookAheadPool,
     observer: Observer | None,
     *,
     follower: Follower | None,
@@ -129,7 +129,7 @@ def _walked(
         variables=variables,
         loader=loader,
         pool=pool,
-        is_foretold=pool.foretells,
+        has_early_result=pool.has_early_result,
         recorder=recorder,
         changes=InventoryChanges(recorder, session.inventory),
         reporter=Announcer(session.screen.reporter, loader.tasks, detailed=callbacks is not None),
@@ -162,7 +162,7 @@ def _targeted(session: Session) -> Callable[[Task], bool] | None:
 
 
 def _add_callbacks(
-    session: Session, playbooks: Sequence[Loaded], variables: LateVariables, log: LogWriter
+    session: Session, playbooks: Sequence[LoadedPlaybook], variables: LateVariables, log: LogWriter
 ) -> CallbackProcesses | None:
     """Start the run's callback plugins, and return them if there are any."""
     from pyplay.report.names import LOOKALIKES, has_builtin_reporter  # noqa: PLC0415  # as above

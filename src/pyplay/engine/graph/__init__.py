@@ -1,1 +1,1 @@
-"""The parts of the graph strategy, and graphs of whole plays. Plain runs do not load this package."""
+"""Support for the graph strategy, `pyplay graph` and `--target`. Plain runs do not load this package."""

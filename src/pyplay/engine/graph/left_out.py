@@ -1,4 +1,8 @@
-"""Report the tasks that a host skips because a dependency failed."""
+"""Report the tasks that a host skips because a dependency failed (graph strategy).
+
+Under the linear strategy, a failed host silently disappears from later tasks. The graph strategy shows each of those
+tasks as skipped, with the name of the failed task, which is called `upstream` here.
+"""
 
 from __future__ import annotations
 
@@ -23,38 +27,40 @@ def report_skipped(context: RunContext, task: Task, host: str, upstream: str) ->
     context.reporter.host_ended(result, action=task.resolved_action)
 
 
-class LeftOut:
-    """The tasks after the stage in which a host failed. They are reported when the other hosts reach them."""
+class SkippedTasks:
+    """The tasks that failed hosts will not run. Each is reported as skipped when the other hosts reach it."""
 
     def __init__(self, names: TaskNames) -> None:
         self._names = names
-        self._hosts: dict[Task, dict[str, str]] = {}  # each with the name of what failed
-        self._handlers: dict[Task, dict[str, str]] = {}  # the pending handlers of failed hosts
-        self._last_first: list[Task] = []
+        self._hosts: dict[Task, dict[str, str]] = {}  # task -> host -> name of the task that failed
+        self._handlers: dict[Task, dict[str, str]] = {}  # the same, for the pending handlers of failed hosts
+        self._reversed_tasks: list[Task] = []
 
     def add(self, host: str, before: HostState, after: HostState, upstream: str) -> None:
         """Record the tasks that `host` skips by moving from the state `before` to `after`."""
-        for task in set(_remaining(before)).difference(_remaining(after)):
+        for task in set(_remaining_tasks(before)).difference(_remaining_tasks(after)):
             self._hosts.setdefault(task, {}).setdefault(host, upstream)
-        for handler in after.owed if after.failed else ():
+        for handler in after.pending_handlers if after.failed else ():
             self._handlers.setdefault(handler, {})[host] = upstream
-        self._last_first = sorted(self._hosts, key=self._names.position, reverse=True)
+        self._reversed_tasks = sorted(self._hosts, key=self._names.position, reverse=True)
 
     def before(self, task: Task | None) -> Iterator[tuple[Task, dict[str, str]]]:
         """Remove and yield the tasks before `task` (all if it is None), each with its hosts."""
-        while self._last_first and (task is None or self._names.is_before(self._last_first[-1], task)):
-            earlier = self._last_first.pop()
+        while self._reversed_tasks and (task is None or self._names.is_before(self._reversed_tasks[-1], task)):
+            earlier = self._reversed_tasks.pop()
             if hosts := self.take(earlier):
                 yield earlier, hosts
         if task is None:
-            yield from ((each, self.take(each)) for each in sorted(self._handlers, key=lambda each: each.id))
+            yield from (
+                (handler, self.take(handler)) for handler in sorted(self._handlers, key=lambda handler: handler.id)
+            )
 
     def take(self, task: Task) -> dict[str, str]:
         """Remove and return the hosts that skip `task`."""
         return self._hosts.pop(task, {}) or self._handlers.pop(task, {})
 
 
-def _remaining(state: HostState) -> Iterator[Task]:
+def _remaining_tasks(state: HostState) -> Iterator[Task]:
     while True:
         state, task = step(state)
         if task is None:

@@ -1,4 +1,8 @@
-"""Locks by machine and resource. Edges order the tasks of one host; locks also separate hosts that share a machine."""
+"""Locks that keep the graph strategy from running two tasks at once that change the same resource.
+
+The graph's edges only order the tasks of one host. A lock is keyed by machine and resource, so it also covers different
+hosts that share a machine, for example through `delegate_to`.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,11 @@ if TYPE_CHECKING:
 
 
 class Locks:
-    """The locks of one stage. `finishes` says whether the module of a task is marked `finish`."""
+    """Computes the locks for the tasks of one stage (see `stages`).
+
+    `changing` holds the variables that the stage's tasks set. `finishes` returns whether a task's module is marked
+    `finish` (must not be interrupted); such a task may also need the lock on the package database.
+    """
 
     def __init__(self, variables: PlayVariables, changing: set[str], finishes: Callable[[Task], bool]) -> None:
         self._variables, self._changing, self._finishes = variables, changing, finishes
@@ -45,5 +53,5 @@ class Locks:
         return {self._machine(name, task) for name in names or (host,)}
 
     def _machine(self, name: str, task: Task) -> str | None:
-        is_here = name in LOCALHOST_NAMES or task.connection == "local"
-        return HERE if is_here else self._variables.machines.get(name, name)
+        is_controller = name in LOCALHOST_NAMES or task.connection == "local"
+        return HERE if is_controller else self._variables.machines.get(name, name)

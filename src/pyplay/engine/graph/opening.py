@@ -1,4 +1,7 @@
-"""Expand a play's includes before it runs, if their names are known."""
+"""Expand a play's dynamic includes without running the play, where their file or role names are known.
+
+`--target` and the audit of `pyplay graph` use this to analyse the included tasks, too.
+"""
 
 from __future__ import annotations
 
@@ -22,38 +25,45 @@ if TYPE_CHECKING:
 _ROLE_FILES = ("tasks_from", "vars_from", "defaults_from", "handlers_from")
 
 
-class OpenedPlay:
-    """A play with its includes opened by `loader`, which must not be the run's loader.
+class ExpandedPlay:
+    """A play whose includes are expanded by `loader`, which must not be the loader that the run uses.
 
     Attributes:
-        items: Its units; each include is followed by the tasks that it may load.
-        brought: The blocks of each include.
-        closed: The includes whose tasks are known only at run time.
+        items: The play's tasks and blocks. Each include is followed by the tasks that it may load.
+        included_blocks: The blocks that each expanded include loads.
+        unexpanded: The includes that could not be expanded, because their tasks are known only at run time.
     """
 
     def __init__(self, survey: PlaySurvey, play: Play, loader: Loader) -> None:
         self._loader, self._profiles = loader, survey.profiles(play)
         blocks = compile_play(play)
         self.names = TaskNames(blocks)
-        self.brought: dict[Task, list[Block]] = {}
-        self.closed: list[Task] = []
-        self.items = rewritten(blocks, self._opened)
+        self.included_blocks: dict[Task, list[Block]] = {}
+        self.unexpanded: list[Task] = []
+        self.items = rewritten(blocks, self._expand)
 
     def with_included(self, task: Task) -> list[Task]:
         """Return `task` and everything that it includes, at any depth."""
-        return [task, *(each for inner in tasks_of(self.brought.get(task, ())) for each in self.with_included(inner))]
+        return [
+            task,
+            *(
+                included
+                for inner in tasks_of(self.included_blocks.get(task, ()))
+                for included in self.with_included(inner)
+            ),
+        ]
 
-    def _opened(self, task: Task, *around: Task) -> list[Unit]:
+    def _expand(self, task: Task, *outer_includes: Task) -> list[Unit]:
         self._profiles.changing.update(names_set_by(task))
         if not is_include(task):
             return [task]
-        blocks = None if any(task.origin == outer.origin for outer in around) else self._load(task)
+        blocks = None if any(task.origin == outer.origin for outer in outer_includes) else self._load(task)
         if blocks is None:
-            self.closed.append(task)
+            self.unexpanded.append(task)
             return [task]
         self.names.add(blocks, task)
-        self.brought[task] = blocks
-        return [task, *rewritten(blocks, lambda inner: self._opened(inner, task, *around))]
+        self.included_blocks[task] = blocks
+        return [task, *rewritten(blocks, lambda inner: self._expand(inner, task, *outer_includes))]
 
     def _load(self, task: Task) -> list[Block] | None:
         profiles = self._profiles
@@ -62,10 +72,10 @@ class OpenedPlay:
         if options and not any(UNKNOWN in text for texts in choices for text in texts):
             with suppress(PlaybookError):  # the run reports the error if it gets there
                 calls = [dict(zip(options, texts, strict=True)) for texts in product(*choices)]
-                return [block for call in calls for block in self._blocks(task, call)]
+                return [block for call in calls for block in self._load_blocks(task, call)]
         return None
 
-    def _blocks(self, task: Task, call: dict[str, Any]) -> list[Block]:
+    def _load_blocks(self, task: Task, call: dict[str, Any]) -> list[Block]:
         name = call.pop("name", "") or call.pop(RAW, "")
         if task.kind is TaskKind.INCLUDE_ROLE:
             return self._loader.load_role(name, task, **call)[1]

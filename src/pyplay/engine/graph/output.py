@@ -1,4 +1,4 @@
-"""Report concurrent tasks in playbook order."""
+"""Report tasks in playbook order, although the graph strategy runs them concurrently."""
 
 from __future__ import annotations
 
@@ -14,22 +14,22 @@ if TYPE_CHECKING:
 class OrderedOutput:
     """Reports the first unfinished task live, and buffers the output of later ones."""
 
-    def __init__(self, tasks: Sequence[Task], hosts: int) -> None:
+    def __init__(self, tasks: Sequence[Task], host_count: int) -> None:
         self._queue = deque(tasks)
-        self._open = dict.fromkeys(tasks, hosts)
-        self._held: dict[Task, list[Callable[[], None]]] = {}
+        self._hosts_left = dict.fromkeys(tasks, host_count)
+        self._buffered: dict[Task, list[Callable[[], None]]] = {}
 
     def add(self, task: Task, report: Callable[[], None]) -> None:
-        """Call `report` when it is the turn of `task`."""
+        """Call `report` now if `task` is the first unfinished task; otherwise buffer it until then."""
         if task is self._queue[0]:
             report()
         else:
-            self._held.setdefault(task, []).append(report)
+            self._buffered.setdefault(task, []).append(report)
 
     def end(self, task: Task) -> None:
         """Record that one more host is done with `task`."""
-        self._open[task] -= 1
-        while self._queue and not self._open[self._queue[0]]:
+        self._hosts_left[task] -= 1
+        while self._queue and not self._hosts_left[self._queue[0]]:
             self._advance()
 
     def flush(self) -> None:
@@ -39,5 +39,5 @@ class OrderedOutput:
 
     def _advance(self) -> None:
         self._queue.popleft()
-        for report in self._held.pop(self._queue[0], ()) if self._queue else ():
+        for report in self._buffered.pop(self._queue[0], ()) if self._queue else ():
             report()

@@ -1,11 +1,14 @@
-"""The graphs that `pyplay graph` shows: one for each play and group of hosts with equal graphs."""
+"""Build the graphs that `pyplay graph` shows.
+
+There is one `Picture` per play. If the hosts of a play have different graphs, there is one per distinct graph.
+"""
 
 from __future__ import annotations
 
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.engine.graph.opening import OpenedPlay
+from pyplay.engine.graph.opening import ExpandedPlay
 from pyplay.engine.render import flattened
 from pyplay.graph.audit import audit
 from pyplay.graph.build import Draft, Orphan, build
@@ -33,61 +36,62 @@ if TYPE_CHECKING:
 def pictures(
     survey: PlaySurvey, plan: Plan | None = None, only: str | None = None, *, auditing: Loader | None = None
 ) -> list[Picture]:
-    """Return the graphs of all plays, and of the orphans of `plan`; with `only`, those of that host.
+    """Return the graphs of all plays, plus the graphs of the orphaned resources that `plan` would remove.
 
-    If `auditing`, the loader of the plays, is given, includes are expanded and the graphs are audited.
+    `only` restricts the result to one host. If `auditing` is given, it is used to load the plays' includes, and the
+    graphs are audited.
     """
-    links: defaultdict[str, Links] = defaultdict(list)  # by host: those of the plays so far
-    drawn: list[Picture] = []
+    links: defaultdict[str, Links] = defaultdict(list)  # by host, the links collected from the plays so far
+    all_pictures: list[Picture] = []
     for play in survey.plays:
-        opened = None if auditing is None else OpenedPlay(survey, play, auditing)
-        drawn += _of_play(survey, play, plan, only, opened=opened, links=links)
+        expanded = None if auditing is None else ExpandedPlay(survey, play, auditing)
+        all_pictures += _play_pictures(survey, play, plan, only, expanded=expanded, links=links)
     owners: defaultdict[Sequence[Orphan], list[str]] = defaultdict(list)
     for scope, orphans in orphans_of(plan).items() if plan else ():
         if only in (None, scope):
             owners[tuple(orphans)].append(scope)
-    return drawn + [Picture("Orphans", hosts, build(Draft((), orphans=each))) for each, hosts in owners.items()]
+    return all_pictures + [Picture("Orphans", hosts, build(Draft((), orphans=each))) for each, hosts in owners.items()]
 
 
-def _of_play(
+def _play_pictures(
     survey: PlaySurvey,
     play: Play,
     plan: Plan | None,
     only: str | None,
     *,
-    opened: OpenedPlay | None,
+    expanded: ExpandedPlay | None,
     links: dict[str, Links],
 ) -> list[Picture]:
-    flushes = _Flushes(survey.handlers(play))
+    flushes = _HandlerInserter(survey.handlers(play))
 
     def with_included(task: Task) -> list[Unit]:
-        if opened is None or task not in opened.brought:
+        if expanded is None or task not in expanded.included_blocks:
             return [task]
         end = replace(task, name=f"end of {task.label}", address="", depends_on=(), notify=())
-        return [task, *rewritten(survey.blocks(play, opened.brought[task]), with_included), end]
+        return [task, *rewritten(survey.blocks(play, expanded.included_blocks[task]), with_included), end]
 
-    items = _trimmed(rewritten(rewritten(survey.blocks(play), with_included), flushes.rewrite))
-    analysis = survey.analysis(play, items, opened and opened.names)
-    closed = [task for task in analysis.tasks if task in opened.closed] if opened else []
+    items = _strip_flushes(rewritten(rewritten(survey.blocks(play), with_included), flushes.rewrite))
+    analysis = survey.analysis(play, items, expanded and expanded.names)
+    unexpanded = [task for task in analysis.tasks if task in expanded.unexpanded] if expanded else []
     title = str(play.name or ",".join(map(str, flattened(play.hosts))))
-    folded: dict[Hashable, Picture] = {}
+    by_graph: dict[Hashable, Picture] = {}
     for group, planned, hosts in _variants(analysis, plan, only):
         dependencies = [*flushes.notifications, *analysis.dependencies(group)]
         steps = steps_by_task(analysis.tasks, planned)
         draft = Draft(items, dependencies, {task: items_of(task, each) for task, each in steps.items()})
         graph = build(draft)
-        known = sorted({*group.links, *(link for host in hosts or [""] for link in links[host])})
-        links.update(dict.fromkeys(hosts or [""], known))
-        findings = audit(draft, group, analysis.profiles, steps, known) if opened else []
+        all_links = sorted({*group.links, *(link for host in hosts or [""] for link in links[host])})
+        links.update(dict.fromkeys(hosts or [""], all_links))
+        findings = audit(draft, group, analysis.profiles, steps, all_links) if expanded else []
         key = tuple(graph.nodes), tuple(each[:3] for each in dependencies), tuple(each[:2] for each in findings)
-        folded.setdefault(key, Picture(title, [], graph, findings, closed)).hosts.extend(hosts)
-    return list(folded.values())
+        by_graph.setdefault(key, Picture(title, [], graph, findings, unexpanded)).hosts.extend(hosts)
+    return list(by_graph.values())
 
 
 def _variants(
     analysis: Analysis, plan: Plan | None, only: str | None
 ) -> Iterator[tuple[HostGroup, HostPlan, list[str]]]:
-    """Yield the hosts that have equal variables and share their planned steps."""
+    """Yield each set of hosts that have equal variables and the same planned steps, with its group and plan."""
     for group in analysis.groups():
         variants: dict[Hashable, tuple[HostGroup, HostPlan, list[str]]] = {}
         for host in (host for host in group.hosts if only in (None, host)):
@@ -97,24 +101,24 @@ def _variants(
         yield from variants.values()
 
 
-class _Flushes:
-    """Inserts the handlers that may have been notified after each flush."""
+class _HandlerInserter:
+    """Adds the handlers to a play's graph: after each flush, it inserts those that may have been notified."""
 
     def __init__(self, handlers: Handlers) -> None:
         self._handlers = handlers
-        self._owed: defaultdict[Task, list[tuple[Task, str]]] = defaultdict(list)
+        self._notifiers: defaultdict[Task, list[tuple[Task, str]]] = defaultdict(list)
         self.notifications: list[Dependency] = []
 
     def rewrite(self, task: Task) -> list[Task]:
         self._notify(task)
         if task.kind is not TaskKind.META or task.args.get(RAW) != "flush_handlers":
             return [task]
-        handlers = [self._run(each) for each in tasks_of([self._handlers.block]) if each in self._owed]
+        handlers = [self._handler_node(each) for each in tasks_of([self._handlers.block]) if each in self._notifiers]
         return handlers if handlers and task.implicit else [task, *handlers]
 
-    def _run(self, handler: Task) -> Task:
+    def _handler_node(self, handler: Task) -> Task:
         node = replace(handler, kind=TaskKind.HANDLER)  # a copy: it may run at several flushes
-        for task, name in self._owed.pop(handler):
+        for task, name in self._notifiers.pop(handler):
             self.notifications.append(Dependency(node, task, Reason.NOTIFY, origin_of(name) or task.origin))
         self._notify(node)
         return node
@@ -122,10 +126,10 @@ class _Flushes:
     def _notify(self, task: Task) -> None:
         for name in task.notify:
             for handler in tasks_of([self._handlers.block]) if is_template(name) else self._handlers.find(name):
-                self._owed[handler].append((task, name))
+                self._notifiers[handler].append((task, name))
 
 
-def _trimmed(units: list[Unit]) -> list[Unit]:
-    """Return `units` without the flushes at both ends, which have no handlers and order nothing."""
+def _strip_flushes(units: list[Unit]) -> list[Unit]:
+    """Return `units` without the implicit flushes at the start and end, which add nothing to the graph."""
     written = [number for number, unit in enumerate(units) if not (isinstance(unit, Task) and unit.implicit)]
     return units[written[0] : written[-1] + 1] if written else []

@@ -1,4 +1,8 @@
-"""Walking the graph of one stage on all its hosts."""
+"""Run one stage of the graph strategy (see `stages`) on all its hosts.
+
+Each host has a `HostWalk` that tracks which nodes of the stage's graph are ready. A ready node becomes a `Job`, which
+is sent to a worker as soon as `Slots` has room for it and its locks are free.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +27,7 @@ from pyplay.workers.contract.messages import ItemResult, JobReport, Round, TaskR
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
-    from pyplay.engine.strategy.walk import Walk
+    from pyplay.engine.strategy.walk import BaseStrategy
     from pyplay.graph.analysis import Analysis, HostGroup
     from pyplay.playbook.model import Task
 
@@ -36,9 +40,9 @@ class _Host(NamedTuple):
 
 
 class _StageResults(Results):
-    """Results in which a failure does not stop the host: it continues with the independent tasks."""
+    """Processes results within a stage, where a failed host continues with the independent tasks."""
 
-    def __init__(self, walk: Walk, rescued: set[Task]) -> None:
+    def __init__(self, walk: BaseStrategy, rescued: set[Task]) -> None:
         super().__init__(walk.batch)
         self._rescued = rescued
 
@@ -49,11 +53,12 @@ class _StageResults(Results):
 class StageRun:
     """Runs the tasks of `analysis` on `hosts`.
 
-    Afterwards, `failed` maps each host to the name of a task whose failure was not rescued within the stage, and `lost`
-    maps it to the task at which it became unreachable.
+    Attributes:
+        failed: By host, the name of the first task whose failure was not rescued within the stage.
+        lost: By host, the task at which the host became unreachable.
     """
 
-    def __init__(self, walk: Walk, analysis: Analysis, hosts: Sequence[str]) -> None:
+    def __init__(self, walk: BaseStrategy, analysis: Analysis, hosts: Sequence[str]) -> None:
         self._walk, self._batch, self._context = walk, walk.batch, walk.context
         self.failed: dict[str, str] = {}
         self.lost: dict[str, Task] = {}
@@ -64,15 +69,15 @@ class StageRun:
         self._slots = Slots(self._parallelism)
         self._locks = Locks(analysis.profiles.variables, analysis.profiles.changing, walk.context.finishes)
         groups = list(analysis.groups())
-        self._meetings = HostBarriers(analysis.across_hosts(groups), len(hosts), self._slots)
+        self._barriers = HostBarriers(analysis.across_hosts(groups), len(hosts), self._slots)
         self._hosts = _hosts_of(analysis, groups, hosts)
         nodes = self._hosts[0].walk.route.graph.nodes  # hosts differ only in their edges
         self._tasks = {number: node.task for number, node in enumerate(nodes) if node.task is not None}
-        self._names: dict[Task, str] = {}  # as they were rendered when the task began
+        self._names: dict[Task, str] = {}  # each task's name, as rendered when the task began
         self._running: dict[tuple[str, int], Job] = {}
 
     def run(self) -> None:
-        """Walk until every node has a result on every host."""
+        """Run tasks until every node has a result on every host."""
         try:
             for host in self._hosts:
                 self._queue(host, host.walk.begin())
@@ -83,7 +88,7 @@ class StageRun:
         finally:
             self._output.flush()
             self._show_running(())
-        self._results.settle()
+        self._results.apply_deferred()
 
     def _queue(self, host: _Host, nodes: list[ReadyNode]) -> None:
         while nodes:
@@ -93,9 +98,9 @@ class StageRun:
                 self._skip(host, task, cause)
                 continue
             try:
-                self._meetings.add(task, self._job(host, node))
+                self._barriers.add(task, self._job(host, node))
             except AuthorError as error:  # from rendering its throttle
-                result = replace(author_failure(task, host.name, error), private=self._batch.hides(task, host.name))
+                result = replace(author_failure(task, host.name, error), private=self._batch.is_no_log(task, host.name))
                 nodes += self._end(host, node, result)
 
     def _job(self, host: _Host, node: int) -> Job:
@@ -111,11 +116,11 @@ class StageRun:
             self._announce(task, host.name)
             upstream = self._names[self._tasks[cause]]
             self._output.add(task, partial(report_skipped, self._context, task, host.name, upstream))
-        self._done(task)
+        self._mark_done(task)
 
-    def _done(self, task: Task) -> None:
+    def _mark_done(self, task: Task) -> None:
         self._output.end(task)
-        self._meetings.end(task)
+        self._barriers.end(task)
 
     def _start(self) -> None:
         rounds: defaultdict[Task, list[str]] = defaultdict(list)
@@ -124,9 +129,9 @@ class StageRun:
             if host.name in self._batch.live:
                 self._running[host.name, task.id] = job
                 rounds[task].append(host.name)
-            else:  # it was halted or lost
+            else:  # the host was halted or has become unreachable
                 self._slots.release(job)
-                self._done(task)
+                self._mark_done(task)
                 self._queue(host, host.walk.end(job.node, failed=True))
         context = self._context
         for task, hosts in rounds.items():
@@ -155,11 +160,11 @@ class StageRun:
                 context.reporter.warn(event.diagnostic)
             elif isinstance(event, WorkerLost):
                 for host, task_id in filter(self._running.__contains__, event.hosts):
-                    self._take(worker_failure(self._tasks[self._running[host, task_id].node], host, event))
+                    self._process_answer(worker_failure(self._tasks[self._running[host, task_id].node], host, event))
             elif (event.host, event.task_id) in self._running:
-                self._take(event)
+                self._process_answer(event)
 
-    def _take(self, answer: TaskResult | ItemResult | JobReport | Progress) -> None:
+    def _process_answer(self, answer: TaskResult | ItemResult | JobReport | Progress) -> None:
         job = self._running[answer.host, answer.task_id]
         if isinstance(answer, TaskResult):
             del self._running[answer.host, answer.task_id]
@@ -179,10 +184,11 @@ class StageRun:
         return partial(reporter.host_started, answer.host, answer.task_id)
 
     def _end(self, host: _Host, node: int, result: TaskResult) -> list[ReadyNode]:
-        """Process a node's result, and return the nodes that are now due."""
+        """Process a node's result, and return the nodes that have become ready."""
         task = self._tasks[node]
         self._announce(task, host.name)
-        if result.unreachable and host.name in self.lost:  # it counts once, whatever was under way
+        # count the host once, even if several of its tasks were running
+        if result.unreachable and host.name in self.lost:
             self._context.observer.took(self._batch.iterator, task, result)
         else:
             result = self._results.take(task, result, shown=True)
@@ -192,17 +198,17 @@ class StageRun:
             self.lost.setdefault(host.name, task)
         elif failed and task not in self._rescued:
             self.failed.setdefault(host.name, self._names[task])
-        self._done(task)
+        self._mark_done(task)
         return host.walk.end(node, failed=failed)
 
 
 def _hosts_of(analysis: Analysis, groups: Iterable[HostGroup], names: Sequence[str]) -> list[_Host]:
-    """Return the hosts with their walks. Those with the same edges share one graph."""
+    """Return a `_Host` for each of `names`. Hosts whose tasks have the same dependencies share one graph."""
     routes: dict[object, Route] = {}
     shared: dict[str | None, tuple[HostGroup, Route]] = {}
     for group in groups:
         dependencies = analysis.dependencies(group)
-        edges = tuple(each[:3] for each in dependencies)
+        edges = tuple(dependency[:3] for dependency in dependencies)
         route = routes.get(edges) or routes.setdefault(edges, Route(build(Draft(analysis.items, dependencies))))
         shared.update(dict.fromkeys(group.hosts, (group, route)))
     return [_Host(name, number, shared[name][0], HostWalk(shared[name][1])) for number, name in enumerate(names)]

@@ -1,6 +1,10 @@
-"""Stages: the units from one fence to the next, which are walked as one graph.
+"""Split a play into stages for the graph strategy.
 
-Between stages, hosts have a `HostState` as under linear. So fences, and blocks around them, need no rules of their own.
+A *fence* is a task at which all hosts must synchronize, such as an include, a meta task or a `run_once` task. A *stage*
+is the sequence of *units* (tasks, or whole blocks with `rescue` or `always`) between two fences, and runs as one graph.
+
+Between stages, each host has an ordinary `HostState`. Fences, and the blocks that contain them, therefore run exactly
+as under the linear strategy.
 """
 
 from __future__ import annotations
@@ -21,13 +25,15 @@ if TYPE_CHECKING:
 def next_stage(
     states: Iterable[HostState], profiles: Profiles, awaited: Collection[Task | None], cuts: Collection[Unit]
 ) -> list[Unit]:
-    """Return the units that come next for all `states`; empty at a fence.
+    """Return the units that all `states` run next, or an empty list if the next task is a fence.
 
-    The stage ends before an `awaited` task, at which other hosts are waiting, and before any unit in `cuts`.
+    The stage also ends before any task in `awaited` (other hosts are waiting at those) and before any unit in `cuts`.
     """
-    distinct = {(each.frames, each.done, each.used): each for each in {id(one): one for one in states}.values()}
+    distinct = {
+        (unique.frames, unique.done, unique.used): unique for unique in {id(state): state for state in states}.values()
+    }
     units: dict[Unit, None] = {}
-    for unit, *others in zip(*(_upcoming(state, profiles) for state in distinct.values()), strict=False):
+    for unit, *others in zip(*(_upcoming_units(state, profiles) for state in distinct.values()), strict=False):
         if unit in units or (units and unit in cuts) or any(other is not unit for other in others):
             break
         if any(task in awaited for task in tasks_of([unit])):
@@ -36,8 +42,11 @@ def next_stage(
     return list(units)
 
 
-def behind_new_facts(units: Iterable[Unit]) -> list[Unit]:
-    """Return the units after a barrier that may return facts. Their paths are known only once it has run."""
+def units_after_new_facts(units: Iterable[Unit]) -> list[Unit]:
+    """Return each unit that directly follows a task that may return facts, such as a third-party module.
+
+    The stage must end before such a unit, because the paths that the unit touches may depend on the new facts.
+    """
     return [
         unit
         for before, unit in pairwise(units)
@@ -45,16 +54,16 @@ def behind_new_facts(units: Iterable[Unit]) -> list[Unit]:
     ]
 
 
-def behind(state: HostState, units: Iterable[Unit]) -> HostState:
-    """Return `state` advanced past `units`, which must be its next ones."""
+def advance_past(state: HostState, units: Iterable[Unit]) -> HostState:
+    """Return `state` advanced past `units`, which must be the next units that it would run."""
     for unit in units:
         state = step(state)[0]
         if isinstance(unit, Block):
-            state = _outside(state, unit)
+            state = _leave_block(state, unit)
     return state
 
 
-def _upcoming(state: HostState, profiles: Profiles) -> Iterator[Unit]:
+def _upcoming_units(state: HostState, profiles: Profiles) -> Iterator[Unit]:
     roles: dict[Any, Role] = {}
     first_enclosure: list[object] | None = None
     while True:
@@ -65,26 +74,31 @@ def _upcoming(state: HostState, profiles: Profiles) -> Iterator[Unit]:
         blocks = (frame.block for frame in state.frames if frame.block.guarded and frame.block not in entered)
         block = next((block for block in blocks if _has_no_fence(block, profiles)), None)
         if block is not None:
-            state = _outside(state, block)
+            state = _leave_block(state, block)
         enclosure, role = _enclosure(state), task.role
         if first_enclosure not in (None, enclosure) or profiles[task].fence:
             return
         if role is not None and not role.allow_duplicates and roles.setdefault(role.identity, role) is not role:
-            return  # whether it runs again depends on which of its tasks ran the first time
+            return  # whether a repeated role runs again depends on which of its tasks ran the first time
         first_enclosure = enclosure
         yield block or task
 
 
 def _has_no_fence(block: Block, profiles: Profiles) -> bool:
-    return not any(each.ends_role if isinstance(each, Block) else profiles[each].fence for each in members_of([block]))
+    return not any(
+        member.ends_role if isinstance(member, Block) else profiles[member].fence for member in members_of([block])
+    )
 
 
-def _outside(state: HostState, block: Block) -> HostState:
+def _leave_block(state: HostState, block: Block) -> HostState:
     return replace(state, frames=state.frames[: [frame.block for frame in state.frames].index(block)])
 
 
 def _enclosure(state: HostState) -> list[object]:
-    """Return the sections and includes around a unit. A plan walks a `rescue` as the last block of the tasks."""
+    """Return the enclosing block sections and includes at `state`. All units of a stage must have the same ones.
+
+    During planning, a `rescue` section is appended to its block's tasks as a nested block, which also counts here.
+    """
     rescues = {id(frame.block.rescue) for frame in state.frames}
     return [
         (frame.block, frame.phase)

@@ -1,4 +1,8 @@
-"""The dependencies of whole plays, as far as they are known before a run."""
+"""Analyse the dependencies of whole plays before they run.
+
+`cli` uses `PlaySurvey` to check `depends_on` before a run, to draw `pyplay graph` and to resolve `--target`. No host is
+contacted, so facts and registered values are not available.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +39,10 @@ if TYPE_CHECKING:
 
 
 class _WithVarsFiles(OverlayScope):
-    """A host's variables plus `vars_files`. Before the play starts, only the hostless scope includes those."""
+    """A host's variables plus the play's `vars_files`.
+
+    Before the play starts, a host's scope lacks the `vars_files`, so their values come from the scope without a host.
+    """
 
     __slots__ = ("_hostless",)
 
@@ -58,7 +65,7 @@ class PlaySurvey:
     strategy: str
 
     def hosts(self, play: Play) -> list[str]:
-        """Return the hosts of `play`; none if they are known only at run time."""
+        """Return the hosts of `play`, or an empty list if they are known only at run time."""
         try:
             pattern = flattened(Renderer(self.variables, play).value(play.hosts))
             return list(select_names(self.inventory, ",".join(map(str, pattern)), limit=self.options.limit))
@@ -66,8 +73,8 @@ class PlaySurvey:
             return []
 
     def blocks(self, play: Play, included: Sequence[Block] | None = None) -> list[Block]:
-        """Return the blocks of `play`, or those `included` in it, as far as tags select them."""
-        return select(compile_play(play) if included is None else included, partial(self._wanted, play))
+        """Return the blocks of `play` (or the blocks `included`, if given), filtered by --tags and --skip-tags."""
+        return select(compile_play(play) if included is None else included, partial(self._is_selected, play))
 
     def handlers(self, play: Play) -> Handlers:
         """Return the handlers of `play`."""
@@ -75,7 +82,7 @@ class PlaySurvey:
         return Handlers(compile_handlers(play), lambda raw, task: renderer.value(raw, None, task))
 
     def profiles(self, play: Play) -> Profiles:
-        """Return the profiles of the tasks of `play` on its hosts."""
+        """Return the profiles of the play's tasks, which describe what each task reads and changes."""
         return Profiles(PlayVariables(self._templar, play, self.hosts(play)))
 
     def analysis(self, play: Play, items: Sequence[Unit], names: TaskNames | None = None) -> Analysis:
@@ -84,46 +91,46 @@ class PlaySurvey:
         defined = {name for task in earlier for name in names_set_by(task)} | {
             each["name"] for each in play.vars_prompt
         }
-        anything = any(map(sets_any_name, earlier)) or any(map(is_template, flattened(play.vars_files)))
+        may_set_any_name = any(map(sets_any_name, earlier)) or any(map(is_template, flattened(play.vars_files)))
         return Analysis(
-            items, self.profiles(play), names or TaskNames(compile_play(play)), wanted=partial(self._wanted, play),
-            symbolic=True, unseen=lambda name: anything or name in defined,
+            items, self.profiles(play), names or TaskNames(compile_play(play)), wanted=partial(self._is_selected, play),
+            symbolic=True, unseen=lambda name: may_set_any_name or name in defined,
         )  # fmt: skip
 
     def uses_graph(self, play: Play) -> bool:
-        """Whether `play` has the graph strategy, or may have."""
+        """Whether `play` uses the graph strategy. Also true if its strategy cannot be rendered yet."""
         try:
             return short_name(str(Renderer(self.variables, play).value(play.strategy or self.strategy))) == "graph"
         except AuthorError:
             return True
 
-    def faults(self) -> Iterator[Diagnostic]:
-        """Yield unknown names, cycles, and dependencies that the strategy of their play cannot follow."""
+    def check_dependencies(self) -> Iterator[Diagnostic]:
+        """Yield diagnostics for unknown task names, cycles, and dependencies that a play's strategy cannot honour."""
         for play in self.plays:
             try:
-                yield from self._faults(play)
+                yield from self._check_play(play)
             except AuthorError as error:
                 yield from error.diagnostics
 
-    def _faults(self, play: Play) -> Iterable[Diagnostic]:
+    def _check_play(self, play: Play) -> Iterable[Diagnostic]:
         blocks = compile_play(play)
         names, tasks = TaskNames(blocks), tasks_of(blocks)
         named = named_dependencies([task for task in tasks if task.depends_on or task.lifecycle], names, lambda _: True)
-        forward = [each for each in named if not names.is_before(each.needs, each.task)]
+        forward = [edge for edge in named if not names.is_before(edge.needs, edge.task)]
         if self.uses_graph(play):
             if forward or any(names_set_by(task) or task.lifecycle for task in tasks):  # otherwise there is no cycle
                 self.analysis(play, self.blocks(play), names)
             return ()
         hint = "move that task up, or set 'strategy: graph' on the play"
         return {
-            each.origin: Diagnostic(
-                "later-task", f"'{each.task.label}' waits for '{each.needs.label}', which does not come before it",
-                each.origin, help=hint,
+            edge.origin: Diagnostic(
+                "later-task", f"'{edge.task.label}' waits for '{edge.needs.label}', which does not come before it",
+                edge.origin, help=hint,
             )
-            for each in forward
+            for edge in forward
         }.values()  # fmt: skip
 
-    def _wanted(self, play: Play, task: Task) -> bool:
+    def _is_selected(self, play: Play, task: Task) -> bool:
         return matches(Renderer(self.variables, play).tags(task), self.options.tags, self.options.skip_tags)
 
     def _templar(self, host: str | None, play: Play, task: Task | None) -> Templar:

@@ -1,4 +1,4 @@
-"""`--target`: the tasks that a partial plan consists of."""
+"""Resolve `--target`: select the named tasks, plus every task that they depend on."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.engine.graph.opening import OpenedPlay
+from pyplay.engine.graph.opening import ExpandedPlay
 from pyplay.graph.profiles import Profiles, loads_variables, names_set_by
 from pyplay.graph.units import is_include, members_of, tasks_of
 from pyplay.plan.approvals import lasting
@@ -24,17 +24,17 @@ if TYPE_CHECKING:
 
 
 class Targets:
-    """Finds targets and their dependencies. It expands includes with `loader`, which must not be the run's."""
+    """Finds targets and their dependencies. Includes are expanded with `loader`, which the run must not use."""
 
     def __init__(self, survey: PlaySurvey, loader: Loader) -> None:
         self._survey, self._loader = survey, loader
         self._tasks: list[Task] = []
         self._names: list[TaskNames] = []
         self._needs: defaultdict[Task, set[Task]] = defaultdict(set)
-        self._includes: dict[Task, Task] = {}  # for a task, the include that brings it
+        self._includes: dict[Task, Task] = {}  # maps each included task to the include that loads it
         self._setters: defaultdict[str, list[Task]] = defaultdict(list)
-        self._always: set[Task] = set()  # they affect later tasks that do not name them
-        self._closed: set[Task] = set()  # includes whose tasks are known only at run time
+        self._always: set[Task] = set()  # tasks that affect later tasks even without a dependency, such as meta tasks
+        self._unexpanded: set[Task] = set()  # includes whose tasks are known only at run time
         for play in survey.plays:
             self._add(play)
 
@@ -42,18 +42,22 @@ class Targets:
         """Return a predicate that selects the run's tasks. Raises OptionsError for an unknown target."""
         chosen = {task for target in targets for task in self._find(target)}
         before = self._tasks[: max(number for number, task in enumerate(self._tasks) if task in chosen)]
-        whole = self._closure(chosen | self._always.intersection(before))
+        selected = self._with_dependencies(chosen | self._always.intersection(before))
         for task in before:
-            if task in self._closed and task not in whole:
+            if task in self._unexpanded and task not in selected:
                 message = f"--target skips '{task.label}', whose tasks are known only at run time"
                 hint = "if it sets variables that a target reads, add it as a target"
                 warn(Diagnostic("target-include", message, task.origin, help=hint, severity=Severity.WARNING))
-        addresses = {lasting(each.address) for task in whole for each in (task, *self._around(task))}
-        below = tuple(lasting(task.address) + SEPARATOR for task in whole if is_include(task))
+        addresses = {lasting(each.address) for task in selected for each in (task, *self._enclosing_includes(task))}
+        include_prefixes = tuple(lasting(task.address) + SEPARATOR for task in selected if is_include(task))
 
         def selects(task: Task) -> bool:
             address = lasting(task.address)
-            return address in addresses or address.startswith(below) or task.resolved_action.endswith(".gather_facts")
+            return (
+                address in addresses
+                or address.startswith(include_prefixes)
+                or task.resolved_action.endswith(".gather_facts")
+            )
 
         return selects
 
@@ -62,7 +66,7 @@ class Targets:
         tasks = tasks or [task for task in self._tasks if task.address.startswith(target + SEPARATOR)]
         if tasks:
             return tasks
-        if any(target.startswith(task.address + SEPARATOR) for task in self._closed):
+        if any(target.startswith(task.address + SEPARATOR) for task in self._unexpanded):
             hint = "the tasks of that include are known only at run time: target the include"
         elif "[" in target and any(names.find(target.rpartition("[")[0]) for names in self._names):
             hint = "a single loop item cannot be a target: target the task"
@@ -71,27 +75,27 @@ class Targets:
         hint = hint or "run `pyplay PLAYBOOK --list-tasks -v` to see names and addresses"
         raise OptionsError.of("unknown-target", f"--target '{target}' matches no task", help=hint)
 
-    def _closure(self, tasks: set[Task]) -> set[Task]:
+    def _with_dependencies(self, tasks: set[Task]) -> set[Task]:
         pending = list(tasks)
         while pending:
             task = pending.pop()
-            needed = {other for each in (task, *self._around(task)) for other in self._needs[each]}
+            needed = {other for each in (task, *self._enclosing_includes(task)) for other in self._needs[each]}
             if is_include(task):
                 needed.update(inner for inner, include in self._includes.items() if include is task)
             pending += needed - tasks
             tasks |= needed
         return tasks
 
-    def _around(self, task: Task) -> Iterator[Task]:
+    def _enclosing_includes(self, task: Task) -> Iterator[Task]:
         while task in self._includes:
             task = self._includes[task]
             yield task
 
     def _add(self, play: Play) -> None:
-        opened = OpenedPlay(self._survey, play, self._loader)
-        items, names = opened.items, opened.names
-        self._closed.update(opened.closed)
-        for include, blocks in opened.brought.items():
+        expanded = ExpandedPlay(self._survey, play, self._loader)
+        items, names = expanded.items, expanded.names
+        self._unexpanded.update(expanded.unexpanded)
+        for include, blocks in expanded.included_blocks.items():
             self._includes.update(dict.fromkeys(tasks_of(blocks), include))
         analysis = self._survey.analysis(play, items, names)
         self._names.append(names)
@@ -105,7 +109,11 @@ class Targets:
         self._add_variables(play, analysis.tasks, analysis.profiles)
 
     def _add_variables(self, play: Play, tasks: Sequence[Task], profiles: Profiles) -> None:
-        """Make `tasks` depend on the setters of their variables in earlier plays; for their handlers, in any play."""
+        """Make each of `tasks` depend on the tasks that set the variables it reads.
+
+        Only setters in earlier plays are added, because the analysis covers this play. For the variables that a task's
+        handlers read, the setters in this play are added, too.
+        """
         for task in tasks:
             self._needs[task].update(other for name in profiles[task].reads for other in self._setters.get(name, ()))
             if task.kind is TaskKind.META or loads_variables(task) or profiles.steers(task):

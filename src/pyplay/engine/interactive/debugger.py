@@ -28,16 +28,17 @@ _HELP = "p EXPRESSION, task.args['KEY'] = VALUE, task_vars['KEY'] = VALUE, u(pda
 
 
 class DebuggerChoice(Enum):
-    """The user's decision."""
+    """How the user ended a debugger session."""
 
     CONTINUE = "continue"
     REDO = "redo"
 
 
-def invoked(task: Task, result: TaskResult, *, default: str, ignored_too: bool) -> bool:
-    """Whether to start the debugger, according to the task's `debugger` or else `default`.
+def should_debug(task: Task, result: TaskResult, *, default: str, ignored_too: bool) -> bool:
+    """Whether `result` starts the debugger, according to the task's `debugger` keyword or else `default`.
 
-    Both are one of always, never, on_failed, on_unreachable, on_skipped.
+    Both are one of always, never, on_failed, on_unreachable and on_skipped. If `ignored_too` is set, a failure that
+    `ignore_errors` covers starts the debugger as well.
     """
     when = str(result.debugger or task.debugger or default)
     failed = result.failed and (not result.ignored or ignored_too)
@@ -50,11 +51,11 @@ def invoked(task: Task, result: TaskResult, *, default: str, ignored_too: bool) 
 
 
 class Debugger:
-    """One debugger session for one result. A redo runs `task`."""
+    """One debugger session for one result. Afterwards, `task` includes the user's changes, ready for a redo."""
 
     def __init__(self, batch: Batch, task: Task, result: TaskResult) -> None:
         self._batch, self._result, self._terminal = batch, result, batch.context.terminal
-        self._before = task
+        self._original_task = task
         self.task = task
         self._args: dict[str, Any] = dict(task.args)
         self._vars: dict[str, Any] = {}
@@ -70,7 +71,7 @@ class Debugger:
             "update_task": self._update,
         }
         while True:
-            name = self._batch.renderer.name(self._before, self._result.host)
+            name = self._batch.renderer.name(self._original_task, self._result.host)
             question = f"[{self._result.host}] TASK: {name} (debug)> "
             if not self._terminal.interactive:
                 self._terminal.show(question)
@@ -78,30 +79,30 @@ class Debugger:
             line = self._terminal.ask(question, echo=True)
             if line is None:
                 return DebuggerChoice.CONTINUE
-            verdict = commands.get(line.strip(), lambda line=line: self._other(line.strip()))()
-            if verdict is not None:
+            choice = commands.get(line.strip(), lambda line=line: self._run_other_command(line.strip()))()
+            if choice is not None:
                 self._finish()
-                return verdict
+                return choice
 
-    def _other(self, line: str) -> None:
+    def _run_other_command(self, line: str) -> None:
         if line in ("q", "quit"):
             raise QuitRun("the run was ended in the debugger")
         if line.startswith(("p ", "pprint ")):
-            self._terminal.show(self._shown(line.partition(" ")[2].strip()))
+            self._terminal.show(self._format_value(line.partition(" ")[2].strip()))
         elif assignment := _ASSIGN.fullmatch(line):
             self._assign(assignment)
         elif line:
             self._terminal.show(_HELP)
 
-    def _shown(self, expression: str) -> str:
-        known = {
+    def _format_value(self, expression: str) -> str:
+        special_values = {
             "task": self.task.label,
             "task.args": self._args,
             "result": self._result.result,
             "host": self._result.host,
         }
-        if expression in known:
-            return repr(known[expression])
+        if expression in special_values:
+            return repr(special_values[expression])
         try:
             return repr(self._evaluate(expression))
         except AuthorError as error:
@@ -121,15 +122,15 @@ class Debugger:
             self._terminal.show(str(error))
 
     def _update(self) -> None:
-        """Apply the changed variables to the task, so that a redo sees them."""
+        """Do nothing. The command exists for compatibility with Ansible; `_finish` always applies the changes."""
 
     def _finish(self) -> None:
-        """Register the changed task under a new id."""
+        """If the user changed arguments or variables, define the changed task under a new id."""
         if self._args == dict(self.task.args) and not self._vars:
             return
         context = self._batch.context
-        made = context.loader.make_task(self._batch.play, self.task.action, self._args)
+        new_task = context.loader.make_task(self._batch.play, self.task.action, self._args)
         params = (*self.task.include_params, self._vars)
-        changed = replace(self.task, id=made.id, args=self._args, include_params=params)
+        changed = replace(self.task, id=new_task.id, args=self._args, include_params=params)
         self.task = changed
         context.pool.define([changed])

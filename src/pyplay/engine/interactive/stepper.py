@@ -1,4 +1,4 @@
-"""--step: asking before each task."""
+"""--step: ask the user before each task whether to run it."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ class Stepper:
         """Whether prompting is still on."""
         return self._active
 
-    def wanted(self, name: str) -> bool:
+    def confirm(self, name: str) -> bool:
         """Whether to run the task `name`. Raises QuitRun on "quit" or if there is no answer."""
         if not self._active:
             return True

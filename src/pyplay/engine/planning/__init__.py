@@ -1,1 +1,1 @@
-"""Following a run in order to plan it, or to apply a plan. Plain runs do not load this package."""
+"""The engine's observers that make a plan, apply a plan or record a run in the ledger."""

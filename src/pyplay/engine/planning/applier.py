@@ -1,4 +1,8 @@
-"""Counts what an apply does, host by host."""
+"""Observe an apply in the controller, and count what it does on each host.
+
+An apply is an ordinary run with `Applier` as its observer. Afterwards, `cli` reads the applier to print the summary and
+to decide which replaced resources may be removed.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +11,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pyplay.engine.context import Observer
-from pyplay.engine.planning.unforeseen import Unforeseen
+from pyplay.engine.planning.unforeseen import UnplannedTasks
 from pyplay.plan.approvals import lasting
 from pyplay.plan.model import HostStatus, Plan, Step, Verdict
 from pyplay.plan.replacements.history import History
@@ -23,19 +27,20 @@ if TYPE_CHECKING:
     from pyplay.workers.contract.messages import Round, TaskResult
 
 
-class Replacing:
-    """The task outcomes that affect an apply's replacements.
+class ReplacementProgress:
+    """Tracks the progress of an apply's replacements, in which a new resource takes the place of an old one.
 
     Attributes:
-        history: What they changed.
-        begun: The replacements that hosts reached, by host, lasting address and item.
-        troubled: The hosts on which a task failed, rescued or not. `ignore_errors` excuses commands and reads.
+        history: What the tasks changed on each host.
+        started: The replacements that have started, by host, task address (see `lasting`) and loop item.
+        failed_hosts: The hosts that became unreachable or had a failed task, even a rescued one. A failure covered by
+        `ignore_errors` does not count if the task manages no resource, as with a command.
     """
 
     def __init__(self) -> None:
         self.history = History()
-        self.begun: dict[tuple[str, str, int], Replacement] = {}
-        self.troubled: set[str] = set()
+        self.started: dict[tuple[str, str, int], Replacement] = {}
+        self.failed_hosts: set[str] = set()
 
     def took(self, task: Task, result: TaskResult) -> None:
         """Process a result."""
@@ -43,45 +48,51 @@ class Replacing:
         if result.unreachable or (
             result.failed and (task.lifecycle or traits_of(task.resolved_action).may_manage or not result.ignored)
         ):
-            self.troubled.add(result.host)
+            self.failed_hosts.add(result.host)
         for step in result.steps:
             if step.replacement is not None:
-                self.begun[result.host, lasting(step.address), step.item] = step.replacement
+                self.started[result.host, lasting(step.address), step.item] = step.replacement
 
 
 class Applier(Observer):
-    """Follows the apply of `plan`. `contradicted` holds the result that stopped a host."""
+    """Observes the apply of `plan`.
+
+    `contradicted` maps each host that no longer matched the plan to the result that stopped it.
+    """
 
     def __init__(self, plan: Plan) -> None:
         self.plan = plan
         self.changes: Counter[Change] = Counter()
         self.actions = 0
-        self.replacing = Replacing() if any(plan.replacements) else None
-        self.unforeseen = Unforeseen(plan)
+        self.replacing = ReplacementProgress() if any(plan.replacements) else None
+        self.unplanned = UnplannedTasks(plan)
         self.contradicted: dict[str, TaskResult] = {}
         self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Return `rounds`, annotated with the tasks and variables that the plan could not predict."""
         del iterator
-        return self.unforeseen.rounds(task, rounds)
+        return self.unplanned.rounds(task, rounds)
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
-        """Record the handlers that the plan could not see."""
-        self.unforeseen.notified(result, handlers)
+        """Record the handlers that were notified by a task that the plan could not predict."""
+        self.unplanned.notified(result, handlers)
 
     def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Count the steps of a result."""
         del iterator
-        self.unforeseen.took(task, result)
+        self.unplanned.took(task, result)
         planned = self.plan.hosts.get(result.host)
         if result.halts and (planned is None or planned.status is HostStatus.PLANNED):
             self.contradicted[result.host] = result
         if self.replacing is not None:
             self.replacing.took(task, result)
         for step in result.steps:
-            waits = step.replacement and step.replacement.change is Change.CREATE_THEN_REMOVE  # the old one may stay
-            self.changes.update(each.change if waits else step.change_of(each) for each in step.resources)
+            # The old resource is removed later, if at all, so count only the change to the new resource.
+            removes_later = step.replacement and step.replacement.change is Change.CREATE_THEN_REMOVE
+            self.changes.update(
+                resource.change if removes_later else step.change_of(resource) for resource in step.resources
+            )
             if step.replacement is None:
                 self.actions += step.verdict is Verdict.ACTION
             elif step.replacement.removes_first:
@@ -90,27 +101,32 @@ class Applier(Observer):
             self._done[result.host][lasting(step.address)] += ran
 
     def needs_planned_order(self, task: Task) -> bool:
-        """Whether the plan has `task` fail or remove an old resource. The graph knows about neither."""
+        """Whether the plan expects `task` to fail or to remove an old resource.
+
+        The dependency graph accounts for neither, so the graph strategy must run such a stage one task at a time.
+        """
         address = lasting(task.address)
-        return address in self._removing or (task.ignore_errors is not True and address in self._failures)
+        return address in self._removing_addresses or (
+            task.ignore_errors is not True and address in self._failing_addresses
+        )
 
     @cached_property
-    def _removing(self) -> set[str]:
-        return {lasting(step.address) for _, step, each in self.plan.replacements if each.removes_first}
+    def _removing_addresses(self) -> set[str]:
+        return {lasting(step.address) for _, step, replacement in self.plan.replacements if replacement.removes_first}
 
     @cached_property
-    def _failures(self) -> set[str]:
+    def _failing_addresses(self) -> set[str]:
         hosts = (host for host in self.plan.hosts.values() if host.status is HostStatus.PLANNED)
         return {lasting(step.address) for host in hosts for step in host.steps if step.verdict is Verdict.FAILURE}
 
     def not_applied(self, host: str) -> list[Step]:
         """Return the planned changes and actions that `host` did not reach."""
         done = self._done[host].copy()
-        left: list[Step] = []
+        remaining: list[Step] = []
         for step in self.plan.hosts[host].steps:
             if step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION):
                 task = lasting(step.address)
                 done[task] -= 1
                 if done[task] < 0 and step.is_work:
-                    left.append(step)
-        return left
+                    remaining.append(step)
+        return remaining

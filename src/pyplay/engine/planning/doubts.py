@@ -1,7 +1,12 @@
-"""Track the tasks that a run may not reach. A plan still visits them, and workers leave them undecided.
+"""Track, during planning, the tasks that the real run may not reach. A `Doubt` is the reason for that.
 
-These are the tasks of an undecided include, of a rescue, of a handler that may not be notified, and all that follow an
-undecided `meta: end_host` or the like.
+The plan still visits these tasks, but workers mark them as undecided instead of predicting their changes. This applies
+to:
+
+- the tasks of an include that is itself undecided,
+- the tasks of a `rescue` section,
+- a handler that may not be notified,
+- all tasks after an undecided `meta: end_host`, `end_play` or similar.
 """
 
 from __future__ import annotations
@@ -17,14 +22,15 @@ from pyplay.workers.contract.doubts import Doubt
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-FAILURE = Doubt("whether an earlier task fails", contingent=True)
+_EARLIER_FAILURE = Doubt("whether an earlier task fails", contingent=True)
 
 
 class Doubts:
     """The reasons why the hosts of one play may not reach a task."""
 
     def __init__(self) -> None:
-        self._rest: dict[str | None, Doubt] = {}  # by host; None stands for all
+        # doubts about the rest of the play, by host; the key None means all hosts
+        self._rest: dict[str | None, Doubt] = {}
         self._includes: dict[str, tuple[Position, Doubt]] = {}
         self._handlers: defaultdict[str, dict[Task, Doubt | None]] = defaultdict(dict)
         self._extended: dict[Block, Block] = {}
@@ -33,7 +39,7 @@ class Doubts:
     def at(self, host: str, state: HostState) -> Doubt | None:
         """Return why `host` may not reach the task at `state`, or None if it certainly does."""
         if any(frame.block in self._rescues for frame in state.frames):
-            return FAILURE
+            return _EARLIER_FAILURE
         if host in self._includes:
             position, doubt = self._includes[host]
             if state.position[: len(position)] == position:
@@ -51,20 +57,26 @@ class Doubts:
         self._includes.setdefault(host, (state.position, doubt))
 
     def notify(self, host: str, handlers: Sequence[Task], doubt: Doubt | None) -> None:
-        """Record a notification, which is certain if `doubt` is None. A handler keeps its most certain one."""
-        owed = self._handlers[host]
-        for handler in handlers:
-            earlier = owed.get(handler, FAILURE)
-            if earlier is not None and (doubt is None or earlier.contingent):
-                owed[handler] = doubt
+        """Record that `host` notifies `handlers`. `doubt` is None if the notification is certain.
 
-    def settle(self, host: str, state: HostState) -> None:
+        If a handler is notified several times, the most certain notification counts.
+        """
+        pending = self._handlers[host]
+        for handler in handlers:
+            earlier = pending.get(handler, _EARLIER_FAILURE)
+            if earlier is not None and (doubt is None or earlier.contingent):
+                pending[handler] = doubt
+
+    def clear_handler(self, host: str, state: HostState) -> None:
         """If the task at `state` is a handler, clear its notifications for `host`."""
         if (handler := _handler_at(state)) is not None:
             self._handlers[host].pop(handler, None)
 
     def with_rescues(self, state: HostState) -> HostState:
-        """Return the state after a task that may fail: each enclosing rescue is visited after its block's tasks."""
+        """Return `state`, changed so that each enclosing `rescue` section runs after its block's tasks.
+
+        This is used after a task that may fail, so that the plan covers both the remaining tasks and the rescue.
+        """
         frames = tuple(map(self._with_rescue, state.frames))
         return state if frames == state.frames else replace(state, frames=frames)
 

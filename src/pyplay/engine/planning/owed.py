@@ -1,7 +1,8 @@
-"""Handlers that were notified and did not run, because their host stopped. The next apply runs them.
+"""Carry pending handlers over from one apply to the next.
 
-Such a handler runs at the first flush after the task that had notified it, as it would have; if the host does not reach
-that task, at the end of the play.
+A handler is *owed* if it was notified but did not run, because its host stopped first. The ledger stores such handlers.
+The next apply runs each at the first flush after the task that had notified it, or at the end of the play if the host
+does not reach that task.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
     from pyplay.workers.contract.messages import Round, TaskResult
 
 OWED = "owed"
-"""The kind of ledger document that maps a host's pending handlers to their notifying tasks, both as digests."""
+"""The kind of the ledger documents that map a host's pending handlers to their notifying tasks, both as digests."""
 
 
 def read_owed(ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:
@@ -35,19 +36,19 @@ def read_owed(ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:
 
 
 def write_owed(ledger: Ledger, stack: str, owed: Mapping[str, Mapping[str, str]]) -> None:
-    """Record the pending handlers of these hosts. Raises LedgerError."""
+    """Store `owed`, which holds the pending handlers by host. Raises LedgerError."""
 
     def batch() -> Batch:
         documents = [replace(ledger.document(OWED, _digest(stack) + host), body=dict(owed[host])) for host in owed]
-        paid = (each for each in documents if each.version and not each.body)
-        return Batch(put=[each for each in documents if each.body], remove=[*paid])
+        emptied = (document for document in documents if document.version and not document.body)
+        return Batch(put=[document for document in documents if document.body], remove=[*emptied])
 
     if owed:
         update(ledger, batch)
 
 
 def _digest(text: str) -> str:
-    """Return the digest of a name, because documents are stored unencrypted."""
+    """Return a digest of `text`. Names are not stored directly, because ledger documents are not encrypted."""
     return hashlib.sha256(text.encode("utf-8", "surrogatepass")).hexdigest()[:16]
 
 
@@ -56,18 +57,22 @@ def _name_of(handler: Task) -> str:
 
 
 class OwedHandlers:
-    """Wraps `observer` and notifies the `owed` handlers. With a `ledger`, it also records newly pending ones."""
+    """Wraps `observer`, and notifies the handlers that are `owed` from an earlier apply.
+
+    If a `ledger` is given, handlers that are notified during this run are stored in it until they have run.
+    """
 
     def __init__(
         self, observer: Observer, owed: Mapping[str, Mapping[str, str]], ledger: Ledger | None = None, stack: str = ""
     ) -> None:
         self._observer, self._ledger, self._stack = observer, ledger, stack
-        self._earlier = {host: dict(handlers) for host, handlers in owed.items()}  # not yet notified
+        # Handlers owed from earlier applies that this run has not notified yet.
+        self._carried_over = {host: dict(handlers) for host, handlers in owed.items()}
         self._owed = defaultdict(dict[str, str], {host: dict(handlers) for host, handlers in owed.items()})
-        self._passed: defaultdict[str, set[str]] = defaultdict(set)
-        self._unwritten: set[str] = set()
+        self._reached_tasks: defaultdict[str, set[str]] = defaultdict(set)
+        self._unsaved_hosts: set[str] = set()
         self._last_flush: Task | None = None
-        self._address = ""  # of the task whose result is being taken
+        self._address = ""  # the address of the task whose result is being processed
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._observer, name)
@@ -77,35 +82,37 @@ class OwedHandlers:
         return cast("Observer", self)
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
-        """Record where the play ends."""
+        """Remember the play's last flush, at which all remaining owed handlers run."""
         self._last_flush = play.flush_points[-1]
         self._observer.play_began(play, hosts)
 
-    def meeting(self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]) -> None:
+    def meta_reached(
+        self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]
+    ) -> None:
         """Notify the pending handlers that are due at this task."""
-        for host in filter(self._earlier.get, hosts):
-            named = {_name_of(each): each for each in handlers if isinstance(each, Task)}
-            for name, notifier in list(self._earlier[host].items()):
-                if name in named and (task is self._last_flush or notifier in self._passed[host]):
+        for host in filter(self._carried_over.get, hosts):
+            named = {_name_of(handler): handler for handler in handlers if isinstance(handler, Task)}
+            for name, notifier in list(self._carried_over[host].items()):
+                if name in named and (task is self._last_flush or notifier in self._reached_tasks[host]):
                     iterator.notify((host,), (named[name],))
-                    del self._earlier[host][name]
+                    del self._carried_over[host][name]
 
     def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Record that a notifying task was reached, or that a handler has run."""
         host, self._address = result.host, task.address
-        if self._earlier.get(host):
-            self._passed[host].add(_digest(lasting(task.address)))
+        if self._carried_over.get(host):
+            self._reached_tasks[host].add(_digest(lasting(task.address)))
         is_handler = self._owed.get(host) and iterator.state(host).phase is Phase.HANDLERS
         if is_handler and (result.ignored or not (result.failed or result.unreachable)):
-            self._earlier.get(host, {}).pop(_name_of(task), None)
+            self._carried_over.get(host, {}).pop(_name_of(task), None)
             self._owed[host].pop(_name_of(task), None)
-            self._unwritten.add(host)
+            self._unsaved_hosts.add(host)
         self._observer.took(iterator, task, result)
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Record the host's newly pending handlers."""
         self._owed[result.host].update(dict.fromkeys(map(_name_of, handlers), _digest(lasting(self._address))))
-        self._unwritten.add(result.host)
+        self._unsaved_hosts.add(result.host)
         self._observer.notified(result, handlers)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
@@ -114,8 +121,8 @@ class OwedHandlers:
         return self._observer.rounds(iterator, task, rounds)
 
     def write(self, finished: Iterable[str] = ()) -> None:
-        """Save the pending handlers. Hosts that have `finished` the whole playbook have none."""
-        self._unwritten.update(host for host in finished if self._owed.pop(host, None))
+        """Save the pending handlers. Those of the `finished` hosts, which completed the whole playbook, are dropped."""
+        self._unsaved_hosts.update(host for host in finished if self._owed.pop(host, None))
         if self._ledger is not None:
-            write_owed(self._ledger, self._stack, {str.__str__(host): self._owed[host] for host in self._unwritten})
-        self._unwritten.clear()
+            write_owed(self._ledger, self._stack, {str.__str__(host): self._owed[host] for host in self._unsaved_hosts})
+        self._unsaved_hosts.clear()

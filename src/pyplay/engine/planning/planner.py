@@ -1,4 +1,8 @@
-"""Collects the steps that workers plan, and tells them which tasks are in doubt."""
+"""Observe the run that makes a plan, and collect the steps that the workers return.
+
+A step is the plan's entry for one task or loop item on one host. It is *undecided* if its outcome cannot be predicted.
+The planner also tells the workers which tasks the real run may not reach (see `doubts`).
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.plan.builder import PlanBuilder
     from pyplay.workers.contract.messages import Round, TaskResult
 
-_OPEN = (Verdict.UNDECIDED, Verdict.CONTINGENT)
+_UNCERTAIN_VERDICTS = (Verdict.UNDECIDED, Verdict.CONTINGENT)
 
 
 class Planner(Observer):
@@ -30,14 +34,16 @@ class Planner(Observer):
     def __init__(self, builder: PlanBuilder) -> None:
         self._builder = builder
         self._doubts = Doubts()
-        self._regrouped = ""  # why the inventory is not known
+        self._unknown_inventory = (
+            ""  # set once an undecided task may have changed the inventory; describes what is unknown
+        )
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
-        """Record the hosts of a play. After an undecided `add_host` or `group_by` there may be more."""
+        """Record the hosts of a play. After an undecided `add_host` or `group_by`, the play may match more hosts."""
         self._doubts = Doubts()
         self._builder.add_play(play.address, hosts)
-        if self._regrouped:
-            self._builder.add_undecided_play(play.address, self._regrouped)
+        if self._unknown_inventory:
+            self._builder.add_undecided_play(play.address, self._unknown_inventory)
 
     def defers_play(self, play: Play, error: AuthorError) -> bool:
         """Leave a play undecided if it needs an unknown value."""
@@ -58,7 +64,7 @@ class Planner(Observer):
             self._defer(iterator, task, host, doubt)
         return doubt is not None
 
-    def acting(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+    def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
         """Return the `hosts` that certainly reach a meta task; for the others it is undecided."""
         doubts = {host: self._doubts.at(host, iterator.state(host)) for host in hosts}
         for host, doubt in doubts.items():
@@ -76,7 +82,7 @@ class Planner(Observer):
         self._builder.add(host, _step(task, verdict, doubt.reason, harmless=bool(meta)))
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Return one round for all hosts that have the same doubt."""
+        """Regroup the hosts into one `PlanRound` per combination of doubt and enclosing rescue."""
         groups: defaultdict[tuple[Doubt | None, bool], list[str]] = defaultdict(list)
         for host in (host for work in rounds for host in work.hosts):
             state = iterator.state(host)
@@ -84,9 +90,9 @@ class Planner(Observer):
         return [PlanRound(task.id, tuple(hosts), rounds[0].position, *key) for key, hosts in groups.items()]
 
     def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Record a result's steps, and the consequences of the uncertain ones."""
+        """Add a result's steps to the plan. If they are uncertain, mark the tasks that depend on them as uncertain."""
         host, state = result.host, iterator.state(result.host)
-        self._doubts.settle(host, state)
+        self._doubts.clear_handler(host, state)
         for step in result.steps:
             self._builder.add(host, step)
         if result.failed and not result.steps:
@@ -99,7 +105,7 @@ class Planner(Observer):
         if doubt is not None and result.includes:
             self._doubts.add_include(host, state, doubt)
         if doubt is not None and traits_of(task.resolved_action).regroups:
-            self._regrouped = f"the hosts and groups that '{task.label}' adds"
+            self._unknown_inventory = f"the hosts and groups that '{task.label}' adds"
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Record whether `handlers` certainly run."""
@@ -120,12 +126,12 @@ def _may_fail(step: Step) -> bool:
 
 
 def _doubt_of(result: TaskResult) -> Doubt | None:
-    step = next((step for step in result.steps if step.verdict in _OPEN), None)
+    step = next((step for step in result.steps if step.verdict in _UNCERTAIN_VERDICTS), None)
     return step and Doubt(step.reason, step.decided_by, step.verdict is Verdict.CONTINGENT)
 
 
 def _step(task: Task, verdict: Verdict, reason: str, *, harmless: bool = False) -> Step:
-    """Return the step of a task that no worker planned."""
+    """Return a step for a task that was handled in the controller, so that no worker returned a step for it."""
     return Step(
         address=task.address,
         item=WHOLE_TASK,
@@ -136,5 +142,5 @@ def _step(task: Task, verdict: Verdict, reason: str, *, harmless: bool = False) 
         settled=verdict is Verdict.FAILURE,
         reason=reason,
         harmless=harmless,
-        open_ended=verdict in _OPEN and task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE),
+        open_ended=verdict in _UNCERTAIN_VERDICTS and task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE),
     )

@@ -1,7 +1,8 @@
-"""Tasks that the plan could not predict, such as those of an include whose name was unknown.
+"""Track, during an apply, the tasks that the plan could not predict.
 
-Those tasks run unguarded, and so do the handlers that they notify and the tasks that read what they set. Everything
-else on the host is still checked against the plan.
+An example is the content of an include whose file name was unknown during planning; the plan marks such a step as
+*open-ended*. These tasks run *unguarded*, which means that they are not compared with the plan. So do the handlers that
+they notify and the tasks that read the variables they set. All other tasks on the host are still checked.
 """
 
 from __future__ import annotations
@@ -24,19 +25,22 @@ if TYPE_CHECKING:
     from pyplay.workers.contract.messages import Round, TaskResult
 
 
-class Unforeseen:
-    """Follows the hosts for which `plan` has an open-ended step. `changes` are their unguarded tasks that changed."""
+class UnplannedTasks:
+    """Tracks the hosts for which `plan` has an open-ended step.
+
+    `changes` lists, by host, the names of the unguarded tasks that reported a change.
+    """
 
     def __init__(self, plan: Plan) -> None:
-        opened = {
+        open_prefixes = {
             name: {_prefix(step.address) for step in host.steps if step.open_ended} for name, host in plan.hosts.items()
         }
-        self._prefixes = {host: prefixes for host, prefixes in opened.items() if prefixes}
+        self._prefixes = {host: prefixes for host, prefixes in open_prefixes.items() if prefixes}
         self._variables = dict.fromkeys(self._prefixes, frozenset[str]())
         self.changes: defaultdict[str, list[str]] = defaultdict(list)
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Return `rounds`, with each of these hosts in a separate round."""
+        """Return `rounds`, with each tracked host moved to an `OpenRound` of its own."""
         return [part for work in rounds for part in self._split(task, work)] if self._prefixes else rounds
 
     def _split(self, task: Task, work: Round) -> Iterator[Round]:
@@ -47,14 +51,14 @@ class Unforeseen:
             yield OpenRound(task.id, (host,), work.position, unseen, self._variables[host])
 
     def took(self, task: Task, result: TaskResult) -> None:
-        """Record the tasks and variables that an unguarded task has brought."""
+        """If `task` ran unguarded, record the variables that it set and the tasks that it included."""
         if not _is_unguarded(result):
             return
         if result.changed:
             self.changes[result.host].append(result.name or task.label)
         names = set(_variables_of(task, result))
         if result.skipped and not _prefix(task.address).startswith(tuple(self._prefixes[result.host])):
-            names.update(_variables_left_out(task))
+            names.update(_variables_of_skipped(task))
         for host in self._prefixes if task.run_once or task.delegate_facts else (result.host,):
             self._variables[host] |= {*names, "vars", "hostvars"} if names else names
             if result.includes:
@@ -86,8 +90,8 @@ def _variables_of(task: Task, result: TaskResult) -> Iterator[str]:
         yield ANY_VARIABLE
 
 
-def _variables_left_out(task: Task) -> Iterator[str]:
-    """Yield the variables that a skipped task may have set in the plan."""
+def _variables_of_skipped(task: Task) -> Iterator[str]:
+    """Yield the variables that `task` may have set during planning, although the apply skipped it."""
     traits = traits_of(task.resolved_action)
     if traits.layer == "set_facts":
         yield from task.args

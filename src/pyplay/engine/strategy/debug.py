@@ -1,4 +1,4 @@
-"""debug: linear, with the task debugger on every failure."""
+"""The debug strategy: like linear, but every failure starts the task debugger."""
 
 from __future__ import annotations
 

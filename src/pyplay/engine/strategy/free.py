@@ -1,7 +1,7 @@
-"""free and host_pinned: each host runs independently, without barriers, as fast as it can.
+"""The free and host_pinned strategies: each host runs its tasks without waiting for the other hosts.
 
-`free` gives a free slot to the host that has waited longest; `host_pinned` lets a host keep its slot until it finishes,
-so that at most `forks` hosts are under way.
+There are `forks` slots, and a host needs one to run a task. `free` gives a slot to the host that has waited longest.
+`host_pinned` lets a host keep its slot until it finishes the play, so at most `forks` hosts are in progress.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.interactive.debugger import DebuggerChoice
-from pyplay.engine.strategy.walk import Walk
+from pyplay.engine.strategy.walk import BaseStrategy
 from pyplay.playbook.model import TaskKind
 
 if TYPE_CHECKING:
@@ -22,8 +22,8 @@ if TYPE_CHECKING:
     from pyplay.workers.contract.messages import TaskResult
 
 
-class Free(Walk):
-    """Walks each host of a batch on its own."""
+class Free(BaseStrategy):
+    """Runs each host of a batch independently."""
 
     pinned = False
 
@@ -32,45 +32,45 @@ class Free(Walk):
         self._ready: deque[str] = deque(batch.hosts)
         self._waiting: dict[int, deque[str]] = {}  # hosts that a throttle holds back, by task
         self._running: Counter[int] = Counter()  # hosts in flight, by task
-        self._shown: Task | None = None
+        self._announced_task: Task | None = None
         self._warned = False
-        self._out = 0
+        self._departure_count = 0
 
     def hosts_are_independent(self) -> bool:
         """Whether each host keeps its slot from task to task."""
         return self.pinned or len(self.batch.hosts) <= self.forks
 
     def run(self) -> None:
-        """Walk until no host has a task left and none is in flight."""
-        self.batch.share_hosts()
+        """Run until no host has a task left or in progress."""
+        self.batch.publish_hosts()
         while True:
-            self._fill()
-            if not self.flight.flying:
+            self._fill_slots()
+            if not self.flight.in_flight:
                 return
             self.flight.receive()
-            self._share()
+            self._publish_hosts_if_changed()
 
-    def _share(self) -> None:
-        out = self.batch.departures
-        if out != self._out:
-            self._out = out
-            self.batch.share_hosts()
+    def _publish_hosts_if_changed(self) -> None:
+        departure_count = self.batch.departure_count
+        if departure_count != self._departure_count:
+            self._departure_count = departure_count
+            self.batch.publish_hosts()
 
-    def _fill(self) -> None:
+    def _fill_slots(self) -> None:
         """Dispatch tasks to ready hosts while slots are free."""
         rounds: dict[Task, list[str]] = {}
-        room = self.forks - len(self.flight.flying)
-        while room > 0 and self._ready:
+        free_slots = self.forks - len(self.flight.in_flight)
+        while free_slots > 0 and self._ready:
             host = self._ready.popleft()
-            task = self._next(host) if host in self.batch.live else None
+            task = self._next_task(host) if host in self.batch.live else None
             if task is not None:
                 rounds.setdefault(task, []).append(host)
-                room -= 1
-        self._share()  # some hosts may have finished meanwhile
+                free_slots -= 1
+        self._publish_hosts_if_changed()  # some hosts may have finished meanwhile
         for task, hosts in rounds.items():
             self.flight.send(task, hosts)
 
-    def _next(self, host: str) -> Task | None:
+    def _next_task(self, host: str) -> Task | None:
         """Return the next task to dispatch to `host`, first running any that the controller handles itself."""
         iterator = self.batch.iterator
         while host in self.batch.live:
@@ -78,27 +78,32 @@ class Free(Walk):
             if task is None:
                 self.batch.end({host: state})
                 return None
-            if task.kind is not TaskKind.META and self._held_back(task, host):
+            if task.kind is not TaskKind.META and self._is_throttled(task, host):
                 return None
             self.commit(task, {host: state})
             task = self.batch.handlers.newest(task)
             if task.kind is TaskKind.META:
-                self._act(task, host)
-            elif self.wanted(task, host):
-                self._warn(task)
+                self._run_meta_on_host(task, host)
+            elif self.confirm_step(task, host):
+                self._warn_about_lockstep(task)
                 self._running[task.id] += 1
                 return task
         return None
 
-    def _act(self, task: Task, host: str) -> None:
+    def _run_meta_on_host(self, task: Task, host: str) -> None:
         before = len(self.batch.live)
-        self.act_unannounced(task, (host,), self.before_answer)
-        self.results.settle()
+        self.run_meta_unannounced(task, (host,), self.before_answer)
+        self.results.apply_deferred()
         if len(self.batch.live) > before:  # clear_host_errors brought hosts back
-            known = {*self._ready, *self.flight.flying, host, *(h for held in self._waiting.values() for h in held)}
-            self._ready.extend(other for other in self.batch.live if other not in known)
+            scheduled = {
+                *self._ready,
+                *self.flight.in_flight,
+                host,
+                *(h for throttled in self._waiting.values() for h in throttled),
+            }
+            self._ready.extend(other for other in self.batch.live if other not in scheduled)
 
-    def _held_back(self, task: Task, host: str) -> bool:
+    def _is_throttled(self, task: Task, host: str) -> bool:
         """Whether a throttle makes `host` wait for `task`."""
         if task.throttle is None:
             return False
@@ -117,36 +122,36 @@ class Free(Walk):
 
     def before_answer(self, task: Task, host: str) -> None:
         """Announce `task` again if the last result shown belonged to another task."""
-        if task is not self._shown:
-            self._shown = task
+        if task is not self._announced_task:
+            self._announced_task = task
             self.announce(task, host)
 
     def on_result(self, task: Task, result: TaskResult) -> None:
         """Process a host's result and let the host continue."""
-        verdict = self.inspect(task, result)
-        if verdict is DebuggerChoice.REDO:
+        choice = self.debug_result(task, result)
+        if choice is DebuggerChoice.REDO:
             return
-        self.results.take(task, result, shown=verdict is not None)
-        self._landed(task, result.host)
+        self.results.take(task, result, shown=choice is not None)
+        self._finish_task(task, result.host)
 
     def on_lost(self, task: Task, lost: WorkerLost, host: str) -> None:
         """Handle the death of the worker that was running `task` on `host`."""
         self.results.lost(task, lost, host)
-        self._landed(task, host)
+        self._finish_task(task, host)
 
-    def _landed(self, task: Task, host: str) -> None:
-        self.results.settle()
+    def _finish_task(self, task: Task, host: str) -> None:
+        self.results.apply_deferred()
         self.expand_includes(task, keep=True)
         self.results.fatal.clear()
         self._running[task.id] -= 1
-        if held := self._waiting.get(task.id):
-            self._ready.appendleft(held.popleft())
+        if throttled := self._waiting.get(task.id):
+            self._ready.appendleft(throttled.popleft())
         if self.pinned:
             self._ready.appendleft(host)
         else:
             self._ready.append(host)
 
-    def _warn(self, task: Task) -> None:
+    def _warn_about_lockstep(self, task: Task) -> None:
         """Warn once about keywords that need lock-step execution. Source: Ansible's free strategy."""
         names = [name for name in ("run_once", "any_errors_fatal") if getattr(task, name)]
         if self.batch.play.max_fail_percentage is not None:

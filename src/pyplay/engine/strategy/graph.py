@@ -1,6 +1,8 @@
-"""graph: each task starts as soon as its dependencies finish, so a host can run several at once.
+"""The graph strategy: each task starts as soon as its dependencies finish, so a host can run several at once.
 
-Fences (includes, meta tasks, handlers, `run_once` …) run as under linear. The tasks between two fences form a stage.
+A *fence* is a task at which all hosts must synchronize: an include, a meta task, a handler, a `run_once` task and so
+on. Fences run as under the linear strategy. The tasks between two fences form a *stage*, which `StageRun` runs as one
+graph. Some stages must run one task at a time, for example under `--step` or `any_errors_fatal`.
 """
 
 from __future__ import annotations
@@ -8,9 +10,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.graph.left_out import LeftOut, report_skipped
+from pyplay.engine.graph.left_out import SkippedTasks, report_skipped
 from pyplay.engine.graph.stage_run import StageRun
-from pyplay.engine.graph.stages import behind, behind_new_facts, next_stage
+from pyplay.engine.graph.stages import advance_past, next_stage, units_after_new_facts
 from pyplay.engine.strategy.linear import Linear
 from pyplay.graph.analysis import Analysis
 from pyplay.graph.names import TaskNames
@@ -30,62 +32,64 @@ if TYPE_CHECKING:
 
 
 class Graph(Linear):
-    """Walks a batch stage by stage."""
+    """Runs a batch stage by stage."""
 
     def __init__(self, batch: Batch) -> None:
         super().__init__(batch)
         self.forks = min(self.forks, batch.context.options.parallelism or self.forks)
         self._names = TaskNames(compile_play(batch.play))
-        self._left_out = LeftOut(self._names)
-        self._in_line: set[Task] = set()  # the tasks of stages that run one task at a time
-        self._marks: dict[Task, Sequence[Unit]] = {}  # each ends a reordered stage; hosts then skip these units
-        self._cuts: set[Unit] = set()  # a stage ends before each
+        self._skipped_tasks = SkippedTasks(self._names)
+        self._sequential_tasks: set[Task] = set()  # the tasks of stages that run one task at a time
+        # `_reorder` ends its reordered copy of a stage with a marker task. A host that reaches the marker skips these
+        # units of the original stage.
+        self._end_markers: dict[Task, Sequence[Unit]] = {}
+        self._cuts: set[Unit] = set()  # units that must start a new stage
 
     def hosts_are_independent(self) -> bool:
         """Return False: nothing is sent ahead, because the next task is not known."""
         return False
 
     def run(self) -> None:
-        """Walk until no host has a task left."""
+        """Run until no host has a task left."""
         super().run()
-        self._show_left_out(None)
+        self._show_skipped_before(None)
 
     def advance(self, task: Task, states: Mapping[str, HostState]) -> None:
         """Run the stage that begins with `task`, or only `task` if it is a fence."""
         hosts = list(states)
-        if task in self._marks:
+        if task in self._end_markers:
             self.commit(task, states)
-            self._pass_over(hosts, self._marks[task])
+            self._skip_units(hosts, self._end_markers[task])
             return
-        analysis = None if task in self._in_line or fence_of(task) else self._stage(hosts)
+        analysis = None if task in self._sequential_tasks or fence_of(task) else self._analyse_next_stage(hosts)
         if analysis is None or len(analysis.tasks) == 1:
             super().advance(task, states)
-        elif not self._needs_line(analysis.tasks):
-            self._walk(analysis, hosts)
+        elif not self._must_run_sequentially(analysis.tasks):
+            self._run_stage(analysis, hosts)
         else:
-            self._in_line.update(analysis.tasks)
+            self._sequential_tasks.update(analysis.tasks)
             if analysis.ordered is analysis.items:
                 super().advance(task, states)
             else:
                 self._reorder(analysis, hosts)
 
-    def _stage(self, hosts: Sequence[str]) -> Analysis | None:
+    def _analyse_next_stage(self, hosts: Sequence[str]) -> Analysis | None:
         iterator, profiles = self.batch.iterator, self._profiles(hosts)
         awaited = {iterator.peek(host)[1] for host in self.batch.live.keys() - hosts}
         units = next_stage(map(iterator.state, hosts), profiles, awaited, self._cuts)
         if not units:
             return None
-        guarded = behind(iterator.state(hosts[0]), units[:1]).guarded
-        analysis = Analysis(units, profiles, self._names, wanted=self.batch.wanted, guarded=guarded)
-        if analysis.ordered is units and (cuts := behind_new_facts(units)):
+        guarded = advance_past(iterator.state(hosts[0]), units[:1]).guarded
+        analysis = Analysis(units, profiles, self._names, wanted=self.batch.is_selected, guarded=guarded)
+        if analysis.ordered is units and (cuts := units_after_new_facts(units)):
             self._cuts.update(cuts)
-            return self._stage(hosts)
+            return self._analyse_next_stage(hosts)
         return analysis
 
     def _profiles(self, hosts: Sequence[str]) -> Profiles:
         return Profiles(PlayVariables(self.context.variables.templar, self.batch.play, hosts))
 
-    def _needs_line(self, tasks: Sequence[Task]) -> bool:
+    def _must_run_sequentially(self, tasks: Sequence[Task]) -> bool:
         """Whether each result has to be processed before the next task starts."""
         context, play = self.context, self.batch.play
         if context.options.planning or context.stepper.active or context.settings.enable_task_debugger:
@@ -99,58 +103,61 @@ class Graph(Linear):
             return True
         return any(task.debugger not in (None, "never") or context.observer.needs_planned_order(task) for task in tasks)
 
-    def _walk(self, analysis: Analysis, hosts: Sequence[str]) -> None:
+    def _run_stage(self, analysis: Analysis, hosts: Sequence[str]) -> None:
         batch, units = self.batch, analysis.items
-        self._pass_over(hosts, units[:1])
+        self._skip_units(hosts, units[:1])
         stage = StageRun(self, analysis, hosts)
         stage.run()
-        self._pass_over([host for host in hosts if host in batch.live], units[1:])
-        for host, task in stage.lost.items():  # after clear_host_errors, it resumes after that task
+        self._skip_units([host for host in hosts if host in batch.live], units[1:])
+        for host, task in stage.lost.items():  # after clear_host_errors, the host resumes after that task
             if not batch.iterator.failed(host):
                 last = next(number for number, unit in enumerate(units) if task in tasks_of([unit]))
-                self._pass_over([host], units[1 : last + 1])
+                self._skip_units([host], units[1 : last + 1])
         for host, name in stage.failed.items():
             before = batch.iterator.state(host)
             if host in batch.live and not batch.fail(host):
-                self._left_out.add(host, before, batch.iterator.state(host), name)
+                self._skipped_tasks.add(host, before, batch.iterator.state(host), name)
 
     def _reorder(self, analysis: Analysis, hosts: Sequence[str]) -> None:
         """Run the stage on `hosts` in dependency order instead of the written order."""
         iterator = self.batch.iterator
-        mark = replace(analysis.tasks[0], kind=TaskKind.META, implicit=True, role=None)
-        self._marks[mark] = analysis.items[1:]
-        self._pass_over(hosts, analysis.items[:1])
+        marker = replace(analysis.tasks[0], kind=TaskKind.META, implicit=True, role=None)
+        self._end_markers[marker] = analysis.items[1:]
+        self._skip_units(hosts, analysis.items[:1])
         iterator.move_cursor(hosts[0])
-        iterator.insert(Block(tasks=[Block(tasks=[*analysis.ordered, mark])]), dict.fromkeys(hosts, (0,)))
+        iterator.insert(Block(tasks=[Block(tasks=[*analysis.ordered, marker])]), dict.fromkeys(hosts, (0,)))
 
-    def _pass_over(self, hosts: Sequence[str], units: Sequence[Unit]) -> None:
+    def _skip_units(self, hosts: Sequence[str], units: Sequence[Unit]) -> None:
         iterator, after = self.batch.iterator, dict["HostState", "HostState"]()
         for host in hosts:
             state = iterator.state(host)
-            iterator.commit(host, after.get(state) or after.setdefault(state, behind(state, units)))
+            iterator.commit(host, after.get(state) or after.setdefault(state, advance_past(state, units)))
 
     def on_included(self, include: Task, blocks: Sequence[Block], hosts: Sequence[str]) -> None:
-        """Learn the names of included tasks. Raises PlaybookError for unknown names and cycles among them."""
+        """Register the names of the included tasks. Raises PlaybookError for an unknown dependency or a cycle."""
         self._names.add(blocks, include)
         if any(task.depends_on for task in tasks_of(blocks)):
-            Analysis(blocks, self._profiles(hosts), self._names, wanted=self.batch.wanted)
+            Analysis(blocks, self._profiles(hosts), self._names, wanted=self.batch.is_selected)
 
     def on_result(self, task: Task, result: TaskResult) -> None:
         """Process the result of a task that ran on its own. If it failed, all later tasks are skipped."""
         host, iterator = result.host, self.batch.iterator
         before = iterator.state(host)
         super().on_result(task, result)
-        if result.failed and not (result.ignored or result.halts or before.guarded or task in self._in_line):
-            self._left_out.add(host, before, iterator.state(host), self.batch.renderer.name(task, host))
+        if result.failed and not (result.ignored or result.halts or before.guarded or task in self._sequential_tasks):
+            self._skipped_tasks.add(host, before, iterator.state(host), self.batch.renderer.name(task, host))
 
     def announce(self, task: Task, host: str, name: str | None = None) -> None:
-        """Announce `task` with the hosts that skip it, after the earlier tasks that no host was left to run."""
-        self._show_left_out(task)
-        super().announce(task, host, name)
-        self._show_skipped(task, self._left_out.take(task))
+        """Announce `task`, and report the hosts that skip it because of an earlier failure.
 
-    def _show_left_out(self, before: Task | None) -> None:
-        for task, hosts in self._left_out.before(before):
+        Before that, report any earlier tasks that were never announced because all their hosts had failed.
+        """
+        self._show_skipped_before(task)
+        super().announce(task, host, name)
+        self._show_skipped(task, self._skipped_tasks.take(task))
+
+    def _show_skipped_before(self, before: Task | None) -> None:
+        for task, hosts in self._skipped_tasks.before(before):
             super().announce(task, next(iter(hosts)), task.label)
             self._show_skipped(task, hosts)
 

@@ -1,4 +1,4 @@
-"""linear: all hosts in lock-step. No host starts a task before every live host has finished the one before."""
+"""The linear strategy: no host starts a task until every active host has finished the previous one."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.interactive.debugger import DebuggerChoice
-from pyplay.engine.strategy.walk import Walk
+from pyplay.engine.strategy.walk import BaseStrategy
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind
 
@@ -20,22 +20,22 @@ if TYPE_CHECKING:
     from pyplay.workers.contract.messages import TaskResult
 
 
-class Linear(Walk):
-    """Walks a batch round by round: the task at the cursor on every host that is on it, then a barrier."""
+class Linear(BaseStrategy):
+    """Runs a batch in rounds. Each round sends one task to all hosts that have reached it, and waits for them."""
 
     def __init__(self, batch: Batch) -> None:
         super().__init__(batch)
         self._sharers: Sequence[str] = ()  # the hosts that share the result under run_once
-        self._out = 0
+        self._departure_count = 0
 
     def hosts_are_independent(self) -> bool:
         """Whether the batch has a single host and the debugger is off."""
         return len(self.batch.hosts) == 1 and self.debugger == "never"
 
     def run(self) -> None:
-        """Walk until no host has a task left."""
+        """Run until no host has a task left."""
         batch = self.batch
-        batch.share_hosts()
+        batch.publish_hosts()
         while batch.live:
             step = batch.iterator.next_round(batch.live)
             if step.ended:
@@ -47,32 +47,32 @@ class Linear(Walk):
     def advance(self, task: Task, states: Mapping[str, HostState]) -> None:
         """Run `task` on the hosts that have reached it; `states` are their states after dispatch."""
         newest = self.batch.handlers.newest(task)
-        self._round(newest, self.commit(task, states))
+        self._run_round(newest, self.commit(task, states))
         self.expand_includes(newest)
 
-    def _round(self, task: Task, hosts: Sequence[str]) -> None:
+    def _run_round(self, task: Task, hosts: Sequence[str]) -> None:
         if task.kind is TaskKind.META:
-            self.act(task, hosts)
+            self.run_meta(task, hosts)
             return
-        if not self.wanted(task, hosts[0]):
+        if not self.confirm_step(task, hosts[0]):
             return
         self.announce(task, hosts[0])
         try:
-            once = self._once(task, hosts[0])
+            once = self._runs_once(task, hosts[0])
             limit = self.limit(task, hosts[0])
         except AuthorError as error:
             self.fail_task(task, hosts, error)
             return
-        self._sharers = self._sharing(task, hosts[0]) if once else ()
+        self._sharers = self._hosts_sharing_result(task, hosts[0]) if once else ()
         ordered = traits_of(task.resolved_action).ordered or task.delegate_facts not in (None, False)
         self.flight.run(task, hosts[:1] if once else hosts, limit, ordered=ordered)
 
-    def _once(self, task: Task, host: str) -> bool:
+    def _runs_once(self, task: Task, host: str) -> bool:
         if traits_of(task.resolved_action).once_per_batch:
             return True
         return self.batch.renderer.flag(task.run_once, "run_once", host, task)
 
-    def _sharing(self, task: Task, host: str) -> Sequence[str]:
+    def _hosts_sharing_result(self, task: Task, host: str) -> Sequence[str]:
         """Return the hosts that receive the result of `task`: all under run_once, otherwise only `host`."""
         if self.batch.renderer.flag(task.run_once, "run_once", host, task):
             return tuple(self.batch.live)
@@ -80,10 +80,10 @@ class Linear(Walk):
 
     def on_result(self, task: Task, result: TaskResult) -> None:
         """Process a host's result. Under run_once it applies to all hosts, even if it is a failure."""
-        verdict = self.inspect(task, result)
-        if verdict is DebuggerChoice.REDO:
+        choice = self.debug_result(task, result)
+        if choice is DebuggerChoice.REDO:
             return
-        result = self.results.take(task, result, self._sharers, shown=verdict is not None)
+        result = self.results.take(task, result, self._sharers, shown=choice is not None)
         if self._sharers and (result.failed or result.unreachable) and not result.ignored:
             self.results.fatal.add(result.host)
 
@@ -96,14 +96,14 @@ class Linear(Walk):
     def _barrier(self) -> None:
         """Apply the effects that wait until every host has finished the round."""
         batch, results = self.batch, self.results
-        results.settle()
+        results.apply_deferred()
         if results.fatal:
             batch.fail_all(host for host in list(batch.live) if host not in results.fatal)
             results.fatal.clear()
-        out = self.batch.departures
-        if out != self._out:
-            self._out = out
-            batch.share_hosts()
+        departure_count = self.batch.departure_count
+        if departure_count != self._departure_count:
+            self._departure_count = departure_count
+            batch.publish_hosts()
             self._check_fail_percentage()
 
     def _check_fail_percentage(self) -> None:
@@ -111,6 +111,6 @@ class Linear(Walk):
         raw = self.batch.play.max_fail_percentage
         if raw is None:
             return
-        if self.batch.failed_share > self.batch.renderer.number(raw, "max_fail_percentage"):
+        if self.batch.failed_percentage > self.batch.renderer.number(raw, "max_fail_percentage"):
             self.context.reporter.no_hosts_remaining()
             self.batch.abort()

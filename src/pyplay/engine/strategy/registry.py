@@ -1,4 +1,4 @@
-"""Strategies by name."""
+"""Look up a strategy by the name that a play or the settings give."""
 
 from __future__ import annotations
 
@@ -23,10 +23,10 @@ if TYPE_CHECKING:
 
 
 class Strategy(Protocol):
-    """Walks one batch of hosts through its play."""
+    """Runs one batch of hosts through its play."""
 
     def run(self) -> None:
-        """Walk until no host has a task left."""
+        """Run until no host has a task left."""
         ...
 
 
@@ -39,7 +39,7 @@ STRATEGIES: Mapping[str, Callable[[Batch], Strategy]] = {
 }
 """The strategies by name, either bare or as `ansible.builtin.X`."""
 
-_FOREIGN = "mitogen_"
+_MITOGEN_PREFIX = "mitogen_"
 
 
 def find_strategy(
@@ -48,13 +48,15 @@ def find_strategy(
     warn: Callable[[Diagnostic], None],
     find_plugin: Callable[[str], str | None] | None = None,
 ) -> Callable[[Batch], Strategy]:
-    """Return the strategy `name`; `mitogen_X` is X, with a warning. Raises PlaybookError for one that is not known.
+    """Return the strategy `name`. Raises PlaybookError if there is no such strategy.
 
-    `find_plugin` returns the file of a strategy plugin, which is replaced by the strategy that it imports.
+    `mitogen_linear` and the like select the matching built-in strategy, with a warning. Strategy plugins are not run
+    either. If `find_plugin` returns a file for `name`, the built-in strategy that the file imports is used instead
+    (linear by default), again with a warning.
     """
     short = short_name(name)
-    if short.rpartition(".")[2].startswith(_FOREIGN):
-        short = short.rpartition(".")[2].removeprefix(_FOREIGN)
+    if short.rpartition(".")[2].startswith(_MITOGEN_PREFIX):
+        short = short.rpartition(".")[2].removeprefix(_MITOGEN_PREFIX)
         message = f"strategy {name} is treated as {short}: pyplay already keeps connections open"
         warn(Diagnostic("foreign-strategy", message, origin, severity=Severity.WARNING))
     if short not in STRATEGIES and find_plugin is not None and (path := find_plugin(name)):
@@ -66,7 +68,7 @@ def find_strategy(
         warn(Diagnostic("foreign-strategy", message, origin, help=hint, severity=Severity.WARNING))
     strategy = STRATEGIES.get(short)
     if strategy is None:
-        close = nearest(short, STRATEGIES)
-        help_ = f"did you mean {close!r}?" if close else "one of " + ", ".join(sorted(STRATEGIES))
+        suggestion = nearest(short, STRATEGIES)
+        help_ = f"did you mean {suggestion!r}?" if suggestion else "one of " + ", ".join(sorted(STRATEGIES))
         raise PlaybookError.of("unknown-strategy", f"unknown strategy: {name}", origin, help=help_)
     return strategy

@@ -1,4 +1,8 @@
-"""Steps common to all strategies: commit, announce, run meta tasks, process results, expand includes."""
+"""The base class of all strategies, with the operations that they share.
+
+These are: moving hosts to a task, announcing it, running meta tasks, processing results and expanding includes. A
+subclass decides which hosts run which task next.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +11,7 @@ from typing import TYPE_CHECKING
 from pyplay.engine import meta
 from pyplay.engine.flight import Flight
 from pyplay.engine.includes import Includes
-from pyplay.engine.interactive.debugger import Debugger, DebuggerChoice, invoked
+from pyplay.engine.interactive.debugger import Debugger, DebuggerChoice, should_debug
 from pyplay.engine.lookahead import UpcomingTasks
 from pyplay.engine.results import Results
 from pyplay.engine.state import Phase
@@ -24,7 +28,7 @@ if TYPE_CHECKING:
     from pyplay.workers.contract.messages import Round, TaskResult
 
 
-class Walk:
+class BaseStrategy:
     """The base class of strategies, for one batch. `debugger` is the default condition for entering the debugger."""
 
     debugger = "never"
@@ -42,7 +46,7 @@ class Walk:
         return self.context.observer.rounds(self.batch.iterator, task, self._upcoming.rounds(task, hosts, position))
 
     def hosts_are_independent(self) -> bool:
-        """Whether no host ever has to wait for another one between two tasks."""
+        """Whether no host ever waits for another host between two tasks. Only then may tasks be sent ahead."""
         return False
 
     def before_answer(self, task: Task, host: str) -> None:
@@ -59,7 +63,7 @@ class Walk:
         """Handle the death of the worker that was running `task` on `host`."""
         self.results.lost(task, lost, host)
 
-    def inspect(self, task: Task, result: TaskResult) -> DebuggerChoice | None:
+    def debug_result(self, task: Task, result: TaskResult) -> DebuggerChoice | None:
         """If the debugger applies, show `result` and enter the debugger, which may dispatch the task again.
 
         Returns the user's decision, or None if the debugger does not apply.
@@ -68,28 +72,31 @@ class Walk:
         default = "on_failed" if settings.enable_task_debugger else self.debugger
         if (task.debugger is None and default == "never") or self.context.options.planning or result.halts:
             return None
-        if not invoked(task, result, default=default, ignored_too=not settings.task_debugger_ignore_errors):
+        if not should_debug(task, result, default=default, ignored_too=not settings.task_debugger_ignore_errors):
             return None
         self.context.reporter.host_ended(result, action=result.action or task.resolved_action)
-        stop = Debugger(self.batch, task, result)
-        verdict = stop.run()
-        if verdict is DebuggerChoice.REDO:
-            self.flight.send(stop.task, (result.host,))
-        return verdict
+        session = Debugger(self.batch, task, result)
+        choice = session.run()
+        if choice is DebuggerChoice.REDO:
+            self.flight.send(session.task, (result.host,))
+        return choice
 
     def commit(self, task: Task, states: Mapping[str, HostState]) -> list[str]:
-        """Commit `states` for `task` and return their hosts. A dispatched handler is no longer pending."""
+        """Move each host to its state in `states`, and return the hosts.
+
+        If `task` is a handler, it is no longer pending.
+        """
         iterator = self.batch.iterator
         iterator.commit_all(states)
         hosts = list(states)
         if states[hosts[0]].phase is Phase.HANDLERS:
-            iterator.settle(hosts, task)
+            iterator.remove_pending(hosts, task)
         return hosts
 
-    def wanted(self, task: Task, host: str) -> bool:
+    def confirm_step(self, task: Task, host: str) -> bool:
         """Whether to run `task`. Under --step, ask the user, showing the name as rendered for `host`."""
         stepper = self.context.stepper
-        return not stepper.active or stepper.wanted(self.batch.renderer.name(task, host))
+        return not stepper.active or stepper.confirm(self.batch.renderer.name(task, host))
 
     def announce(self, task: Task, host: str, name: str | None = None) -> None:
         """Tell the reporter that `task` begins. Without a `name`, it is rendered with the values of `host`."""
@@ -105,27 +112,27 @@ class Walk:
             private=self.batch.renderer.may_be_set(task, "no_log", host, default=self.context.settings.no_log),
         )
 
-    def act(self, task: Task, hosts: Sequence[str]) -> None:
+    def run_meta(self, task: Task, hosts: Sequence[str]) -> None:
         """Announce and run a meta task for hosts that reach it together."""
         if not task.implicit:
             self.announce(task, hosts[0])
-        self.act_unannounced(task, hosts, _already_announced)
+        self.run_meta_unannounced(task, hosts, _already_announced)
 
-    def act_unannounced(self, task: Task, hosts: Sequence[str], announce: Callable[[Task, str], None]) -> None:
+    def run_meta_unannounced(self, task: Task, hosts: Sequence[str], announce: Callable[[Task, str], None]) -> None:
         """Run a meta task; `announce` is called before hosts are reported as skipped or failed."""
-        self.context.observer.meeting(self.batch.iterator, task, hosts, self.batch.handlers.block.tasks)
-        if task.implicit:  # a flush point: the compiler's other marks are not walked
+        self.context.observer.meta_reached(self.batch.iterator, task, hosts, self.batch.handlers.block.tasks)
+        if task.implicit:  # always a handler flush, because `select` has removed all other implicit meta tasks
             self.batch.iterator.flush(hosts)
             self.context.reporter.handlers_flushed(hosts)
             return
         self.context.reporter.caught_up()
-        meta.act(self.batch, self.results, task, hosts, announce)
+        meta.run_meta(self.batch, self.results, task, hosts, announce)
 
     def limit(self, task: Task, host: str) -> int:
         """Return how many hosts may run `task` at a time: the smaller of forks and throttle."""
         if task.throttle is None:
             return self.forks
-        throttle = self.batch.renderer.whole(task.throttle, "throttle", host, task)
+        throttle = self.batch.renderer.integer(task.throttle, "throttle", host, task)
         return min(self.forks, throttle) if throttle > 0 else self.forks
 
     def fail_task(self, task: Task, hosts: Sequence[str], error: AuthorError) -> None:
@@ -135,9 +142,13 @@ class Walk:
 
     def expand_includes(self, task: Task, *, keep: bool = False) -> None:
         """Load the includes that hosts requested in `task`, in batch order."""
-        asked = self.results.take_includes()
-        if asked:
-            calls = {host: asked[host] for host in self.batch.hosts if host in asked} if len(asked) > 1 else asked
+        requests = self.results.take_includes()
+        if requests:
+            calls = (
+                {host: requests[host] for host in self.batch.hosts if host in requests}
+                if len(requests) > 1
+                else requests
+            )
             self.includes.expand(task, calls, keep=keep)
 
 

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Origin
     from pyplay.engine.context import Variables
-    from pyplay.engine.run import Loaded
+    from pyplay.engine.run import LoadedPlaybook
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
     from pyplay.source.options import RunOptions
@@ -41,7 +41,7 @@ class RunAccess:
     options: RunOptions
     inventory: Inventory
     variables: Variables
-    playbooks: Sequence[Loaded]
+    playbooks: Sequence[LoadedPlaybook]
     tasks: Mapping[int, Task]
     mask: Callable[[str], str]
 

@@ -1,4 +1,8 @@
-"""The engine's notes to workers on the uncertain parts of a plan, during planning and applying."""
+"""The extra information that the engine sends to workers about the uncertain parts of a plan.
+
+A `PlanRound` replaces the ordinary `Round` while a plan is made. An `OpenRound` replaces it during an apply, for hosts
+whose plan is *open-ended*: it has a step that may add tasks or variables that the plan could not predict.
+"""
 
 from __future__ import annotations
 
@@ -6,12 +10,18 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract.messages import Round
 
 MAY_NOT_CHANGE = "_ansible_may_not_change"
-"""A key found only in partly unknown results. Its value is false only if the task is certain to change something."""
+"""A key that only partly unknown results have. Its value is false if the task is certain to change something."""
 
 
 @dataclass(frozen=True, slots=True)
 class Doubt:
-    """Why a task may not run: `reason` is a noun phrase. If `contingent`, it runs only when something above fails."""
+    """The reason why the real run may not reach a task.
+
+    Attributes:
+        reason: What is unknown, as a noun phrase such as "the result of 'Check version'".
+        decided_by: The task whose result would remove the doubt, if the plan were allowed to run it.
+        contingent: Whether the task runs only if an earlier task fails, as in a `rescue` section.
+    """
 
     reason: str
     decided_by: str = ""

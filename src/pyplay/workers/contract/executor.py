@@ -31,10 +31,10 @@ class Notice:
 
 @dataclass(frozen=True, slots=True)
 class WorkerLost:
-    """A worker died and was replaced; the tasks in `hosts` (host → task id) will get no other answer.
+    """A worker died and was replaced. `hosts` holds the (host, task id) pairs that will get no result.
 
-    `reason` is a sentence for the user: how the process ended. Connections, Runners and running modules of the lost
-    worker are gone; the next round for its hosts goes to the replacement.
+    `reason` tells the user how the process ended. The worker's connections, Runners and running modules are gone. The
+    next round for its hosts goes to the replacement.
     """
 
     hosts: tuple[tuple[str, int], ...]
@@ -42,11 +42,11 @@ class WorkerLost:
 
 
 class Executor(Protocol):
-    """Runs rounds and streams answers. The engine calls it from one thread; nothing here is a coroutine.
+    """Runs tasks for the engine and returns their results. All methods are synchronous and called from one thread.
 
-    Each host of a dispatched round gets exactly one final answer for the task: a TaskResult, or an entry in a
-    WorkerLost. Any number of ItemResult, JobReport, Notice and Progress answers may come before it. Answers of
-    different hosts come in any order.
+    A *round* is one task for a set of hosts. Each host of a dispatched round gets exactly one final answer: a
+    TaskResult, or an entry in a WorkerLost. Any number of ItemResult, JobReport, Notice and Progress answers may come
+    before it. The answers of different hosts arrive in any order.
     """
 
     def define(self, tasks: Sequence[Task]) -> None:
@@ -81,5 +81,5 @@ class Executor(Protocol):
         ...
 
     def close(self) -> None:
-        """End the workers and everything that they hold open."""
+        """Stop the workers, and close their connections."""
         ...

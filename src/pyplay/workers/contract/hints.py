@@ -17,23 +17,23 @@ HINT = "_ansible_hint"
 REPORTED_ONCE = frozenset({"no-vault-password", "wrong-vault-password"})
 """Error codes whose fix is the same for every host and value. The fix is shown as a hint, not in each message."""
 
-_DENIED = late_pattern(
+_PERMISSION_ERROR = late_pattern(
     r"\[Errno 13\]|Permission denied|Access denied|Operation not permitted|Interactive authentication required"
     r"|[Aa]re you root|must be (?:root|privileged)|[Rr]oot privileges"
 )
-_TEXTS = ("msg", "stderr", "module_stderr")
+_MESSAGE_KEYS = ("msg", "stderr", "module_stderr")
 
 
 def hint_of(diagnostics: tuple[Diagnostic, ...]) -> dict[str, str]:
-    """Return the result's hint entry for any of `diagnostics` in REPORTED_ONCE, or an empty dict."""
+    """Return `{HINT: help}` for the first of `diagnostics` whose code is in REPORTED_ONCE, or an empty dict."""
     helps = [d.help for d in diagnostics if d.code in REPORTED_ONCE and d.help]
     return {HINT: helps[0]} if helps else {}
 
 
 def add_become_hint(result: dict[str, Any], login_user: Callable[[], str | None]) -> None:
-    """If the host denied something that root could do, add a hint to `result` (in place) that become is off.
+    """If a task failed with a permission error, add a hint to `result` (in place) that suggests `become`.
 
-    `login_user` returns the user that the module ran as.
+    Call this only for tasks that ran without become. `login_user` returns the user that the module ran as.
     """
     failed = result.get("failed") or result.get("rc") not in (None, 0)
     if not failed or not _is_denied(result):
@@ -46,4 +46,4 @@ def add_become_hint(result: dict[str, Any], login_user: Callable[[], str | None]
 
 
 def _is_denied(result: Mapping[str, Any]) -> bool:
-    return any(isinstance(text := result.get(key), str) and _DENIED.search(text) for key in _TEXTS)
+    return any(isinstance(text := result.get(key), str) and _PERMISSION_ERROR.search(text) for key in _MESSAGE_KEYS)

@@ -1,7 +1,7 @@
-"""Messages between the controller and its workers: plain serialisable data.
+"""The messages that the engine and the workers exchange. All are plain, serialisable data.
 
-A `Round` says "these hosts run this task now, reading the store at this position". Workers answer with `ItemResult`s
-as loop items end and one `TaskResult` per host. The forked pool is the first executor that carries them.
+The engine sends a `Round` to make some hosts run a task. A worker answers with an `ItemResult` for each finished loop
+item, and then one `TaskResult` per host.
 """
 
 from __future__ import annotations
@@ -21,7 +21,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Round:
-    """One task for some hosts. `position` is the length of the store's log that the hosts may see."""
+    """A request to run one task on some hosts.
+
+    Workers learn of variable changes by reading a log that the controller writes. `position` says how far to read it,
+    so that all hosts of the round see the same values.
+    """
 
     task_id: int
     hosts: tuple[str, ...]
@@ -30,9 +34,9 @@ class Round:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ItemResult:
-    """The end of a loop item, or of an `until` attempt.
+    """The result of one loop item, or of an `until` attempt that will be retried.
 
-    For an attempt, `retry` is true and the result has `attempts`.
+    For an attempt, `retry` is true and the result has the key `attempts`.
     """
 
     host: str
@@ -44,8 +48,8 @@ class ItemResult:
     delegate_address: str | None = None
     private: bool = False  # no_log: reporters must not show item and result
     ignored: bool = False
-    diff: bool = False  # show result's diff
-    action: str = ""  # full name of the module that ran; empty: the task's
+    diff: bool = False  # whether to show the result's diff
+    action: str = ""  # the full name of the module that ran; if empty, use the task's action
 
 
 class JobState(Enum):
@@ -85,17 +89,18 @@ class IncludeCall:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskResult:
-    """How one task ended on one host.
+    """The result of one task on one host.
 
-    `result` is what `register` stores, with Ansible's keys (changed, failed, skipped, unreachable, msg, results …).
-    `failed` and `changed` already reflect failed_when and changed_when.
-
-    `ignored` says that ignore_errors (or ignore_unreachable) covers the failure. For add_host and group_by it is set in
-    advance, because only the controller detects their failures.
-
-    `store` holds values for the variable store, by layer: `facts`, `set_facts` and `include_vars`. Each layer is
-    {host: {name: value}}, because delegate_facts may name another host. `notify` are the rendered notifications of a
-    changed task. `private` is no_log: reporters must not show the result.
+    Attributes:
+        result: The value that `register` stores, with Ansible's keys (changed, failed, skipped, msg, results …).
+        failed: Whether the task failed, after `failed_when`.
+        changed: Whether the task changed something, after `changed_when`.
+        ignored: Whether `ignore_errors` or `ignore_unreachable` covers the failure. For add_host and group_by it is set
+        even without a failure, because only the controller can detect that they fail.
+        private: Whether `no_log` is set, so that reporters must not show the result.
+        store: New variables, as {layer: {host: {name: value}}}. The layers are `facts`, `set_facts` and `include_vars`.
+        With `delegate_facts`, the host is the delegate.
+        notify: The rendered names of the handlers to notify, if the task changed something.
     """
 
     host: str
@@ -110,8 +115,8 @@ class TaskResult:
     name: str = ""  # the task's name, rendered
     register: str | None = None
     projected: dict[str, Any] | None = None  # the variables computed by a `register` mapping
-    delegate: str | None = None  # inventory name of the delegate, where one was used
-    delegate_address: str | None = None  # its ansible_host, if it has one
+    delegate: str | None = None  # the inventory name of the delegate, if the task was delegated
+    delegate_address: str | None = None  # the delegate's ansible_host, if it has one
     store: dict[str, dict[str, dict[str, Any]]] = field(default_factory=dict[str, dict[str, dict[str, Any]]])
     notify: tuple[str, ...] = ()
     includes: tuple[IncludeCall, ...] = ()
@@ -122,12 +127,12 @@ class TaskResult:
     debugger: Any = None
     looped: bool = False
     label: Any = None
-    diff: bool = False  # show result's diff
-    action: str = ""  # full name of the module that ran; empty: the task's
+    diff: bool = False  # whether to show the result's diff
+    action: str = ""  # the full name of the module that ran; if empty, use the task's action
     upstream: str = ""  # the name of the task whose failure skipped this one, under the graph strategy
     halts: bool = False  # the failure ends the host's run: no rescue, always or handler follows
     steps: tuple[Step, ...] = ()  # what was planned or applied; a plain run has none
-    notes: Notes | None = None  # for the ledger
+    notes: Notes | None = None  # what the controller must record in the ledger
 
     def without_requests(self) -> TaskResult:
         """Return a copy without the values that only the engine acts on."""

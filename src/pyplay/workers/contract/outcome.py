@@ -49,8 +49,8 @@ def completed(result: dict[str, Any]) -> dict[str, Any]:
             result[f"{stream}_lines"] = text.splitlines()
     if result["failed"]:
         result.setdefault("exception", NO_TRACEBACK)
-        why = result.get("message") or "Unknown error, the result has no message"
-        result.setdefault("msg", f"Task failed: Module failed: {why}")
+        reason = result.get("message") or "Unknown error, the result has no message"
+        result.setdefault("msg", f"Task failed: Module failed: {reason}")
     return result
 
 
@@ -77,7 +77,7 @@ def fail_condition(result: dict[str, Any], keyword: str, problem: str) -> None:
 
 
 def public(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the part of a result that `register` stores: without the keys for the reporter."""
+    """Return the part of a result that `register` stores, which excludes the internal `_ansible_*` keys."""
     return {key: value for key, value in result.items() if not key.startswith("_ansible_")}
 
 
@@ -96,21 +96,21 @@ def empty_loop() -> dict[str, Any]:
 
 def combined(results: Sequence[dict[str, Any]]) -> dict[str, Any]:
     """Combine the item results, in order, into the result of the whole loop."""
-    whole: dict[str, Any] = {
+    loop_result: dict[str, Any] = {
         "results": [public(result) for result in results],
         "changed": any(result.get("changed") for result in results),
         "failed": any(result.get("failed") for result in results),
     }
     if all(result.get("skipped") for result in results):
-        whole["skipped"] = True
+        loop_result["skipped"] = True
     if any(result.get("unreachable") for result in results):
-        whole["unreachable"] = True
-    if whole["failed"]:
-        whole["msg"] = "One or more items failed"
+        loop_result["unreachable"] = True
+    if loop_result["failed"]:
+        loop_result["msg"] = "One or more items failed"
     else:
-        whole["msg"] = "All items skipped" if whole.get("skipped") else "All items completed"
+        loop_result["msg"] = "All items skipped" if loop_result.get("skipped") else "All items completed"
     for key in ("warnings", "deprecations"):
         gathered = [entry for result in results for entry in result.get(key) or ()]
         if gathered:
-            whole[key] = gathered
-    return whole
+            loop_result[key] = gathered
+    return loop_result

@@ -15,8 +15,8 @@ if TYPE_CHECKING:
 
 _INTERRUPT, _ABORT, _CONTINUE = "\x03", "a", "c"
 _END_OF_INPUT = "\x04"
-_ENDS = frozenset(("\r", "\n", _END_OF_INPUT))
-_ERASES = frozenset(("\x7f", "\b"))
+_END_OF_LINE_KEYS = frozenset(("\r", "\n", _END_OF_INPUT))
+_ERASE_KEYS = frozenset(("\x7f", "\b"))
 
 
 class Aborted(Exception):  # noqa: N818  # a user request, not an error
@@ -49,7 +49,10 @@ def _end_the_run() -> bool:
 
 
 class ControllerTerminal:
-    """Reads the controller's standard input. Writes to its standard output, or to standard error if `aside` is set."""
+    """The controller's real terminal. Reads standard input, and writes to standard output.
+
+    If `aside` is set, it writes to standard error instead, which keeps machine-readable output clean.
+    """
 
     def __init__(self, *, aside: bool = False) -> None:
         self._aside = aside
@@ -80,8 +83,8 @@ class ControllerTerminal:
         Ctrl+C.
         """
         if self.interactive:
-            return self._typed(text, echo=echo)
-        self._write(_question(text))
+            return self._read_line(text, echo=echo)
+        self._write(_format_prompt(text))
         line = sys.stdin.readline()
         return line.rstrip("\r\n") if line else None
 
@@ -91,32 +94,37 @@ class ControllerTerminal:
         Ctrl+C, then C continues at once; Ctrl+C, then A raises Aborted.
         """
         if self.interactive:
-            end = None if seconds is None else time.monotonic() + seconds
-            return self._typed(text, echo=echo, end=end, interrupted=lambda: self._choice(end))
-        self._write(_question(text))
+            deadline = None if seconds is None else time.monotonic() + seconds
+            return self._read_line(
+                text, echo=echo, deadline=deadline, interrupted=lambda: self._confirm_continue(deadline)
+            )
+        self._write(_format_prompt(text))
         return None
 
-    def _choice(self, end: float | None) -> bool:
+    def _confirm_continue(self, deadline: float | None) -> bool:
         """After Ctrl+C, return whether the user chose to continue. Keys other than C and A are ignored."""
         self.show("C: continue the play; A: abort it")
-        choice = (_key(end) or _CONTINUE).lower()
+        choice = (_read_key(deadline) or _CONTINUE).lower()
         if choice == _ABORT:
             raise Aborted
         return choice == _CONTINUE
 
-    def _typed(
-        self, text: str, *, echo: bool, end: float | None = None, interrupted: Callable[[], bool] = _end_the_run
+    def _read_line(
+        self, text: str, *, echo: bool, deadline: float | None = None, interrupted: Callable[[], bool] = _end_the_run
     ) -> str | None:
-        """Return the line typed before `end` (monotonic); `interrupted` says whether Ctrl+C ends it."""
+        """Read a line from the terminal. Return None if the deadline `deadline` (monotonic) passes or the input ends.
+
+        On Ctrl+C, `interrupted` is called. If it returns True, the text typed so far is returned.
+        """
         typed = ""
         with _unbuffered():
-            self._write(_question(text))  # prompt only after echo is off, or fast typing would be visible
-            while (key := _key(end)) is not None and key not in _ENDS:
+            self._write(_format_prompt(text))  # prompt only after echo is off, or fast typing would be visible
+            while (key := _read_key(deadline)) is not None and key not in _END_OF_LINE_KEYS:
                 if key == _INTERRUPT:
                     if interrupted():
                         return typed
                     continue
-                if key not in _ERASES:
+                if key not in _ERASE_KEYS:
                     typed += key
                     self._write(key if echo else "")
                 elif typed:
@@ -126,14 +134,14 @@ class ControllerTerminal:
         return None if key is None or (key == _END_OF_INPUT and not typed) else typed
 
 
-def _question(text: str) -> str:
+def _format_prompt(text: str) -> str:
     return text if text.endswith(" ") else text + "\n"
 
 
-def _key(end: float | None) -> str | None:
-    """Return the next character typed, None when `end` (monotonic) has passed or the input has ended."""
-    left = None if end is None else max(0.0, end - time.monotonic())
-    ready, _, _ = select.select([0], [], [], left)
+def _read_key(deadline: float | None) -> str | None:
+    """Return the next character typed, None when `deadline` (monotonic) has passed or the input has ended."""
+    timeout = None if deadline is None else max(0.0, deadline - time.monotonic())
+    ready, _, _ = select.select([0], [], [], timeout)
     if not ready:
         return None
     first = os.read(0, 1)
@@ -150,7 +158,7 @@ def _key(end: float | None) -> str | None:
 
 @contextmanager
 def _unbuffered() -> Generator[None]:
-    """Let keys arrive one by one, Ctrl+C among them, without echo."""
+    """Put the terminal in a mode without echo or line buffering, in which Ctrl+C is an ordinary key."""
     before = termios.tcgetattr(0)
     raw = termios.tcgetattr(0)
     raw[3] &= ~(termios.ICANON | termios.ECHO | termios.ISIG)

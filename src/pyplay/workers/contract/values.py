@@ -1,4 +1,4 @@
-"""Helpers that read keyword values, which may come from templates."""
+"""Convert rendered keyword values, and turn playbook errors into task results. Engine and workers both use these."""
 
 from __future__ import annotations
 
@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 
-KEYWORD = "Error processing keyword '{}':"
-"""The prefix of keyword errors; scripts match on it."""
+KEYWORD_ERROR_PREFIX = "Error processing keyword '{}':"
+"""The prefix of the error message for a keyword. Users' scripts match on this text."""
 
 
 def resolve_keyword(templar: Templar, raw: Any, keyword: str) -> Any:
@@ -27,7 +27,7 @@ def resolve_keyword(templar: Templar, raw: Any, keyword: str) -> Any:
     try:
         return templar.resolve(raw)
     except AuthorError as error:
-        raise error.with_prefix(KEYWORD.format(keyword)) from error
+        raise error.with_prefix(KEYWORD_ERROR_PREFIX.format(keyword)) from error
 
 
 def truth(value: Any, keyword: str, origin: Origin | None = None) -> bool:
@@ -35,15 +35,15 @@ def truth(value: Any, keyword: str, origin: Origin | None = None) -> bool:
 
     Raises PlaybookError naming `keyword` if it is not a boolean; `origin` is used if `value` has no origin.
     """
-    meant = False if value is None or value == "" else read_boolean(value)
-    if meant is None:
+    boolean = False if value is None or value == "" else read_boolean(value)
+    if boolean is None:
         message = f"{keyword} is not a boolean: {value!r}"
         raise PlaybookError.of("not-boolean", message, origin_of(value) or origin)
-    return meant
+    return boolean
 
 
 def number(value: Any, keyword: str, origin: Origin | None = None) -> float:
-    """Read a numeric keyword's rendered value. Raises PlaybookError, as `truth`."""
+    """Convert a numeric keyword's rendered value. Raises PlaybookError naming `keyword` if it is not a number."""
     try:
         return float(value)
     except (TypeError, ValueError):
@@ -52,7 +52,7 @@ def number(value: Any, keyword: str, origin: Origin | None = None) -> float:
 
 
 def author_failure(error: AuthorError) -> dict[str, Any]:
-    """Return a host's failed result for an author's `error`, with its location in `_ansible_origin`."""
+    """Return a failed result for `error`, a mistake in the playbook. Its location goes into `_ansible_origin`."""
     origins = [d.origin.shown for d in error.diagnostics if d.origin is not None and d.origin.shown]
     place = {"_ansible_origin": origins[0]} if origins else {}
     explanation = "; ".join(explain_diagnostic(_without_repeated_help(d)) for d in error.diagnostics)
@@ -64,7 +64,7 @@ def _without_repeated_help(diagnostic: Diagnostic) -> Diagnostic:
 
 
 def explain(error: AuthorError) -> str:
-    """Format an author's error as one line: message, location, and the fix if one is known."""
+    """Format a playbook error as one line: message, location, and the fix if one is known."""
     return "; ".join(explain_diagnostic(d) for d in error.diagnostics)
 
 
@@ -77,7 +77,10 @@ def explain_diagnostic(diagnostic: Diagnostic) -> str:
 
 
 def variable(templar: Templar, name: str) -> Any:
-    """Return the rendered value of the variable `name` that pyplay reads itself; see `variables.reads`."""
+    """Return the rendered value of a variable that pyplay itself uses, such as `ansible_host`.
+
+    `source.reads` defines which of these variables a host may influence.
+    """
     return read_option(templar, name)
 
 

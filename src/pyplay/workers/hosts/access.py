@@ -1,4 +1,8 @@
-"""Host access for the tasks of one worker. Its parts are imported and created on first use."""
+"""The connections, Runners and built modules that the tasks of one worker share.
+
+A *Runner* is the small Python program that stays on a host while it is connected, and runs modules there. Everything is
+imported and created on first use, because some runs never contact a host.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +36,7 @@ class HostAccess:
         verbosity: int,
     ) -> None:
         self._verbosity = verbosity
-        self._search, self._settings, self._prompter, self._tell = search, settings, prompter, tell
+        self._search, self._settings, self._prompter, self._warn = search, settings, prompter, tell
         self.job_facts: dict[str, FactRule] = {}
         self._builder: ModuleBuilder | None = None
         self._connections: Connections | None = None
@@ -50,10 +54,10 @@ class HostAccess:
     def connections(self) -> Connections:
         """The connections and Runners."""
         if self._connections is None:
-            self._connections = self._made_connections()
+            self._connections = self._create_connections()
         return self._connections
 
-    def _made_connections(self) -> Connections:
+    def _create_connections(self) -> Connections:
         from pyplay.connection.open import Connector  # noqa: PLC0415  # imported on first use
         from pyplay.workers.hosts.connections import Connections  # noqa: PLC0415
         from pyplay.workers.hosts.host_keys import host_key_asker  # noqa: PLC0415
@@ -63,11 +67,11 @@ class HostAccess:
         if self._verbosity >= 3:
             from pyplay.connection.login_trace import LoginTrace  # noqa: PLC0415
 
-            trace = LoginTrace(self._tell, protocol=self._verbosity >= 4)
+            trace = LoginTrace(self._warn, protocol=self._verbosity >= 4)
         connector = Connector(
             ask_host_key=host_key_asker(self._prompter),
             ask_passphrase=passphrase_asker(self._prompter),
-            tell=self._tell,
+            tell=self._warn,
             trace=trace,
         )
         return Connections(connector, partial(start_runner, share=self._settings.share_process))
@@ -83,14 +87,15 @@ class HostAccess:
             await self._connections.reset(host)
 
     async def close(self) -> None:
-        """Close everything."""
+        """Close all Runners and connections."""
         if self._connections is not None:
             await self._connections.close()
 
 
 async def start_runner(connection: Connection, destination: Destination, *, share: bool = True) -> RunnerClient:
-    """Start a Runner over `connection`, as the destination says; `share` as for `RunnerClient.start`.
+    """Start a Runner over `connection`, with the user and interpreter of `destination`.
 
+    `share` lets small built-in modules share one process on the host (see `RunnerClient.start`).
     Raises BecomeError, RunnerError, HostUnreachable.
     """
     from pyplay.shipping.client import RunnerClient  # noqa: PLC0415  # imported on first use

@@ -26,7 +26,7 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract.values import number, truth
 from pyplay.workers.hosts.become_options import method_name, read_become
 from pyplay.workers.hosts.engine_settings import EngineSettings
-from pyplay.workers.hosts.option_words import OptionSources, RoutePlugins, check_program, first, secret, text, texts
+from pyplay.workers.hosts.option_sources import OptionSources, RoutePlugins, check_program, first, secret, text, texts
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
     from pyplay.templating.templar import Templar
 
-_OF_PARAMIKO = {
+_PARAMIKO_OVERRIDES = {
     "ansible_host": ("ansible_paramiko_host",),
     "ansible_port": ("ansible_paramiko_port",),
     "ansible_user": ("ansible_paramiko_user",),
@@ -46,7 +46,10 @@ _OF_PARAMIKO = {
     "ansible_host_key_checking": ("ansible_paramiko_host_key_checking",),
     "ansible_timeout": ("ansible_paramiko_timeout",),
 }
-"""Paramiko hosts also connect through ssh. On those hosts, these variables override the ssh ones."""
+"""For each ssh variable, the variables that override it if the host's connection is `paramiko`.
+
+pyplay connects to such hosts with its own SSH client, but still honours these variables.
+"""
 
 _INTERPRETER = "ansible_python_interpreter"
 _AUTO = frozenset({"auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
@@ -68,10 +71,10 @@ class Destination:
 
 
 class OptionReader:
-    """Reads connection variables of one host as one task sees them.
+    """Reads the connection and become options of one task on one host.
 
-    `defined` is the subset of `option_words.NAMES` that is set. `delegated` means that the host is a delegate.
-    `engines` caches engine settings across tasks.
+    `defined` holds the connection variables that are set (see `defined_names`). `delegated` means that the host is the
+    task's delegate. `engines` caches the settings of container engines across tasks.
     """
 
     def __init__(
@@ -88,12 +91,13 @@ class OptionReader:
         plugins: Callable[[], RoutePlugins] | None = None,
     ) -> None:
         self._plugins = plugins
-        self.words = OptionSources(host, templar, task, options, settings, defined)
+        self.sources = OptionSources(host, templar, task, options, settings, defined)
         self._host, self._task, self.delegated = host, task, delegated
         self._options, self._settings = options, settings
         self._engines = engines or EngineSettings()
-        self._paramiko = False  # the connection is written as paramiko
-        self.reads_more = False  # variables outside `option_words.NAMES` were read, or might be
+        self._is_paramiko = False  # whether the user chose the connection `paramiko`
+        # Set if the result may depend on variables other than `CONNECTION_VARIABLES`, so that it must not be cached.
+        self.is_uncacheable = False
 
     def destination(self) -> Destination:
         """Return where the task runs.
@@ -101,11 +105,11 @@ class OptionReader:
         Raises OptionsError for unsupported options, BecomeError for an unknown method, and templating errors.
         """
         connection = self.connection()
-        become = read_become(self.words, connection.kind)
+        become = read_become(self.sources, connection.kind)
         if become is not None:
-            self.reads_more = self.reads_more or become.method not in BECOME_METHODS
+            self.is_uncacheable = self.is_uncacheable or become.method not in BECOME_METHODS
             if become.method not in BECOME_METHODS and self._plugins is not None:
-                become = self._plugins().become(method_name(self.words), become, self.words)
+                become = self._plugins().become(method_name(self.sources), become, self.sources)
             if become.plugin is None:
                 method_of(become)  # an unknown method is an error even if it is not needed
             if self._is_login_user(connection, become):
@@ -115,30 +119,33 @@ class OptionReader:
             become=become,
             interpreter=self.interpreter(connection.kind),
             candidates=self.candidates(),
-            silent=self._interpreter_word().endswith("_silent"),
+            silent=self._configured_interpreter().endswith("_silent"),
         )
 
     def _is_login_user(self, connection: ConnectionOptions, become: BecomeOptions) -> bool:
-        """Whether become is skipped for the login user. Source: the setting BECOME_ALLOW_SAME_USER, off by default."""
+        """Whether become can be skipped because its user is the login user.
+
+        Source: Ansible's setting BECOME_ALLOW_SAME_USER, which turns this off.
+        """
         if self._settings.become_allow_same_user:
             return False
         return login_user(connection) == become.user
 
     def connection(self) -> ConnectionOptions:
         """Return the options of the connection."""
-        named = self._named()
-        kind, self._paramiko = KINDS.get(str(named)), named in PARAMIKO_NAMES
-        self.reads_more = self._paramiko or kind is None
-        shell = str(self.words.variable("ansible_shell_executable") or self._settings.executable or PLAIN_SHELL)
+        configured = self._connection_name()
+        kind, self._is_paramiko = KINDS.get(str(configured)), configured in PARAMIKO_NAMES
+        self.is_uncacheable = self._is_paramiko or kind is None
+        shell = str(self.sources.variable("ansible_shell_executable") or self._settings.executable or PLAIN_SHELL)
         if kind == "local":
-            here = self.words.templar.basedir or None  # as core: the playbook's directory
+            directory = self.sources.templar.basedir or None  # as core: the playbook's directory
             return ConnectionOptions(
-                kind="local", host="localhost", address="localhost", shell_executable=shell, directory=here
+                kind="local", host="localhost", address="localhost", shell_executable=shell, directory=directory
             )
-        return self._other(named, shell) if kind is None else self._login(kind, shell)
+        return self._plugin_or_engine_options(configured, shell) if kind is None else self._ssh_options(kind, shell)
 
-    def _login(self, kind: str, shell: str) -> ConnectionOptions:
-        """Return the options of a login by ssh; plugins start from these, too."""
+    def _ssh_options(self, kind: str, shell: str) -> ConnectionOptions:
+        """Return the options of an SSH login. Connection plugins also use these as their starting point."""
         read, options, settings = self._read, self._options, self._settings
         address = str(read("ansible_host", "ansible_ssh_host") or self._host)
         user = text(self._user())
@@ -174,7 +181,7 @@ class OptionReader:
             ssh_extra_args=str(
                 first(read("ansible_ssh_extra_args"), options.ssh_extra_args or None, settings.ssh_extra_args) or ""
             )
-            + self._proxy_of_paramiko(),
+            + self._paramiko_proxy_option(),
             host_key_checking=settings.host_key_checking
             if checking is None
             else truth(checking, "ansible_host_key_checking"),
@@ -184,54 +191,57 @@ class OptionReader:
             shell_type=shell_family(str(read("ansible_shell_type"))),
         )
 
-    def _other(self, named: Any, shell: str) -> ConnectionOptions:
-        """Return the options of a connection through a plugin or an engine. Raises OptionsError if there is none."""
-        from pyplay.workers.hosts.engine_options import engine_name, may_be_plugin, read_engine  # noqa: PLC0415  # few hosts are reached that way
+    def _plugin_or_engine_options(self, configured: Any, shell: str) -> ConnectionOptions:
+        """Return the options of a connection through a plugin or a container engine.
 
-        if self._plugins is not None and may_be_plugin(str(named)):
-            route = self._plugins().connection(self._login(str(named), shell), self.words)
+        Raises OptionsError if no connection has that name.
+        """
+        from pyplay.workers.hosts.engine_options import engine_name, may_be_plugin, read_engine  # noqa: PLC0415  # most runs use only ssh and local
+
+        if self._plugins is not None and may_be_plugin(str(configured)):
+            route = self._plugins().connection(self._ssh_options(str(configured), shell), self.sources)
             if route.plugin is not None:
                 return route
-        kind = engine_name(str(named), self._host, origin_of(named) or origin_of(self._task.connection))
-        return read_engine(self.words, kind, self._engines, shell=shell, user=self._user(), timeout=self._timeout())
+        kind = engine_name(str(configured), self._host, origin_of(configured) or origin_of(self._task.connection))
+        return read_engine(self.sources, kind, self._engines, shell=shell, user=self._user(), timeout=self._timeout())
 
     def interpreter(self, kind: str = "ssh") -> str | None:
         """Return the Python to use over a connection of this `kind`, or None to search for one."""
-        word = self._interpreter_word()
-        check_program(_INTERPRETER, self.words.templar.scope.get(_INTERPRETER), word, kind, self._host)
-        return None if word in _AUTO else word
+        interpreter = self._configured_interpreter()
+        check_program(_INTERPRETER, self.sources.templar.scope.get(_INTERPRETER), interpreter, kind, self._host)
+        return None if interpreter in _AUTO else interpreter
 
-    def _interpreter_word(self) -> str:
+    def _configured_interpreter(self) -> str:
         """Return the configured interpreter. As in ansible-core, `omit` forces discovery regardless of settings."""
-        named = self.words.variable(_INTERPRETER)
-        if named is None and _INTERPRETER not in self.words.defined:
-            named = self._settings.interpreter_python
-        return str(named or "auto").strip()
+        configured = self.sources.variable(_INTERPRETER)
+        if configured is None and _INTERPRETER not in self.sources.defined:
+            configured = self._settings.interpreter_python
+        return str(configured or "auto").strip()
 
     def candidates(self) -> tuple[str, ...]:
         """Return the Pythons to search for, in order. Raises OptionsError for an invalid program name."""
-        value: Any = self.words.variable("ansible_interpreter_python_fallback")
+        value: Any = self.sources.variable("ansible_interpreter_python_fallback")
         if value is None:
             return CANDIDATES
         programs = texts(value)
-        wrong = next((name for name in programs if not is_candidate(name)), None)
-        if wrong is not None:
-            message = f"{self._host}: ansible_interpreter_python_fallback is not a valid program: {wrong!r}"
+        invalid = next((name for name in programs if not is_candidate(name)), None)
+        if invalid is not None:
+            message = f"{self._host}: ansible_interpreter_python_fallback is not a valid program: {invalid!r}"
             raise OptionsError.of("interpreter-fallback", message)
         return programs
 
-    def _named(self) -> Any:
-        """Return the connection as written."""
-        return first(self.words.variable("ansible_connection"), self.words.keyword(self._task.connection),
+    def _connection_name(self) -> Any:
+        """Return the name of the connection as the user wrote it."""
+        return first(self.sources.variable("ansible_connection"), self.sources.keyword(self._task.connection),
                      self._options.connection, self._settings.transport) or "ssh"  # fmt: skip
 
     def _read(self, *names: str) -> Any:
         """Return an ssh variable by any of its names, including the paramiko names on paramiko hosts."""
-        more = _OF_PARAMIKO.get(names[0], ()) if self._paramiko else ()
-        return self.words.variable(*names, *more)
+        more = _PARAMIKO_OVERRIDES.get(names[0], ()) if self._is_paramiko else ()
+        return self.sources.variable(*names, *more)
 
-    def _proxy_of_paramiko(self) -> str:
-        command = self.words.variable("ansible_paramiko_proxy_command") if self._paramiko else None
+    def _paramiko_proxy_option(self) -> str:
+        command = self.sources.variable("ansible_paramiko_proxy_command") if self._is_paramiko else None
         return f" -o {shlex.quote(f'ProxyCommand={command}')}" if command else ""
 
     def _timeout(self) -> float:
@@ -241,14 +251,14 @@ class OptionReader:
     def _port(self) -> int | None:
         port = self._read("ansible_port", "ansible_ssh_port")
         if port is None and not self.delegated:
-            port = self.words.keyword(self._task.port)
+            port = self.sources.keyword(self._task.port)
         port = first(port, self._settings.remote_port)
         return None if port is None else int(number(port, "port"))
 
     def _user(self) -> Any:
         return first(
             self._read("ansible_user", "ansible_ssh_user"),
-            self.words.keyword(self._task.remote_user),
+            self.sources.keyword(self._task.remote_user),
             self._options.user,
             self._settings.remote_user,
         )
@@ -260,6 +270,6 @@ def login_user(connection: ConnectionOptions) -> str | None:
         return pwd.getpwuid(os.geteuid()).pw_name
     if connection.kind in ("ssh", "openssh") or connection.user is not None or connection.plugin is not None:
         return connection.user
-    from pyplay.connection.engines.registry import ENGINES  # noqa: PLC0415  # few hosts are reached that way
+    from pyplay.connection.engines.registry import ENGINES  # noqa: PLC0415  # most runs use only ssh and local
 
     return ENGINES[connection.kind].default_user

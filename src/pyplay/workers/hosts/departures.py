@@ -1,7 +1,7 @@
-"""Decide which Runners must exit because they would block a call.
+"""Decide which Runners must exit before a module call, because they would make the call fail.
 
-A Runner stays alive between tasks. While it does, its user cannot be removed, renumbered or moved, and the file system
-of its working directory cannot be unmounted. Ansible leaves no process behind between tasks.
+Unlike Ansible, pyplay keeps a process (the Runner) on the host between tasks. While it runs, its user cannot be removed
+or given a new uid or home, and the file system of its working directory cannot be unmounted.
 """
 
 from __future__ import annotations
@@ -15,18 +15,18 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 
-_ABOUT_USERS = re.compile(r"\b(userdel|deluser|usermod|killall|pkill|loginctl|pw)\b")
-_ABOUT_MOUNTS = re.compile(r"\b(umount|fuser)\b")
+_USER_COMMANDS = re.compile(r"\b(userdel|deluser|usermod|killall|pkill|loginctl|pw)\b")
+_UNMOUNT_COMMANDS = re.compile(r"\b(umount|fuser)\b")
 _WORD = re.compile(r"[\w.-]+")
-_UNMOUNTING = frozenset(("absent", "absent_from_fstab", "ephemeral", "remounted", "unmounted"))
+_UNMOUNT_STATES = frozenset(("absent", "absent_from_fstab", "ephemeral", "remounted", "unmounted"))
 
 
-def departing(module: str, args: Mapping[str, Any]) -> Callable[[str], bool] | None:
+def blocking_users(module: str, args: Mapping[str, Any]) -> Callable[[str], bool] | None:
     """Return a predicate for the users whose Runners would block this call, or None if none would."""
     if module == "user":
         return {str(args.get("name") or args.get("user"))}.__contains__
-    if module == "mount" and args.get("state") in _UNMOUNTING:
-        return _everybody
+    if module == "mount" and args.get("state") in _UNMOUNT_STATES:
+        return _any_user
     if traits_of(module).text == "command":
         return _by_command(f"{args.get('_raw_params') or ''} {args.get('cmd') or ''} {args.get('argv') or ''}")
     return None
@@ -34,10 +34,10 @@ def departing(module: str, args: Mapping[str, Any]) -> Callable[[str], bool] | N
 
 def _by_command(line: str) -> Callable[[str], bool] | None:
     """Return a predicate for the users named in a user management command, or for all users if it unmounts."""
-    if _ABOUT_MOUNTS.search(line):
-        return _everybody
-    return set(_WORD.findall(line)).__contains__ if _ABOUT_USERS.search(line) else None
+    if _UNMOUNT_COMMANDS.search(line):
+        return _any_user
+    return set(_WORD.findall(line)).__contains__ if _USER_COMMANDS.search(line) else None
 
 
-def _everybody(_: str) -> bool:
+def _any_user(_: str) -> bool:
     return True

@@ -1,7 +1,8 @@
-"""A cache of destinations: a host's tasks mostly share one, and resolving it takes fifty lookups.
+"""A cache of destinations. A `Destination` says where and as whom a task runs: connection, become, interpreter.
 
-A destination is derived from variables, keywords, options and settings. The raw variables and keywords are the cache
-key, so no invalidation is needed. Templated ones are resolved every time, because their values may change.
+Resolving one takes about fifty variable lookups, and most tasks of a host get the same result. The cache key consists
+of the unrendered connection variables and keywords, so entries never need to be invalidated. If any of these is a
+template, the destination is resolved every time.
 """
 
 from __future__ import annotations
@@ -18,40 +19,40 @@ if TYPE_CHECKING:
     from collections.abc import Hashable
 
     from pyplay.workers.hosts.connection_options import Destination, OptionReader
-    from pyplay.workers.hosts.option_words import OptionSources
+    from pyplay.workers.hosts.option_sources import OptionSources
 
 _keywords = attrgetter(*(row.field for row in DESTINATION))
-_KEPT = 20_000
+_MAX_CACHE_SIZE = 20_000
 
 
 class Destinations:
     """The destinations that one worker has read, all with the same options and settings."""
 
     def __init__(self) -> None:
-        self._known: dict[Hashable, Destination] = {}
+        self._cache: dict[Hashable, Destination] = {}
 
     def read(self, reader: OptionReader) -> Destination:
         """Return the destination of `reader`, cached if possible. The reader's errors propagate."""
-        key = _key(reader.words, delegated=reader.delegated)
-        destination = None if key is None else self._known.get(key)
+        key = _key(reader.sources, delegated=reader.delegated)
+        destination = None if key is None else self._cache.get(key)
         if destination is not None:
             return destination
         destination = reader.destination()
-        if key is not None and not reader.reads_more:
-            if len(self._known) > _KEPT:
-                self._known.clear()
-            self._known[key] = destination
+        if key is not None and not reader.is_uncacheable:
+            if len(self._cache) > _MAX_CACHE_SIZE:
+                self._cache.clear()
+            self._cache[key] = destination
         return destination
 
 
-def _key(words: OptionSources, *, delegated: bool) -> Hashable:
+def _key(sources: OptionSources, *, delegated: bool) -> Hashable:
     """Return the cache key of a destination, or None if it depends on templates."""
-    templar, names = words.templar, sorted(words.defined)
-    keywords = _keywords(words.task)
+    templar, names = sources.templar, sorted(sources.defined)
+    keywords = _keywords(sources.task)
     values = [templar.scope.get(name) for name in names]
     if not all(map(_is_plain, keywords)) or not all(map(_is_plain, values)):
         return None
-    return words.host, templar.basedir, delegated, *keywords, *names, *values
+    return sources.host, templar.basedir, delegated, *keywords, *names, *values
 
 
 def _is_plain(value: Any) -> bool:

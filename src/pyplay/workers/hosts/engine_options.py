@@ -1,4 +1,7 @@
-"""Resolve the options of engine connections (containers, pods, chroots) from variables and settings."""
+"""Resolve the options of connections to containers, pods and chroots from variables and settings.
+
+An *engine* is the program behind such a connection, such as docker or kubectl (see `connection.engines`).
+"""
 
 from __future__ import annotations
 
@@ -15,19 +18,19 @@ from pyplay.source.collection_homes import home_hint, network_hint
 from pyplay.source.config.setting import SettingKind
 from pyplay.source.text import origin_of
 from pyplay.workers.contract.values import number, truth
-from pyplay.workers.hosts.option_words import text
+from pyplay.workers.hosts.option_sources import text
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
     from pyplay.source.config.setting import Setting
     from pyplay.workers.hosts.engine_settings import EngineSettings
-    from pyplay.workers.hosts.option_words import OptionSources
+    from pyplay.workers.hosts.option_sources import OptionSources
 
-OTHERS = ("ssh", "openssh", "local")
+_NON_ENGINE_KINDS = ("ssh", "openssh", "local")
 
 
 def may_be_plugin(kind: str) -> bool:
-    """Whether the connection `kind` is neither an engine nor in a refused collection."""
+    """Whether a plugin may provide the connection `kind`. Engines and unsupported network connections are excluded."""
     return kind not in ENGINES and not (network_hint(kind) and hint_for(kind))
 
 
@@ -36,19 +39,19 @@ def engine_name(kind: str, host: str, origin: Origin | None) -> str:
     engine = ENGINES.get(kind)
     if engine is not None:
         return engine.name
-    fault = "was not found" if may_be_plugin(kind) and home_hint("connection", kind) else "is not supported"
-    known = sorted((*OTHERS, *(engine.name for engine in ALL)))
+    problem = "was not found" if may_be_plugin(kind) and home_hint("connection", kind) else "is not supported"
+    kinds = sorted((*_NON_ENGINE_KINDS, *(engine.name for engine in ALL)))
     hint = (
         hint_for(kind)
         or home_hint("connection", kind)
-        or did_you_mean(kind, known)
-        or f"choose from {', '.join(known)}"
+        or did_you_mean(kind, kinds)
+        or f"choose from {', '.join(kinds)}"
     )
-    raise OptionsError.of("connection-unknown", f"{host}: connection {kind!r} {fault}", origin, help=hint)
+    raise OptionsError.of("connection-unknown", f"{host}: connection {kind!r} {problem}", origin, help=hint)
 
 
 def read_engine(
-    words: OptionSources, kind: str, known: EngineSettings, *, shell: str, user: Any, timeout: float
+    sources: OptionSources, kind: str, cache: EngineSettings, *, shell: str, user: Any, timeout: float
 ) -> ConnectionOptions:
     """Return the options of a connection through the engine `kind`.
 
@@ -56,27 +59,27 @@ def read_engine(
     for invalid settings and PlaybookError for invalid variables.
     """
     engine = ENGINES[kind]
-    settings = known.of(engine)
+    settings = cache.of(engine)
     values: dict[str, str] = {}
     for row in engine.options:
-        value = words.variable(*row.variables)
+        value = sources.variable(*row.variables)
         value = settings.get(row.name) if value is None else value
         if value is not None:
-            values[row.name] = _mapping(row, value) if row.name in engine.mappings else _as_text(row, value)
+            values[row.name] = _mapping_as_json(row, value) if row.name in engine.mappings else _as_text(row, value)
     if "timeout" in values:
         timeout = number(values.pop("timeout"), "timeout")
-    named = words.variable(*engine.users) if engine.users else None
-    address = str(words.variable("ansible_host", *engine.hosts) or words.host)
-    login = text(user if named is None else named) if engine.takes_user else None
-    check_no_option(words.host, "address", address)
-    check_no_option(words.host, "user", login)
+    engine_user = sources.variable(*engine.users) if engine.users else None
+    address = str(sources.variable("ansible_host", *engine.hosts) or sources.host)
+    login = text(user if engine_user is None else engine_user) if engine.takes_user else None
+    check_no_option(sources.host, "address", address)
+    check_no_option(sources.host, "user", login)
     return ConnectionOptions(
         kind=kind,
-        host=words.host,
+        host=sources.host,
         address=address,
         user=login,
         timeout=timeout,
-        shell_executable=str((words.variable(*engine.shells) if engine.shells else None) or shell),
+        shell_executable=str((sources.variable(*engine.shells) if engine.shells else None) or shell),
         engine_options=tuple(values.items()),
     )
 
@@ -87,7 +90,7 @@ def _as_text(row: Setting, value: Any) -> str:
     return str(value)
 
 
-def _mapping(row: Setting, value: Any) -> str:
+def _mapping_as_json(row: Setting, value: Any) -> str:
     if not isinstance(value, Mapping):
         message = f"{row.variables[0]} is not a mapping of names to values: {value!r}"
         raise OptionsError.of("not-mapping", message, origin_of(value))

@@ -18,14 +18,17 @@ class EngineSettings:
     """The settings of each engine's options, for one worker."""
 
     def __init__(self) -> None:
-        self._known: dict[str, Mapping[str, Any]] = {}
+        self._cache: dict[str, Mapping[str, Any]] = {}
 
     def of(self, engine: Engine) -> Mapping[str, Any]:
-        """Return the values of options by name, None for those that are not set. Raises OptionsError for bad values."""
-        values = self._known.get(engine.name)
+        """Return the configured options of `engine` by name; unset ones are None.
+
+        Raises OptionsError for a bad value.
+        """
+        values = self._cache.get(engine.name)
         if values is None:
             rows = [row for row in engine.options if row.env or row.ini]
             cwd = outside.getcwd()
             values = read_settings(rows, os.environ, cwd, whole=False).values if rows else {}
-            self._known[engine.name] = values
+            self._cache[engine.name] = values
         return values

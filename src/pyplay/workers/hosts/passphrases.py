@@ -19,8 +19,8 @@ def passphrase_asker(prompter: Prompter) -> Callable[[str, int], Awaitable[str |
     if not prompter.interactive:
         return None
 
-    async def ask(path: str, times: int) -> str | None:
-        again = f"Wrong passphrase (attempt {times} of 3). " if times else ""
-        return await prompter.ask(f"{again}Passphrase for the key {path}: ", echo=False, keep=True)
+    async def ask(path: str, attempt: int) -> str | None:
+        retry_notice = f"Wrong passphrase (attempt {attempt} of 3). " if attempt else ""
+        return await prompter.ask(f"{retry_notice}Passphrase for the key {path}: ", echo=False, keep=True)
 
     return ask

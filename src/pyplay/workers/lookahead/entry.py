@@ -1,14 +1,19 @@
-"""The worker's entry point to look-ahead. Without it, tasks produce the same results, only more slowly."""
+"""The worker's entry point to look-ahead. Without it, tasks produce the same results, only more slowly.
+
+Look-ahead does two things. It sends the calls of upcoming tasks and loop items to the host early (`tasks`, `items`). It
+also returns the results of upcoming tasks that need no host, such as skipped tasks or `set_fact`, before the engine
+asks for them.
+"""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.workers.lookahead.guard import NotAhead, at_once, counted_ahead
+from pyplay.workers.lookahead.guard import NotAhead, run_without_suspending, running_ahead
 from pyplay.workers.lookahead.items import LoopGate
-from pyplay.workers.lookahead.messages import Foretold, RoundAhead
-from pyplay.workers.lookahead.rules import may_be_done_at_once, may_be_foreseen
+from pyplay.workers.lookahead.messages import EarlyResults, RoundAhead
+from pyplay.workers.lookahead.rules import may_have_early_result, may_run_synchronously
 from pyplay.workers.lookahead.tasks import TaskLookAhead
 
 if TYPE_CHECKING:
@@ -21,40 +26,47 @@ if TYPE_CHECKING:
 
 
 class LookAhead:
-    """The look-ahead state of one worker. `gate` is for the tasks that the worker runs itself."""
+    """The look-ahead state of one worker.
+
+    For a round that does not go through `run`, the worker passes `gate` to the task, so that its loop items can still
+    be sent ahead.
+    """
 
     def __init__(self, context: TaskContext, tasks: Mapping[int, Task], mode: RunMode) -> None:
         self._context, self._tasks, self._mode = context, tasks, mode
         self.gate = LoopGate(context.settings)
-        self._stretches: dict[str, TaskLookAhead] = {}
-        self._computing: dict[Task, bool] = {}
+        self._by_host: dict[str, TaskLookAhead] = {}
+        self._is_synchronous_cache: dict[Task, bool] = {}
 
-    def takes(self, work: Round, host: str) -> bool:
-        """Whether the round must go through `run`: it names later tasks, or its task may be under way already."""
-        return host in self._stretches or (isinstance(work, RoundAhead) and bool(work.ahead))
+    def handles(self, work: Round, host: str) -> bool:
+        """Whether the round must go through `run`: it lists upcoming tasks, or its task may already be running."""
+        return host in self._by_host or (isinstance(work, RoundAhead) and bool(work.ahead))
 
-    async def run(self, work: Round, host: str) -> Sequence[TaskResult | Foretold]:
-        """Return the result of the round's task on `host`, followed by any foretold results."""
-        stretch = self._stretches.get(host)
-        if stretch is None:
-            stretch = self._stretches[host] = TaskLookAhead(self._context, host, self.gate, self._mode)
+    async def run(self, work: Round, host: str) -> Sequence[TaskResult | EarlyResults]:
+        """Return the result of the round's task on `host`, followed by any early results of upcoming tasks."""
+        look_ahead = self._by_host.get(host)
+        if look_ahead is None:
+            look_ahead = self._by_host[host] = TaskLookAhead(self._context, host, self.gate, self._mode)
         ahead, skip_only = (work.ahead, work.skip_only) if isinstance(work, RoundAhead) else ((), ())
-        result, *later = await stretch.run(
+        result, *later = await look_ahead.run(
             self._tasks[work.task_id], [self._tasks[number] for number in ahead], skip_only
         )
-        return (result, Foretold(tuple(later))) if later else (result,)
+        return (result, EarlyResults(tuple(later))) if later else (result,)
 
-    def at_once(self, work: Round, host: str) -> TaskResult | None:
-        """Return the result of a task that is skipped or only computes, without a coroutine; None for other tasks."""
+    def try_run_now(self, work: Round, host: str) -> TaskResult | None:
+        """Return the task's result synchronously if it is skipped or needs no host, as with `debug`; otherwise None.
+
+        This is a fast path that saves creating an asyncio task.
+        """
         task = self._tasks[work.task_id]
-        if not may_be_foreseen(task) or self.takes(work, host):
+        if not may_have_early_result(task) or self.handles(work, host):
             return None
         try:
             run = self._mode.task_run(self._context, task, host)
             result = run.skipped()
-            if result is None and self._computes(task):
-                with counted_ahead():  # a lookup may block
-                    result = at_once(run.run())
+            if result is None and self._is_synchronous(task):
+                with running_ahead():  # makes lookups raise NotAhead, because they may block
+                    result = run_without_suspending(run.run())
         except (AuthorError, NotAhead):
             return None
         return result
@@ -62,15 +74,15 @@ class LookAhead:
     def release(self, hosts: Iterable[str]) -> None:
         """Forget hosts that have no play left."""
         for host in hosts:
-            self._stretches.pop(host, None)
+            self._by_host.pop(host, None)
 
     def cancel(self) -> None:
-        """Stop everything that is ahead of its turn."""
-        for stretch in self._stretches.values():
-            stretch.end()
+        """Cancel all tasks that were started early."""
+        for look_ahead in self._by_host.values():
+            look_ahead.end()
 
-    def _computes(self, task: Task) -> bool:
-        only_computes = self._computing.get(task)
-        if only_computes is None:
-            only_computes = self._computing[task] = may_be_done_at_once(task, self._context.settings)
-        return only_computes
+    def _is_synchronous(self, task: Task) -> bool:
+        is_synchronous = self._is_synchronous_cache.get(task)
+        if is_synchronous is None:
+            is_synchronous = self._is_synchronous_cache[task] = may_run_synchronously(task, self._context.settings)
+        return is_synchronous

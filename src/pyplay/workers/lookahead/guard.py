@@ -1,4 +1,8 @@
-"""Guard against early reads. A forbidden read raises `NotAhead`, and the task or item runs again in its turn."""
+"""Stop a task or loop item that is evaluated early from reading values that earlier ones may still change.
+
+A context variable marks the code that is running *ahead*, that is, before the previous task or item has finished. A
+forbidden read in such code raises `NotAhead`. The task or item is then discarded, and evaluated again in its turn.
+"""
 
 from __future__ import annotations
 
@@ -16,15 +20,18 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 T = TypeVar("T")
-LAG = 50_000_000
+TIMESTAMP_LAG_NS = 50_000_000
 """Nanoseconds by which a file's timestamp may lag behind the clock."""
 
-_ITEM, _TASK = 1, 2  # what is evaluated ahead of its turn
+_ITEM, _TASK = 1, 2  # the values of `_AHEAD` besides 0, which means that nothing is running ahead
 _AHEAD: ContextVar[int] = ContextVar("ahead", default=0)
 
 
 class NotAhead(BaseException):
-    """The item cannot be evaluated before its turn. Not an Exception: no template may swallow it."""
+    """The task or item cannot be evaluated before its turn.
+
+    This is a BaseException so that error handling in templates and plugins does not swallow it.
+    """
 
 
 def refuse_ahead() -> None:
@@ -36,23 +43,23 @@ def refuse_ahead() -> None:
 def refuse_outside(what: str) -> None:
     """Raise NotAhead if the external state `what` may change before the current task or item has its turn.
 
-    Other tasks may change the disk (`marks.DISK`), and the clock advances between items.
+    A task that runs ahead may read neither the disk (`marks.DISK`) nor the clock. A loop item may read the disk.
     """
     ahead = _AHEAD.get()
     if ahead == _TASK or (ahead and what == CLOCK):
         raise NotAhead
 
 
-def stamp(path: str, began: int) -> list[object]:
-    """Return the stamp of a local file used by a call that is sent ahead.
+def file_stamp(path: str, began: int) -> list[object]:
+    """Return the path, ctime, size and inode of a local file that an early call uses, to detect later changes.
 
-    Raises NotAhead if the file is missing, or has changed since `began` (nanoseconds) and so may change again.
+    Raises NotAhead if the file is missing, or if it has changed since `began` (in nanoseconds) and so may change again.
     """
     try:
         status = os.stat(path)  # noqa: PTH116  # a plain string
     except OSError:
         raise NotAhead from None
-    if status.st_ctime_ns >= began - LAG:
+    if status.st_ctime_ns >= began - TIMESTAMP_LAG_NS:
         raise NotAhead
     return [path, status.st_ctime_ns, status.st_size, status.st_ino]
 
@@ -62,16 +69,13 @@ def is_ahead() -> bool:
     return bool(_AHEAD.get())
 
 
-def count_ahead(*, ahead: bool, item: bool = False) -> None:
-    """Mark whether the current asyncio task is `ahead` of its turn.
-
-    `item` says if it runs a loop item or a whole task.
-    """
+def set_ahead(*, ahead: bool, item: bool = False) -> None:
+    """Set whether the current asyncio task is running `ahead`. `item` is true for a loop item, false for a task."""
     _AHEAD.set((_ITEM if item else _TASK) if ahead else 0)
 
 
 @contextmanager
-def counted_ahead() -> Generator[None]:
+def running_ahead() -> Generator[None]:
     """Mark the enclosed code as running ahead of its turn."""
     before = _AHEAD.set(_TASK)
     try:
@@ -80,7 +84,7 @@ def counted_ahead() -> Generator[None]:
         _AHEAD.reset(before)
 
 
-def at_once(run: Coroutine[Any, Any, T]) -> T | None:
+def run_without_suspending(run: Coroutine[Any, Any, T]) -> T | None:
     """Return the result of the coroutine `run` if it never suspends; otherwise close it and return None."""
     try:
         run.send(None)
@@ -90,8 +94,11 @@ def at_once(run: Coroutine[Any, Any, T]) -> T | None:
     return None
 
 
-def watching(base: Templar, names: Container[str]) -> Templar:
-    """Return a copy of `base` that refuses early reads of `names`, which earlier tasks or items register."""
+def with_guarded_names(base: Templar, names: Container[str]) -> Templar:
+    """Return a copy of `base` that raises NotAhead if one of `names` is read early.
+
+    `names` are the variables that unfinished earlier tasks or items will set.
+    """
     return type(base)(
         base.environment,
         _WatchedScope(base.scope, names),

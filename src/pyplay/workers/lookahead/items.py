@@ -1,9 +1,11 @@
-"""Sending items of a loop ahead: the next item's call goes to the host before the last one's result is back.
+"""Send loop items ahead: an item's call goes to the host before the previous item's result is back.
 
-This saves one round trip per item. The host still runs the items in order (in a Runner *lane*), and results are
-processed in order, so the change is not observable. It applies only if an item cannot depend on an earlier result. That
-is checked twice: statically (`rules`), and during evaluation, which raises `NotAhead` as soon as the item reads the
-registered variable, calls a lookup, or has a different destination. That item and all later ones then run in turn.
+This saves one round trip per item. The calls form a *lane*, which the host runs in order (see `lanes`). Results are
+also processed in order, so the user cannot observe a difference.
+
+An item is sent ahead only if it cannot depend on an earlier result. `rules` checks the task statically. In addition,
+evaluating the item raises `NotAhead` as soon as it reads the registered variable, calls a lookup, or has a different
+destination. That item and all later ones then run one by one.
 """
 
 from __future__ import annotations
@@ -15,7 +17,7 @@ from itertools import count
 from typing import TYPE_CHECKING, Any
 
 from pyplay.startup.dataclass import dataclass
-from pyplay.workers.lookahead.guard import NotAhead, is_ahead, watching
+from pyplay.workers.lookahead.guard import NotAhead, is_ahead, with_guarded_names
 from pyplay.workers.lookahead.lanes import ItemTurn, ItemTurns, Lane
 from pyplay.workers.lookahead.rules import WINDOW, may_send_items_ahead
 from pyplay.workers.task.item_run import ItemOutcome, LoopState
@@ -27,8 +29,8 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
     from pyplay.workers.task.loops import Loop
 
-MANY = 2
-"""Loops of more items than this are worth the trouble of sending ahead."""
+_SHORT_LOOP_SIZE = 2
+"""Items are sent ahead only in loops that have more items than this."""
 
 
 @dataclass(slots=True)
@@ -39,16 +41,19 @@ class _SentItem:
     running: asyncio.Task[ItemOutcome]
     turn: ItemTurn
     loop_state: LoopState
-    noticed: int = 0  # the number of earlier notices, about the loop itself, that are reported with this item
+    notice_count: int = 0  # how many of the loop's own warnings were handed to this item to report
 
     @property
-    def refused(self) -> bool:
+    def must_wait(self) -> bool:
         """Whether the item must wait for the earlier ones to finish."""
         return self.running.done() and not self.running.cancelled() and isinstance(self.running.exception(), NotAhead)
 
 
 class LoopGate(TaskGate):
-    """The gate of tasks whose turn has come: it sends their items ahead. `lanes` numbers all lanes of the worker."""
+    """The gate (see `task.gate`) for a task that runs in its turn. It sends the task's loop items ahead.
+
+    `lanes` generates the lane numbers for the whole worker.
+    """
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
@@ -56,50 +61,53 @@ class LoopGate(TaskGate):
 
     def items(self, run: TaskRun, loop: Loop) -> Outcomes:
         """Run the items of `loop`, ahead of their turn where that is allowed and worthwhile."""
-        if len(loop.items) > MANY and may_send_items_ahead(run.task, self._settings):
+        if len(loop.items) > _SHORT_LOOP_SIZE and may_send_items_ahead(run.task, self._settings):
             return items_ahead(run, loop, Lane(next(self.lanes), run.task))
         return super().items(run, loop)
 
 
 async def items_ahead(run: TaskRun, loop: Loop, turns: ItemTurns) -> Outcomes:
-    """Run the items of `loop`, as many as possible ahead of their turn. No outcome comes before the task is due."""
+    """Run the items of `loop`, sending as many as possible ahead.
+
+    If the task itself was started early, outcomes are held back until the engine has dispatched it.
+    """
     waiting = loop.variables()
-    for item_vars in waiting if turns.opens else ():
+    for item_vars in waiting if turns.opens_lane else ():
         turn = turns.item_turn()
         yield item_vars, await run.item(item_vars, turn).run()
         if turn.was_sent:
             break
-    for part in (_sent_ahead(run, waiting, turns), run.one_by_one(waiting)):
+    for part in (_run_ahead(run, waiting, turns), run.one_by_one(waiting)):
         async with aclosing(part) as outcomes:
             async for pair in outcomes:
-                await turns.due()
+                await turns.wait_due()
                 yield pair
 
 
-async def _sent_ahead(run: TaskRun, waiting: Iterator[dict[str, Any]], turns: ItemTurns) -> Outcomes:
-    """Run items ahead of their turn, stopping at the first that must wait. The rest stay in `waiting`."""
+async def _run_ahead(run: TaskRun, waiting: Iterator[dict[str, Any]], turns: ItemTurns) -> Outcomes:
+    """Run items early, up to the first that must wait for its turn. The remaining items stay in `waiting`."""
     sent: deque[_SentItem] = deque()
-    going = True
+    may_send_more = True
     try:
         while True:
-            going = going and await _fill(sent, run, waiting, turns)
+            may_send_more = may_send_more and await _fill_window(sent, run, waiting, turns)
             if not sent:
                 return
             first = sent.popleft()
             try:
                 outcome = await first.running
             except NotAhead:
-                going = False
-                turns.items_sent(whole=False)
-                await turns.due()
+                may_send_more = False
+                turns.items_sent(all_sent=False)
+                await turns.wait_due()
                 yield first.item_vars, await run.item(first.item_vars).run()
                 continue
-            del run.base.notices[: first.noticed]
+            del run.base.notices[: first.notice_count]
             run.loop_state.overlay.update(first.loop_state.overlay)
             run.loop_state.store.merge(first.loop_state.store.layers)
-            if outcome.result.get("unreachable") and going:
-                going = False
-                turns.items_sent(whole=False)
+            if outcome.result.get("unreachable") and may_send_more:
+                may_send_more = False
+                turns.items_sent(all_sent=False)
             yield first.item_vars, outcome
     finally:
         for item in sent:
@@ -107,18 +115,20 @@ async def _sent_ahead(run: TaskRun, waiting: Iterator[dict[str, Any]], turns: It
         await asyncio.gather(*(item.running for item in sent), return_exceptions=True)
 
 
-async def _fill(sent: deque[_SentItem], run: TaskRun, waiting: Iterator[dict[str, Any]], turns: ItemTurns) -> bool:
-    """Start items until the window is full. Returns whether more may follow."""
+async def _fill_window(
+    sent: deque[_SentItem], run: TaskRun, waiting: Iterator[dict[str, Any]], turns: ItemTurns
+) -> bool:
+    """Start items until `WINDOW` of them are in flight. Return whether more items may be sent ahead later."""
     while len(sent) < WINDOW:
         item_vars = next(waiting, None)
         if item_vars is None:
-            turns.items_sent(whole=True)
+            turns.items_sent(all_sent=True)
             return False
         sent.append(_start(run, turns.item_turn(), item_vars, first=not sent))
         for item in sent:
-            await item.turn.moved()
-        if sent[-1].refused:
-            turns.items_sent(whole=False)
+            await item.turn.wait_sent()
+        if sent[-1].must_wait:
+            turns.items_sent(all_sent=False)
             return False
     return True
 
@@ -128,18 +138,18 @@ def _start(run: TaskRun, turn: ItemTurn, item_vars: dict[str, Any], *, first: bo
     hidden = () if run.task.register is None else (str(run.task.register),)
     overlay = {name: value for name, value in run.loop_state.overlay.items() if name not in hidden}
     loop_state = LoopState(overlay, lost=run.loop_state.lost)
-    base = watching(run.base, hidden)
-    noticed = run.base.notices if first else []
-    base.notices.extend(noticed)
+    base = with_guarded_names(run.base, hidden)
+    loop_notices = run.base.notices if first else []
+    base.notices.extend(loop_notices)
     item = run.item(item_vars, turn, base=base, loop_state=loop_state)
 
     async def run_ahead() -> ItemOutcome:
         turn.begin()
         outcome = await item.run()
         if is_ahead() and (outcome.result.get("failed") or outcome.result.get("unreachable")):
-            raise NotAhead  # nothing was sent, but earlier results could change that
+            raise NotAhead  # it failed before its call was sent, and might succeed once the earlier results are in
         return outcome
 
     running = asyncio.get_running_loop().create_task(run_ahead())
     running.add_done_callback(turn.ended)
-    return _SentItem(item_vars, running, turn, loop_state, len(noticed))
+    return _SentItem(item_vars, running, turn, loop_state, len(loop_notices))

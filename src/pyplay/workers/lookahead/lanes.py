@@ -1,4 +1,9 @@
-"""Lanes: calls that are sent together and that the host runs one after another. Each call has a turn in its lane."""
+"""Lanes: module calls that are sent without waiting for each other, and that the host runs in order.
+
+A *turn* is the place of one task or loop item in a lane. It acts as the gate (see `task.gate`) of that task or item: it
+checks that the call may join the lane, sends it, and signals that the next call may follow. A task is *due* once the
+engine has dispatched it. This module has the lanes for loop items; `tasks` has those for whole tasks.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +16,7 @@ from pyplay.connection.kinds import LOCAL_KINDS
 from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.late_modules import late_modules
-from pyplay.workers.lookahead.guard import NotAhead, count_ahead, is_ahead, stamp
+from pyplay.workers.lookahead.guard import NotAhead, file_stamp, is_ahead, set_ahead
 from pyplay.workers.task.gate import Gate
 
 if TYPE_CHECKING:
@@ -29,7 +34,7 @@ with late_modules("pyplay.shipping.session"):
 
 
 class CallTurn(Gate, ABC):
-    """The gate of a task or an item whose call has a place in a lane; see `shipping.session.LanePlace`."""
+    """The base class of turns. `shipping.session.LanePlace` is the part of a turn that is sent to the host."""
 
     @property
     @abstractmethod
@@ -39,7 +44,7 @@ class CallTurn(Gate, ABC):
     @property
     @abstractmethod
     def group(self) -> int:
-        """The number of its task."""
+        """The number that identifies the call's task within the lane."""
 
     @property
     @abstractmethod
@@ -51,23 +56,23 @@ class CallTurn(Gate, ABC):
         """Raise NotAhead unless the call may join the earlier calls of its lane."""
 
     @abstractmethod
-    def made_of(self, path: str) -> None:
+    def stamp_file(self, path: str) -> None:
         """Record the stamp of a local file. Raises NotAhead if it changed recently."""
 
     @abstractmethod
-    def goes(self, way: RunnerSession) -> bool:
-        """Whether the call may go to the Runner `way`, which must be the one that got the earlier calls."""
+    def may_send_to(self, session: RunnerSession) -> bool:
+        """Whether the call may be sent to `session`. An early call must use the same Runner as the calls before it."""
 
     @abstractmethod
     def sent(self) -> None:
         """Allow the next call of the lane to be sent."""
 
     @abstractmethod
-    def withdrawn(self) -> None:
-        """Make the next call wait: this one must be sent again, to another Runner."""
+    def mark_withdrawn(self) -> None:
+        """Hold back the next call, because this call must be sent again to another Runner."""
 
     @abstractmethod
-    async def due(self) -> None:
+    async def wait_due(self) -> None:
         """Wait until the engine has dispatched the task."""
 
     def withhold_secrets(self, call: ModuleCall) -> None:
@@ -77,43 +82,49 @@ class CallTurn(Gate, ABC):
         """Raise NotAhead unless the call may join the earlier calls of its lane."""
         self.admit(module, destination)
         if "_source" in args:
-            self.made_of(str(args["_source"]))
+            self.stamp_file(str(args["_source"]))
 
     async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
-        """Send the call in its lane, and keep its answer until it is due. Raises NotAhead if it was not started."""
+        """Send the call in its lane, and return its answer once the task is due.
+
+        Raises NotAhead if the host did not start the call.
+        """
         self.withhold_secrets(call)
         try:
             answer = await self._send(runner, call)
         except runner_session.CallHeld:
             raise NotAhead from None
         except (HostUnreachable, RunnerError):
-            await self.due()
+            await self.wait_due()
             raise
-        await self.due()
+        await self.wait_due()
         return answer
 
     async def _send(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
         place = runner_session.LanePlace(self.lane, self.group, self.follows)
         refusals = 0
-        while self.goes(way := await runner.session()):
+        while self.may_send_to(session := await runner.session()):
             try:
-                answer = way.send(call, place)
+                answer = session.send(call, place)
                 self.sent()
                 return await answer
             except runner_session.RunnerStale:
-                self.withdrawn()
+                self.mark_withdrawn()
                 if place.follows is not None:
                     break
                 refusals += 1
-                await runner.replace_stale(way, refusals)
+                await runner.replace_stale(session, refusals)
         raise NotAhead
 
 
 class ItemTurns(Protocol):
-    """Assigns turns to one loop's items. Implemented by a dedicated `Lane`, and by the turn of a task in a stretch."""
+    """Hands out the turns for the items of one loop.
+
+    `Lane` implements this for a loop with a lane of its own, and `TaskTurn` for a loop in a lane of tasks.
+    """
 
     @property
-    def opens(self) -> bool:
+    def opens_lane(self) -> bool:
         """Whether the first call must finish before others are sent."""
         ...
 
@@ -121,30 +132,31 @@ class ItemTurns(Protocol):
         """Return the turn for the loop's next item."""
         ...
 
-    def items_sent(self, *, whole: bool) -> None:
-        """Signal that sending has ended. If `whole`, all items were sent; otherwise one must wait until it is due.
+    def items_sent(self, *, all_sent: bool) -> None:
+        """Signal that no more items will be sent ahead.
 
+        `all_sent` is true if all items were sent, and false if an item has to wait for its turn.
         Raises NotAhead if the whole task should be restarted instead.
         """
         ...
 
-    async def due(self) -> None:
+    async def wait_due(self) -> None:
         """Wait until the engine has dispatched the task."""
         ...
 
 
 class Lane:
-    """The items of one loop on one host that were sent ahead. `number` tells the Runner which calls belong together."""
+    """The lane for the items of one loop on one host. `number` identifies the lane to the Runner."""
 
     def __init__(self, number: int, task: Task) -> None:
         self.number = number
         self._module = traits_of(task.resolved_action).ahead
         self._destination: Destination | None = None
-        self._way: RunnerSession | None = None
+        self._session: RunnerSession | None = None
         self.began = time.time_ns()
 
     @property
-    def opens(self) -> bool:
+    def opens_lane(self) -> bool:
         """Always true: the first call opens the connection and discovers the interpreter."""
         return True
 
@@ -152,83 +164,84 @@ class Lane:
         """Return the turn for the loop's next item."""
         return _LaneItem(self)
 
-    def items_sent(self, *, whole: bool) -> None:
+    def items_sent(self, *, all_sent: bool) -> None:
         """Do nothing: no task follows in this lane."""
 
-    async def due(self) -> None:
+    async def wait_due(self) -> None:
         """Return at once: the task has been dispatched."""
 
     def admit(self, module: BuiltModule, destination: Destination) -> None:
-        """Raise NotAhead unless the call runs one of our modules on the same remote destination as earlier calls."""
+        """Raise NotAhead unless an early call runs the task's built-in module on the lane's remote destination."""
         if self._destination is None:
             self._destination = destination
         if not is_ahead():
             return
-        near = destination.connection.kind in LOCAL_KINDS  # the next item may read files that this one changes
-        if near or not module.builtin or module.name != self._module or destination != self._destination:
+        is_local = destination.connection.kind in LOCAL_KINDS  # the next item may read files that this one changes
+        if is_local or not module.builtin or module.name != self._module or destination != self._destination:
             raise NotAhead
 
-    def goes(self, way: RunnerSession, *, ahead: bool) -> bool:
-        """Whether a call may go to the Runner `way`. If `ahead`, it must be the one that got the earlier calls."""
+    def may_send_to(self, session: RunnerSession, *, ahead: bool) -> bool:
+        """Whether a call may be sent to `session`. If `ahead`, that must be the Runner that got the earlier calls."""
         if not ahead:
-            self._way = way
-        return self._way is way
+            self._session = session
+        return self._session is session
 
 
 class ItemTurn(CallTurn):
-    """One item's turn in a lane that `began` at that time (ns)."""
+    """One item's turn in a lane. `began` is the time at which the lane was created, in nanoseconds."""
 
     def __init__(self, began: int) -> None:
         self._began = began
-        self._stamps: list[list[object]] | None = None  # of local files, if it is sent ahead
+        # the stamps of the local files that the call uses; None unless it is sent ahead
+        self._stamps: list[list[object]] | None = None
         self.was_sent = False
-        self._moved = asyncio.Event()
+        self._sent_or_ended = asyncio.Event()
 
     @property
     def follows(self) -> list[list[object]] | None:
         """The stamps of the local files that the call uses, or None if it is not sent ahead."""
         return self._stamps
 
-    def made_of(self, path: str) -> None:
+    def stamp_file(self, path: str) -> None:
         """Record the stamp of a local file. Raises NotAhead if it changed recently."""
         if self._stamps is not None:
-            self._stamps.append(stamp(path, self._began))
+            self._stamps.append(file_stamp(path, self._began))
 
     def begin(self) -> None:
         """Mark the current asyncio task as ahead of its turn until its call is sent."""
         self._stamps = []
-        count_ahead(ahead=True, item=True)
+        set_ahead(ahead=True, item=True)
 
     def sent(self) -> None:
         """Allow the next item to be sent."""
         self.was_sent = True
-        count_ahead(ahead=False)
-        self._moved.set()
+        set_ahead(ahead=False)
+        self._sent_or_ended.set()
 
-    def withdrawn(self) -> None:
+    def mark_withdrawn(self) -> None:
         """Make the next item wait until this one is sent again."""
-        self._moved.clear()
+        self._sent_or_ended.clear()
 
-    async def moved(self) -> None:
-        """Wait until the call is sent, or will not be."""
-        await self._moved.wait()
+    async def wait_sent(self) -> None:
+        """Wait until the call has been sent, or the item has finished without sending one."""
+        await self._sent_or_ended.wait()
 
     def ended(self, _task: asyncio.Task[Any]) -> None:
         """Signal that the item has finished, with or without a call."""
-        self._moved.set()
+        self._sent_or_ended.set()
 
 
 class _LaneItem(ItemTurn):
     """The turn of one item in its loop's dedicated lane."""
 
-    def __init__(self, of: Lane) -> None:
-        super().__init__(of.began)
-        self._of = of
+    def __init__(self, lane: Lane) -> None:
+        super().__init__(lane.began)
+        self._lane = lane
 
     @property
     def lane(self) -> int:
         """The lane number, or 0 for the first item, whose calls may run concurrently while the others wait."""
-        return 0 if self.follows is None else self._of.number
+        return 0 if self.follows is None else self._lane.number
 
     @property
     def group(self) -> int:
@@ -237,11 +250,11 @@ class _LaneItem(ItemTurn):
 
     def admit(self, module: BuiltModule, destination: Destination) -> None:
         """Raise NotAhead unless the call may join the earlier calls of its lane."""
-        self._of.admit(module, destination)
+        self._lane.admit(module, destination)
 
-    def goes(self, way: RunnerSession) -> bool:
-        """Whether the call may go to the Runner `way`."""
-        return self._of.goes(way, ahead=self.follows is not None)
+    def may_send_to(self, session: RunnerSession) -> bool:
+        """Whether the call may be sent to `session`."""
+        return self._lane.may_send_to(session, ahead=self.follows is not None)
 
-    async def due(self) -> None:
+    async def wait_due(self) -> None:
         """Return at once: the task has been dispatched."""

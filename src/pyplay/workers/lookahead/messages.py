@@ -8,10 +8,10 @@ from pyplay.workers.contract.messages import Round, TaskResult
 
 @dataclass(frozen=True, slots=True)
 class RoundAhead(Round):
-    """A round that also names the tasks that its hosts will get next, as long as each succeeds.
+    """A round that also lists, in `ahead`, the ids of the tasks that its hosts will run next if each succeeds.
 
-    The worker looks past a task in `skip_only` only if its conditions skip it. `skip_only` may include `task_id`
-    itself. An executor that treats this message as a plain `Round` loses only time.
+    The tasks in `skip_only` are never sent early, and the worker continues past one only if its `when` is false.
+    `skip_only` may include `task_id` itself. Treating this message as a plain `Round` is correct, only slower.
     """
 
     ahead: tuple[int, ...] = ()
@@ -19,7 +19,7 @@ class RoundAhead(Round):
 
 
 @dataclass(frozen=True, slots=True)
-class Foretold:
+class EarlyResults:
     """Worker to controller, in the same frame as a result: the results of the round's upcoming tasks.
 
     They answer rounds that the engine has not dispatched yet, so those rounds need not be sent to the worker.

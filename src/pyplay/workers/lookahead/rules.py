@@ -1,4 +1,8 @@
-"""Static rules for which items and tasks may be sent ahead of their turn."""
+"""Static rules for which tasks and loop items may be evaluated before the previous one has finished.
+
+They depend only on the task's action and keywords, so both the controller and the workers use them. A task *only
+computes* if its action needs no host, as with `set_fact` or `debug`.
+"""
 
 from __future__ import annotations
 
@@ -20,14 +24,14 @@ if TYPE_CHECKING:
 WINDOW = 16
 """The maximum number of items or tasks in flight: enough for a 20 ms round trip, without buffering much content."""
 
-FORESIGHT = 64
-"""The number of upcoming tasks that a worker examines. Results that it can compute at once are sent together."""
+MAX_UPCOMING_TASKS = 64
+"""The maximum number of upcoming tasks that a worker is told about, in order to compute their results early."""
 
 SECRET_OPTIONS = frozenset({"password", "proxy_password", "ssh_key_passphrase", "url_password"})
 """The `no_log` options of built-in modules."""
 
-_LIMITING = tuple(row for row in TASK_FIELDS if not row.allows >= AHEAD)
-_values = attrgetter(*(row.field for row in _LIMITING))
+_RESTRICTING_KEYWORDS = tuple(row for row in TASK_FIELDS if not row.allows >= AHEAD)
+_restricting_values = attrgetter(*(row.field for row in _RESTRICTING_KEYWORDS))
 
 
 def may_send_items_ahead(task: Task, settings: Settings) -> bool:
@@ -35,19 +39,19 @@ def may_send_items_ahead(task: Task, settings: Settings) -> bool:
     return bool(traits_of(task.resolved_action).ahead) and not settings.task_timeout and _allows(task, "items_ahead")
 
 
-def computes(task: Task) -> bool:
-    """Whether the result of `task` is known as soon as it is evaluated."""
+def only_computes(task: Task) -> bool:
+    """Whether the action of `task` needs no host, so that its result is known as soon as it is evaluated."""
     return traits_of(task.resolved_action).computes
 
 
-def may_be_foreseen(task: Task) -> bool:
+def may_have_early_result(task: Task) -> bool:
     """Whether the result of `task` may be known ahead of its turn: its conditions skip it, or it only computes."""
-    return bool(task.when) or computes(task)
+    return bool(task.when) or only_computes(task)
 
 
-def may_be_done_at_once(task: Task, settings: Settings) -> bool:
-    """Whether `task` only computes, once, and waits for nothing but lookups."""
-    return computes(task) and not has_loop(task) and not settings.task_timeout and _allows(task, "items_ahead")
+def may_run_synchronously(task: Task, settings: Settings) -> bool:
+    """Whether `task` can run synchronously: it only computes, has no loop, and only a lookup could make it wait."""
+    return only_computes(task) and not has_loop(task) and not settings.task_timeout and _allows(task, "items_ahead")
 
 
 def may_send_task_ahead(task: Task, settings: Settings) -> bool:
@@ -58,12 +62,12 @@ def may_send_task_ahead(task: Task, settings: Settings) -> bool:
 
 
 def may_be_skipped_ahead(task: Task) -> bool:
-    """Whether the conditions of `task` may be evaluated ahead of its turn, to see that they skip it."""
+    """Whether the `when` of `task` may be evaluated early, to find out whether the task is skipped."""
     return task.kind != TaskKind.META and not has_loop(task) and _allows(task, "skip_ahead")
 
 
 def holds_secret(task: Task, call: ModuleCall, templar: Templar) -> bool:
-    """Whether a call of `task` is under no_log, sets a password, or holds a secret that this worker has met."""
+    """Whether a call of `task` is under no_log, sets a password, or contains a secret known to this worker."""
     if task.no_log or not SECRET_OPTIONS.isdisjoint(task.args):
         return True
     if not (secrets := templar.environment.secrets):
@@ -78,7 +82,7 @@ def holds_secret(task: Task, call: ModuleCall, templar: Templar) -> bool:
 
 def _allows(task: Task, shortcut: Shortcut) -> bool:
     """Whether every keyword that `task` sets allows `shortcut`."""
-    for row, value in zip(_LIMITING, _values(task), strict=True):
+    for row, value in zip(_RESTRICTING_KEYWORDS, _restricting_values(task), strict=True):
         if value is not None and value != () and shortcut not in row.allows and not row.harmless(value):
             return False
     return (task.register is None or isinstance(task.register, str)) and not reads_own_result(task)

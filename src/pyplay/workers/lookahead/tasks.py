@@ -1,11 +1,15 @@
-"""Sending tasks ahead: the next tasks of a host go down its channel before the result of this one is back.
+"""Send tasks ahead: the calls of a host's next tasks are sent before the current task's result is back.
 
-The invariant: a task that is sent ahead has the same effects and result as it would have had otherwise.
-- The engine names only tasks that it will dispatch next if the earlier ones succeed (`engine.lookahead`).
-- Early evaluation reads nothing that may change: `NotAhead` is raised as soon as a task reads a name that an earlier
-  one registers, `hostvars`, all variables, a lookup, or a local file that changed since the stretch began.
-- The Runner starts a call only after the earlier calls of its lane succeed; otherwise it rejects it (`CallHeld`).
-- Evaluation after the answer waits until the engine has dispatched the task, so it sees the usual values.
+The calls form a *lane*, which the Runner on the host runs in order (see `lanes`). The lane's first task, its *head*, is
+one that the engine has already dispatched. A task that is sent ahead has the same effects and result as it would have
+had otherwise, for these reasons:
+
+- The engine lists only tasks that it will dispatch next if the earlier ones succeed (`engine.lookahead`).
+- Early evaluation reads nothing that may change. `NotAhead` is raised as soon as a task reads a name that an earlier
+  task registers, `hostvars`, all variables, a lookup, or a local file that changed since the lane began.
+- The Runner starts a call only after the earlier calls of its lane succeed. Otherwise it rejects it (`CallHeld`).
+- The host's answer is processed only after the engine has dispatched the task, so `changed_when` and the like see the
+  usual values.
 
 A task that could not be sent ahead, or failed before its call was sent, is discarded and runs again in its turn.
 """
@@ -27,10 +31,18 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.messages import TaskResult
-from pyplay.workers.lookahead.guard import NotAhead, at_once, count_ahead, counted_ahead, is_ahead, stamp, watching
+from pyplay.workers.lookahead.guard import (
+    NotAhead,
+    file_stamp,
+    is_ahead,
+    run_without_suspending,
+    running_ahead,
+    set_ahead,
+    with_guarded_names,
+)
 from pyplay.workers.lookahead.items import LoopGate, items_ahead
 from pyplay.workers.lookahead.lanes import CallTurn, ItemTurn
-from pyplay.workers.lookahead.rules import WINDOW, computes, holds_secret, may_be_foreseen
+from pyplay.workers.lookahead.rules import WINDOW, holds_secret, may_have_early_result, only_computes
 from pyplay.workers.task.task_run import PLAIN, Outcomes, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
@@ -44,11 +56,11 @@ if TYPE_CHECKING:
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.loops import Loop
 
-UNSURE = frozenset({"hostvars", "ansible_play_hosts", "ansible_play_batch", "play_hosts", "groups"})
-"""Variables that other hosts change meanwhile: by setting values, failing, or joining groups."""
+_VOLATILE_VARIABLES = frozenset({"hostvars", "ansible_play_hosts", "ansible_play_batch", "play_hosts", "groups"})
+"""Variables that must not be read early, because other hosts can change them at any time."""
 
 DISCOVERED = "discovered_interpreter_python"
-SHOW_DISCOVERED = frozenset({"ansible_facts", DISCOVERED, f"ansible_{DISCOVERED}"})
+_INTERPRETER_VARIABLES = frozenset({"ansible_facts", DISCOVERED, f"ansible_{DISCOVERED}"})
 """Variables that expose the discovered interpreter, a fact that the first task sets."""
 
 COMPUTE_SECONDS = 0.1
@@ -61,37 +73,41 @@ class TaskLane:
     def __init__(self, number: int) -> None:
         self.number = number
         self.open = True  # whether more may be sent
-        self.near = False  # whether the host is this machine: nothing to be gained
+        self.is_local = False  # whether the host is this machine, where sending ahead saves nothing
         self.destination: Destination | None = None
-        self.way: RunnerSession | None = None  # the Runner that the head used
+        self.session: RunnerSession | None = None  # the Runner that the head used
         self.began = time.time_ns()
-        self.names = set(UNSURE)  # the variables that the next task must not read early
+        self.names = set(_VOLATILE_VARIABLES)  # the variables that the next task must not read early
 
     def open_to(self, destination: Destination, *, fits: bool) -> None:
         """Record the head's destination. Other calls follow only if the head `fits` a lane and is not local."""
-        self.destination, self.near = destination, destination.connection.kind in LOCAL_KINDS
-        self.open = self.open and fits and not self.near
+        self.destination, self.is_local = destination, destination.connection.kind in LOCAL_KINDS
+        self.open = self.open and fits and not self.is_local
 
-    def go_by(self, way: RunnerSession, *, discovers: bool) -> None:
-        """Record the head's Runner. If the head `discovers` the host's Python, later tasks must not read that early."""
-        self.way = way
+    def set_session(self, session: RunnerSession, *, discovers: bool) -> None:
+        """Record the Runner that the head uses.
+
+        `discovers` means that the head will set the fact for the discovered interpreter, so that later tasks must not
+        read facts early.
+        """
+        self.session = session
         if discovers:
-            self.names |= SHOW_DISCOVERED
+            self.names |= _INTERPRETER_VARIABLES
 
     def close(self) -> None:
         """Stop sending calls in this lane."""
         self.open = False
 
-    def takes(self, way: RunnerSession) -> bool:
-        """Whether an early call may go to the Runner `way`."""
-        return self.open and self.way is way
+    def accepts(self, session: RunnerSession) -> bool:
+        """Whether an early call may be sent to `session`."""
+        return self.open and self.session is session
 
-    def take(self, task: Task) -> None:
+    def guard_register(self, task: Task) -> None:
         """Guard the variable that `task` registers against early reads by later tasks."""
         if task.register is not None:
             self.names.add(str(task.register))
 
-    def take_values(self, result: TaskResult) -> bool:
+    def guard_set_variables(self, result: TaskResult) -> bool:
         """Guard the variables that `result` sets against early reads; return False if they cannot be tracked."""
         if result.store.keys() - {"set_facts"}:
             return False
@@ -101,22 +117,22 @@ class TaskLane:
 
 
 class TaskTurn(CallTurn, TaskGate):
-    """One task's turn in a lane, `ahead` or as its head. Implements `ItemTurns`."""
+    """One task's turn in a lane. `ahead` is false for the lane's head. Also implements `ItemTurns` for its loop."""
 
     def __init__(
-        self, of: TaskLane, task: Task, *, ahead: bool, on_sent: Callable[[TaskTurn], None] | None = None
+        self, task_lane: TaskLane, task: Task, *, ahead: bool, on_sent: Callable[[TaskTurn], None] | None = None
     ) -> None:
-        self.of, self._task, self._ahead = of, task, ahead
+        self.task_lane, self._task, self._ahead = task_lane, task, ahead
         self.was_sent = self.item_was_sent = False
         self._on_sent = on_sent
         self._templar: Templar | None = None
         self._stamps: list[list[object]] = []
-        self._names = frozenset(of.names)
-        of.take(task)
+        self._names = frozenset(task_lane.names)
+        task_lane.guard_register(task)
 
     @cached_property
-    def _moved(self) -> asyncio.Event:
-        """Set when the call is sent, or will not be. Created lazily, because most tasks are foretold."""
+    def _sent_or_ended(self) -> asyncio.Event:
+        """Set once the call has been sent, or never will be. Created lazily, because most tasks send no call."""
         return asyncio.Event()
 
     @cached_property
@@ -127,7 +143,7 @@ class TaskTurn(CallTurn, TaskGate):
     @property
     def lane(self) -> int:
         """The lane number, or 0 if nothing follows, so that the task's calls can run concurrently."""
-        return self.of.number if self.of.open else 0
+        return self.task_lane.number if self.task_lane.open else 0
 
     @property
     def follows(self) -> list[list[object]] | None:
@@ -140,7 +156,7 @@ class TaskTurn(CallTurn, TaskGate):
         return self._task.id
 
     @property
-    def opens(self) -> bool:
+    def opens_lane(self) -> bool:
         """Whether this is the head, whose first call opens the lane."""
         return not self._ahead
 
@@ -156,102 +172,104 @@ class TaskTurn(CallTurn, TaskGate):
         """Record that an item was sent."""
         self.item_was_sent = True
 
-    def items_sent(self, *, whole: bool) -> None:
+    def items_sent(self, *, all_sent: bool) -> None:
         """Allow the next task once all items are sent; close the lane if an item has to wait.
 
         Raises NotAhead if no item was sent, so that the task can send its items later as a head.
         """
-        if whole:
+        if all_sent:
             self.sent()
             return
-        self.of.close()
-        if self.waits and not self.item_was_sent:
+        self.task_lane.close()
+        if self.is_waiting and not self.item_was_sent:
             raise NotAhead
 
     @property
-    def waits(self) -> bool:
+    def is_waiting(self) -> bool:
         """Whether the engine has not dispatched the task yet."""
         return self._ahead and not self._due.is_set()
 
     def admit(self, module: BuiltModule, destination: Destination) -> None:
         """Open the lane with the head's first call; raise NotAhead for a later call that does not fit the lane."""
-        self.admit_call(module, destination, opens=not self._ahead, again=self.was_sent)
+        self.admit_call(module, destination, opens_lane=not self._ahead, again=self.was_sent)
 
-    def admit_call(self, module: BuiltModule, destination: Destination, *, opens: bool, again: bool) -> None:
-        """Open the lane if the call `opens` it; otherwise raise NotAhead if the call does not fit the lane.
+    def admit_call(self, module: BuiltModule, destination: Destination, *, opens_lane: bool, again: bool) -> None:
+        """Open the lane if the call `opens_lane` it; otherwise raise NotAhead if the call does not fit the lane.
 
         `again` means that the call's task or item has sent a call before.
         """
-        lane = self.of
+        lane = self.task_lane
         fits = module.builtin and module.name == traits_of(self._task.resolved_action).ahead and not again
-        if opens:
+        if opens_lane:
             lane.open_to(destination, fits=fits)
         elif not (fits and lane.open and destination == lane.destination):
             raise NotAhead
 
     def withhold_secrets(self, call: ModuleCall) -> None:
         """Raise NotAhead if `call` holds a secret, and an earlier task may still fail."""
-        if self._ahead and self._templar and holds_secret(self._task, call, self._templar) and self.waits:
+        if self._ahead and self._templar and holds_secret(self._task, call, self._templar) and self.is_waiting:
             raise NotAhead
 
-    def made_of(self, path: str) -> None:
+    def stamp_file(self, path: str) -> None:
         """Record the stamp of a local file. Raises NotAhead if it changed recently."""
         if self._ahead:
-            self._stamps.append(stamp(path, self.of.began))
+            self._stamps.append(file_stamp(path, self.task_lane.began))
 
     def view(self, templar: Templar) -> Templar:
         """Return `templar`, guarded against reading values that may depend on earlier tasks."""
         self._templar = templar
-        return watching(templar, self._names) if self._ahead else templar
+        return with_guarded_names(templar, self._names) if self._ahead else templar
 
-    def goes(self, way: RunnerSession) -> bool:
-        """Whether the call may go to the Runner `way`: it must follow the head's call to the same Runner."""
+    def may_send_to(self, session: RunnerSession) -> bool:
+        """Whether the call may be sent to `session`. An early call must use the same Runner as the head."""
         if not self._ahead:
-            self.of.go_by(way, discovers=way.interpreter.discovered and not self._knows_interpreter())
+            self.task_lane.set_session(
+                session, discovers=session.interpreter.discovered and not self._has_interpreter_fact()
+            )
             return True
-        return self.of.takes(way)
+        return self.task_lane.accepts(session)
 
-    def _knows_interpreter(self) -> bool:
+    def _has_interpreter_fact(self) -> bool:
         facts = self._templar.scope.get("ansible_facts") if self._templar is not None else None
         return isinstance(facts, Mapping) and DISCOVERED in facts
 
     def sent(self) -> None:
         """Allow the next task to be sent."""
         again, self.was_sent = self.was_sent, True
-        count_ahead(ahead=False)
+        set_ahead(ahead=False)
         self.ended()
         if not again and self._on_sent is not None:
             self._on_sent(self)
 
-    def withdrawn(self) -> None:
+    def mark_withdrawn(self) -> None:
         """Close the lane, because the Runner was replaced."""
-        self.of.close()
+        self.task_lane.close()
 
     def ended(self) -> None:
         """Signal that nothing more will be sent for the task."""
-        self._moved.set()
+        self._sent_or_ended.set()
 
-    async def moved(self) -> None:
-        """Wait until the call is sent, or will not be."""
-        await self._moved.wait()
+    async def wait_sent(self) -> None:
+        """Wait until the call has been sent, or the task has finished without sending one."""
+        await self._sent_or_ended.wait()
 
-    def come(self) -> None:
+    def mark_due(self) -> None:
         """Signal that the engine has dispatched the task."""
         self._due.set()
 
-    async def due(self) -> None:
+    async def wait_due(self) -> None:
         """Wait until the engine has dispatched the task; after that it no longer counts as ahead."""
         if self._ahead:
             await self._due.wait()
-            count_ahead(ahead=False)
+            set_ahead(ahead=False)
 
 
 class TaskItemTurn(ItemTurn):
-    """The turn of one item of a task in a stretch: in the stretch's lane, among the calls of its task."""
+    """The turn of one loop item whose task is in a lane of tasks. The item's call goes into that same lane."""
 
-    def __init__(self, of: TaskTurn) -> None:
-        super().__init__(of.of.began)
-        self._turn = of
+    def __init__(self, turn: TaskTurn) -> None:
+        super().__init__(turn.task_lane.began)
+        self._turn = turn
 
     @property
     def lane(self) -> int:
@@ -260,8 +278,8 @@ class TaskItemTurn(ItemTurn):
 
     def admit(self, module: BuiltModule, destination: Destination) -> None:
         """Open the lane with the head's first call; raise NotAhead for a later call that does not fit the lane."""
-        opens = self._turn.opens and not is_ahead()
-        self._turn.admit_call(module, destination, opens=opens, again=self.was_sent)
+        opens_lane = self._turn.opens_lane and not is_ahead()
+        self._turn.admit_call(module, destination, opens_lane=opens_lane, again=self.was_sent)
 
     def withhold_secrets(self, call: ModuleCall) -> None:
         """Raise NotAhead if `call` holds a secret, and an earlier task may still fail."""
@@ -269,12 +287,12 @@ class TaskItemTurn(ItemTurn):
 
     @property
     def group(self) -> int:
-        """The number of its task."""
+        """The id of the item's task."""
         return self._turn.group
 
-    def goes(self, way: RunnerSession) -> bool:
-        """Whether the call may go to the Runner `way`."""
-        return self._turn.goes(way) if self.follows is None else self._turn.of.takes(way)
+    def may_send_to(self, session: RunnerSession) -> bool:
+        """Whether the call may be sent to `session`."""
+        return self._turn.may_send_to(session) if self.follows is None else self._turn.task_lane.accepts(session)
 
     def view(self, templar: Templar) -> Templar:
         """Return `templar`, guarded against reading values that may depend on earlier tasks."""
@@ -283,30 +301,30 @@ class TaskItemTurn(ItemTurn):
     def begin(self) -> None:
         """Mark the current asyncio task as ahead of its turn until its call is sent."""
         super().begin()
-        count_ahead(ahead=True, item=not self._turn.waits)
+        set_ahead(ahead=True, item=not self._turn.is_waiting)
 
     def sent(self) -> None:
         """Allow the next item to be sent."""
         self._turn.item_sent()
         super().sent()
 
-    async def due(self) -> None:
+    async def wait_due(self) -> None:
         """Wait until the engine has dispatched the task."""
-        await self._turn.due()
+        await self._turn.wait_due()
 
 
 @dataclass(slots=True)
 class _SentTask:
-    """A task started ahead of its turn. `foretold` is its result, if it has already finished."""
+    """A task started ahead of its turn. `early_result` is its result, if it has already finished."""
 
     task: Task
     turn: TaskTurn
     running: asyncio.Task[TaskResult] | None = None
-    foretold: TaskResult | None = None
+    early_result: TaskResult | None = None
 
 
 class TaskLookAhead:
-    """The tasks of one host that are under way: the one whose turn it is, and those ahead of theirs."""
+    """The running tasks of one host: the task that the engine has dispatched, and those that were started early."""
 
     def __init__(
         self, context: TaskContext, host: str, loops: LoopGate, mode: RunMode = PLAIN, budget: float = COMPUTE_SECONDS
@@ -314,68 +332,69 @@ class TaskLookAhead:
         self._budget = budget  # seconds that computing ahead may delay a result
         self._context, self._host, self._loops, self._mode = context, host, loops, mode
         self._lane = TaskLane(0)
-        self._flying: deque[_SentTask] = deque()
-        self._coming: deque[Task] = deque()
+        self._started: deque[_SentTask] = deque()
+        self._not_started: deque[Task] = deque()
         self._skip_only: Collection[int] = ()
         self._launcher: asyncio.Task[None] | None = None
-        self._spent = 0.0  # seconds spent computing ahead since the last result was returned
+        self._seconds_spent = 0.0  # seconds spent computing ahead since the last result was returned
 
     async def run(self, task: Task, ahead: Sequence[Task], skip_only: Collection[int] = ()) -> list[TaskResult]:
         """Return the result of the dispatched `task`, followed by any results already known for later tasks.
 
         `ahead` lists the tasks that come next, assuming that all succeed and that those in `skip_only` (by id) are
-        skipped. Returned results are not kept here.
+        skipped. The controller keeps the returned early results, and does not send those tasks to the worker.
         """
         self._skip_only = skip_only
         began = time.monotonic()
-        result = await self._adopted(task, ahead)
+        result = await self._resume_started(task, ahead)
         if result is None:
-            result = await self._as_head(task, ahead)
+            result = await self._run_as_head(task, ahead)
         if result.failed or result.unreachable:
             self.end()
             return [result]
         results = [result]
-        while self._flying and (foretold := self._flying[0].foretold) is not None:
-            self._flying.popleft()
-            results.append(foretold)
-        if not self._flying and (result.skipped or task.id not in skip_only):
-            if result.skipped or computes(task):  # other tasks spend time waiting, during which other hosts compute
-                self._spent += time.monotonic() - began
-            results += self._foresee(task, results, ahead)
-        self._spent = 0.0
+        while self._started and (early_result := self._started[0].early_result) is not None:
+            self._started.popleft()
+            results.append(early_result)
+        if not self._started and (result.skipped or task.id not in skip_only):
+            # Only these count against the budget. Other tasks mostly wait for their host, which delays nobody.
+            if result.skipped or only_computes(task):
+                self._seconds_spent += time.monotonic() - began
+            results += self._compute_early_results(task, results, ahead)
+        self._seconds_spent = 0.0
         return results
 
     def end(self) -> None:
         """Discard all work that is ahead of its turn."""
-        self._spent = 0.0
+        self._seconds_spent = 0.0
         self._lane.close()
-        self._coming.clear()
-        for one in self._flying:
-            if one.running is not None:
-                one.running.cancel()
-        self._flying.clear()
+        self._not_started.clear()
+        for sent_task in self._started:
+            if sent_task.running is not None:
+                sent_task.running.cancel()
+        self._started.clear()
         if self._launcher is not None:
             self._launcher.cancel()
             self._launcher = None
 
-    async def _adopted(self, task: Task, ahead: Sequence[Task]) -> TaskResult | None:
-        """Return the result of `task` if it went ahead, else None."""
-        if not self._flying or self._flying[0].task is not task:
+    async def _resume_started(self, task: Task, ahead: Sequence[Task]) -> TaskResult | None:
+        """If `task` was started early, wait for it and return its result. Return None if it must be run now."""
+        if not self._started or self._started[0].task is not task:
             return None
-        first = self._flying.popleft()
-        last = self._flying[-1].turn if self._flying else first.turn
+        first = self._started.popleft()
+        last = self._started[-1].turn if self._started else first.turn
         self._launch(last, ahead)
-        first.turn.come()
+        first.turn.mark_due()
         if first.running is None:
-            return first.foretold
+            return first.early_result
         try:
             return await first.running
         except NotAhead:
             return None
 
-    async def _as_head(self, task: Task, ahead: Sequence[Task]) -> TaskResult:
+    async def _run_as_head(self, task: Task, ahead: Sequence[Task]) -> TaskResult:
         self.end()
-        if not ahead or self._lane.near or task.id in self._skip_only:
+        if not ahead or self._lane.is_local or task.id in self._skip_only:
             return await self._mode.task_run(self._context, task, self._host, self._loops).run()
         self._lane = TaskLane(next(self._loops.lanes))
         turn = TaskTurn(self._lane, task, ahead=False, on_sent=lambda head: self._launch(head, ahead))
@@ -387,38 +406,38 @@ class TaskLookAhead:
 
     def _launch(self, last: TaskTurn, ahead: Sequence[Task]) -> None:
         """Start the tasks of `ahead` that are not running yet, after `last`."""
-        known = len(self._flying)
-        fits = all(one.task is task for one, task in zip(self._flying, ahead, strict=False))
-        self._coming = deque(ahead[known:WINDOW] if fits else ())
-        if self._coming and self._lane.open and (self._launcher is None or self._launcher.done()):
+        started_count = len(self._started)
+        fits = all(sent_task.task is task for sent_task, task in zip(self._started, ahead, strict=False))
+        self._not_started = deque(ahead[started_count:WINDOW] if fits else ())
+        if self._not_started and self._lane.open and (self._launcher is None or self._launcher.done()):
             self._launcher = asyncio.get_running_loop().create_task(self._launch_all(self._lane, last))
 
     async def _launch_all(self, lane: TaskLane, last: TaskTurn) -> None:
-        count_ahead(ahead=True)
+        set_ahead(ahead=True)
         while True:
-            await last.moved()
-            if not lane.open or not self._coming or self._spent > self._budget:
+            await last.wait_sent()
+            if not lane.open or not self._not_started or self._seconds_spent > self._budget:
                 return
             began = time.monotonic()
-            task = self._coming.popleft()
+            task = self._not_started.popleft()
             last = TaskTurn(lane, task, ahead=True)
             try:
-                self._flying.append(self._begun(task, last))
+                self._started.append(self._start_early(task, last))
             except NotAhead:
                 lane.close()
-            self._spent += time.monotonic() - began
+            self._seconds_spent += time.monotonic() - began
 
-    def _begun(self, task: Task, turn: TaskTurn) -> _SentTask:
-        """Run a task ahead of its turn. Raises NotAhead if that is impossible, which also stops all later tasks."""
+    def _start_early(self, task: Task, turn: TaskTurn) -> _SentTask:
+        """Start a task early. Raises NotAhead if that is impossible, which also stops all later tasks."""
         run = self._run_of(task, turn)
-        foretold = self._foreseen(run, task, turn)
-        if foretold is not None:
+        early_result = self._early_result_of(run, task, turn)
+        if early_result is not None:
             turn.ended()
-            return _SentTask(task, turn, foretold=foretold)
-        if task.id in self._skip_only or computes(task):
+            return _SentTask(task, turn, early_result=early_result)
+        if task.id in self._skip_only or only_computes(task):
             raise NotAhead
-        running = asyncio.get_running_loop().create_task(self._fly(run, turn))
-        running.add_done_callback(_heard)
+        running = asyncio.get_running_loop().create_task(self._run_early(run, turn))
+        running.add_done_callback(_consume_exception)
         return _SentTask(task, turn, running)
 
     def _run_of(self, task: Task, turn: TaskTurn) -> TaskRun:
@@ -427,44 +446,47 @@ class TaskLookAhead:
         except AuthorError:  # one of the host's vars files cannot be read
             raise NotAhead from None
 
-    async def _fly(self, run: TaskRun, turn: TaskTurn) -> TaskResult:
-        """Run a task ahead of its turn. Raises NotAhead if that is impossible, which also stops all later tasks."""
+    async def _run_early(self, run: TaskRun, turn: TaskTurn) -> TaskResult:
+        """Run a started task to its end. Raises NotAhead, and closes the lane, if it has to run again in its turn."""
         try:
             result = await run.run()
         except NotAhead:
-            turn.of.close()
+            turn.task_lane.close()
             raise
         finally:
             turn.ended()
         if is_ahead() and (result.failed or result.unreachable):
-            turn.of.close()
+            turn.task_lane.close()
             raise NotAhead
         return result
 
-    def _foresee(self, task: Task, results: Sequence[TaskResult], ahead: Sequence[Task]) -> list[TaskResult]:
-        """Return early results for the tasks in `ahead`. They follow `results`, whose first entry is for `task`.
+    def _compute_early_results(
+        self, task: Task, results: Sequence[TaskResult], ahead: Sequence[Task]
+    ) -> list[TaskResult]:
+        """Compute early results for the tasks in `ahead` that `results` does not cover yet.
 
-        The controller is still waiting for those earlier results, so computing stops when the budget is spent.
+        `results` holds the result of `task`, followed by those of the first tasks in `ahead`. The controller is still
+        waiting for them, so computing stops when the time budget is spent.
         """
         lane = TaskLane(0)
-        foreseen: list[TaskResult] = []
-        for known, result in zip((task, *ahead), results, strict=False):
-            lane.take(known)
-            if not lane.take_values(result):
-                return foreseen
-        until = time.monotonic() + self._budget - self._spent
-        with counted_ahead(), suppress(NotAhead):
+        early_results: list[TaskResult] = []
+        for earlier, result in zip((task, *ahead), results, strict=False):
+            lane.guard_register(earlier)
+            if not lane.guard_set_variables(result):
+                return early_results
+        until = time.monotonic() + self._budget - self._seconds_spent
+        with running_ahead(), suppress(NotAhead):
             for following in ahead[len(results) - 1 :]:
-                if not may_be_foreseen(following) or time.monotonic() > until:
+                if not may_have_early_result(following) or time.monotonic() > until:
                     break
                 turn = TaskTurn(lane, following, ahead=True)
-                result = self._foreseen(self._run_of(following, turn), following, turn)
+                result = self._early_result_of(self._run_of(following, turn), following, turn)
                 if result is None:
                     break
-                foreseen.append(result)
-        return foreseen
+                early_results.append(result)
+        return early_results
 
-    def _foreseen(self, run: TaskRun, task: Task, turn: TaskTurn) -> TaskResult | None:
+    def _early_result_of(self, run: TaskRun, task: Task, turn: TaskTurn) -> TaskResult | None:
         """Return the early result of a task that is skipped or only computes; None for other tasks.
 
         Raises NotAhead if the task would fail or may depend on earlier tasks.
@@ -472,10 +494,10 @@ class TaskLookAhead:
         result = run.skipped()
         if result is not None:
             return result
-        if task.id in self._skip_only or not computes(task):
+        if task.id in self._skip_only or not only_computes(task):
             return None
-        result = at_once(run.run())
-        if result is None or result.failed or result.unreachable or not turn.of.take_values(result):
+        result = run_without_suspending(run.run())
+        if result is None or result.failed or result.unreachable or not turn.task_lane.guard_set_variables(result):
             raise NotAhead
         try:
             pickle.dumps(result.result)
@@ -484,7 +506,7 @@ class TaskLookAhead:
         return result
 
 
-def _heard(running: asyncio.Task[Any]) -> None:
+def _consume_exception(running: asyncio.Task[Any]) -> None:
     """Retrieve the exception of an asyncio task that may never be awaited."""
     if not running.cancelled():
         running.exception()

@@ -15,7 +15,7 @@ from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.plugins.containment import contain_errors
 from pyplay.templating.plugins.process import PluginProcess
 from pyplay.templating.task_bases.shell import ShellBase
-from pyplay.workers.hosts.option_words import OptionSources, first, text
+from pyplay.workers.hosts.option_sources import OptionSources, first, text
 from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
 from pyplay.workers.plugins.options import read_options
 
@@ -32,24 +32,24 @@ _COLORS = re.compile(rb"\x1b\[[0-9;]*m")
 
 
 def with_become_plugin(
-    become: BecomeOptions, plugin: PluginCode, words: OptionSources, threads: PluginThreads
+    become: BecomeOptions, plugin: PluginCode, sources: OptionSources, threads: PluginThreads
 ) -> BecomeOptions:
     """Return `become` configured from the plugin's options. Raises OptionsError."""
-    task, options = words.task, words.options
+    task, options = sources.task, sources.options
     keywords = {
-        "become_user": first(words.keyword(task.become_user), options.become_user),
-        "become_exe": words.keyword(task.become_exe),
-        "become_flags": words.keyword(task.become_flags),
+        "become_user": first(sources.keyword(task.become_user), options.become_user),
+        "become_exe": sources.keyword(task.become_exe),
+        "become_flags": sources.keyword(task.become_flags),
         "become_pass": options.become_password,
     }
-    values = read_options(plugin, words, keywords)
+    values = read_options(plugin, sources, keywords)
     general = {"user": become.user, "pass": become.password, "exe": become.exe, "flags": become.flags}
     values = {f"become_{name}": value for name, value in general.items()} | values  # for those it does not document
     user = str(values.get("become_user") or become.user)
     if not _PLAIN_USER.fullmatch(user):  # plugins put it into a shell line unquoted
-        message = f"{words.host}: become_user is not a valid user name: {user!r}"
+        message = f"{sources.host}: become_user is not a valid user name: {user!r}"
         raise OptionsError.of("plugin-option", message, task.origin)
-    configured = _ConfiguredBecome(plugin.file.path, values, plugin, threads, words.settings.plugin_timeout)
+    configured = _ConfiguredBecome(plugin.file.path, values, plugin, threads, sources.settings.plugin_timeout)
     exe, password = text(values.get("become_exe")), text(values["become_pass"])
     return replace(become, user=user, password=password, exe=exe, plugin=configured)
 

@@ -21,7 +21,7 @@ from pyplay.diagnostics.errors import BecomeError, HostUnreachable, PyplayError,
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.plugins.containment import PluginLostError
 from pyplay.templating.plugins.process import EXIT_SECONDS, PluginProcess
-from pyplay.workers.hosts.option_words import OptionSources, first
+from pyplay.workers.hosts.option_sources import OptionSources, first
 from pyplay.workers.plugins.connection_guest import Guest, Prompts, marker, summary
 from pyplay.workers.plugins.host_files import private_file
 from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
@@ -37,21 +37,21 @@ _STATUS_BYTES = 16
 
 
 def with_connection_plugin(
-    route: ConnectionOptions, plugin: PluginCode, words: OptionSources, threads: PluginThreads
+    route: ConnectionOptions, plugin: PluginCode, sources: OptionSources, threads: PluginThreads
 ) -> ConnectionOptions:
     """Return `route` through the plugin, with its options. Raises OptionsError."""
-    task, options = words.task, words.options
-    check_login_words(words)
+    task, options = sources.task, sources.options
+    check_login_words(sources)
     keywords = {
-        "remote_user": first(words.keyword(task.remote_user), options.user),
-        "port": words.keyword(task.port),
+        "remote_user": first(sources.keyword(task.remote_user), options.user),
+        "port": sources.keyword(task.port),
         "password": options.connection_password,
         "private_key_file": options.private_key_file,
         "timeout": options.timeout,
         "ssh_common_args": options.ssh_common_args or None,
         "ssh_extra_args": options.ssh_extra_args or None,
     }
-    configured = _ConfiguredConnection(read_options(plugin, words, keywords), plugin, threads)
+    configured = _ConfiguredConnection(read_options(plugin, sources, keywords), plugin, threads)
     return replace(route, kind=plugin.file.name, plugin=configured)
 
 

@@ -18,21 +18,21 @@ from pyplay.workers.plugins.action_values import as_data
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.workers.hosts.option_words import OptionSources
+    from pyplay.workers.hosts.option_sources import OptionSources
     from pyplay.workers.plugins.plugin_code import PluginCode
 
 _SHELL_SYNTAX = re.compile(r"""^-|[\s;&|$`<>()'"\\]""")
 _PLAIN_WORD = re.compile(r"[\w:][\w.:@%+-]*")
 
 
-def read_options(plugin: PluginCode, words: OptionSources, keywords: Mapping[str, Any]) -> dict[str, Any]:
+def read_options(plugin: PluginCode, sources: OptionSources, keywords: Mapping[str, Any]) -> dict[str, Any]:
     """Return the values of all documented options. Raises OptionsError, and what rendering raises.
 
     `keywords` come from the task and the command line. They rank below variables and above settings.
     """
     definitions = plugin.definitions or {}
     variables = {
-        place["name"]: _variable(words, place["name"], option)
+        place["name"]: _variable(sources, place["name"], option)
         for option, definition in definitions.items()
         for place in definition.get("vars") or ()
     }
@@ -42,55 +42,55 @@ def read_options(plugin: PluginCode, words: OptionSources, keywords: Mapping[str
         values = {name: as_data(options.get(name)[0]) for name in definitions}
     except AnsibleError as error:
         file = plugin.file
-        message = f"{words.host}: the {file.kind} plugin '{file.name}': {error}"
+        message = f"{sources.host}: the {file.kind} plugin '{file.name}': {error}"
         hint = f"run `pyplay doc -t {file.kind} {file.name}` to list its options"
-        raise OptionsError.of("plugin-option", message, words.task.origin, help=hint) from error
-    values = {name: words.host if value == "inventory_hostname" else value for name, value in values.items()}
-    if _SHELL_SYNTAX.search(words.host) and words.host in values.values():  # add_host may take a name from a result
-        message = f"the host name {words.host!r} contains shell syntax, and a plugin may use it in a command"
-        raise OptionsError.of("data-as-option", message, words.task.origin, help="give the host a plain name")
+        raise OptionsError.of("plugin-option", message, sources.task.origin, help=hint) from error
+    values = {name: sources.host if value == "inventory_hostname" else value for name, value in values.items()}
+    if _SHELL_SYNTAX.search(sources.host) and sources.host in values.values():  # add_host may take a name from a result
+        message = f"the host name {sources.host!r} contains shell syntax, and a plugin may use it in a command"
+        raise OptionsError.of("data-as-option", message, sources.task.origin, help="give the host a plain name")
     return values
 
 
-def _variable(words: OptionSources, name: str, option: str) -> Any:
+def _variable(sources: OptionSources, name: str, option: str) -> Any:
     """Return the rendered variable `name` as if there were no facts, or None if it is not set."""
-    raw = MISSING if name == "inventory_hostname" else _without_facts(words, name)
+    raw = MISSING if name == "inventory_hostname" else _without_facts(sources, name)
     if raw is MISSING:
-        return words.host if name in ("ansible_host", "inventory_hostname") else None
+        return sources.host if name in ("ansible_host", "inventory_hostname") else None
     strict = who_may_set_plugin_option(name, option) is SetBy.USERS
     if strict and is_data(raw):
-        raise data_as_option_error(name, words.task.origin)
-    value, from_data = resolve_tracking_data(raw, for_option(words.templar, raw, strict=strict))
+        raise data_as_option_error(name, sources.task.origin)
+    value, from_data = resolve_tracking_data(raw, for_option(sources.templar, raw, strict=strict))
     if value is OMIT:
         return None
     if from_data and not strict and not option.endswith(("pass", "password")):
-        _check_plain(words, name, value)
+        _check_plain(sources, name, value)
     return value
 
 
-def check_login_words(words: OptionSources) -> None:
+def check_login_words(sources: OptionSources) -> None:
     """Raise OptionsError if data makes the user or port more than a plain name.
 
     A connection plugin gets them as keywords and in its play context, even if it documents no variables.
     """
     for name in ("ansible_user", "ansible_ssh_user"):
-        if name in words.defined:
-            _variable(words, name, "remote_user")
-    for name, raw in (("remote_user", words.task.remote_user), ("port", words.task.port)):
-        value, from_data = resolve_tracking_data(raw, for_option(words.templar, raw, strict=False))
+        if name in sources.defined:
+            _variable(sources, name, "remote_user")
+    for name, raw in (("remote_user", sources.task.remote_user), ("port", sources.task.port)):
+        value, from_data = resolve_tracking_data(raw, for_option(sources.templar, raw, strict=False))
         if from_data and value is not OMIT:
-            _check_plain(words, name, value)
+            _check_plain(sources, name, value)
 
 
-def _check_plain(words: OptionSources, name: str, value: Any) -> None:
+def _check_plain(sources: OptionSources, name: str, value: Any) -> None:
     if value and not _PLAIN_WORD.fullmatch(str(value)):
-        message = f"{words.host}: {name} came from a result and is not a plain name; a plugin may use it in a command"
-        raise OptionsError.of("data-as-option", message, words.task.origin, help=f"set {name} in the inventory")
+        message = f"{sources.host}: {name} came from a result and is not a plain name; a plugin may use it in a command"
+        raise OptionsError.of("data-as-option", message, sources.task.origin, help=f"set {name} in the inventory")
 
 
-def _without_facts(words: OptionSources, name: str) -> Any:
+def _without_facts(sources: OptionSources, name: str) -> Any:
     """Return the raw value of a variable, or MISSING. A fact does not even hide the inventory's value."""
-    scope: Any = words.templar.scope
+    scope: Any = sources.templar.scope
     facts = scope.get("ansible_facts")
     is_fact = is_map(facts) and (name in facts or name.removeprefix("ansible_") in facts)
     while isinstance(scope, OverlayScope):  # the loop's item, and what earlier items have set

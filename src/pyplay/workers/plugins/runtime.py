@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.source.collections import ResolvedPlugin
     from pyplay.templating.plugins.user_plugins import UserPlugins
-    from pyplay.workers.hosts.option_words import OptionSources
+    from pyplay.workers.hosts.option_sources import OptionSources
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.remote import TaskRemote
 
@@ -83,31 +83,31 @@ class PluginRuntime:
                 has_libraries = trial("imports_are_harmless", seconds) and code.import_libraries()
         return code, marked(code.source, file.path, has_libraries=has_libraries)
 
-    def become(self, name: str, become: BecomeOptions, words: OptionSources) -> BecomeOptions:
+    def become(self, name: str, become: BecomeOptions, sources: OptionSources) -> BecomeOptions:
         """Return `become` with the plugin `name`, or unchanged if there is none. Raises AuthorError."""
-        plugin = self._find("become", name, words, "become_method")
-        if plugin is None and (fault := diagnose_unsupported("become", name, words.task.origin, installed=False)):
+        plugin = self._find("become", name, sources, "become_method")
+        if plugin is None and (fault := diagnose_unsupported("become", name, sources.task.origin, installed=False)):
             raise OptionsError([fault])
-        return become if plugin is None else with_become_plugin(become, plugin, words, self._threads)
+        return become if plugin is None else with_become_plugin(become, plugin, sources, self._threads)
 
-    def connection(self, route: ConnectionOptions, words: OptionSources) -> ConnectionOptions:
+    def connection(self, route: ConnectionOptions, sources: OptionSources) -> ConnectionOptions:
         """Return `route` with the plugin that its kind names, or unchanged if there is none. Raises AuthorError."""
-        plugin = self._find("connection", route.kind, words, "connection")
-        return route if plugin is None else with_connection_plugin(route, plugin, words, self._threads)
+        plugin = self._find("connection", route.kind, sources, "connection")
+        return route if plugin is None else with_connection_plugin(route, plugin, sources, self._threads)
 
-    def _find(self, kind: str, name: str, words: OptionSources, keyword: str) -> PluginCode | None:
+    def _find(self, kind: str, name: str, sources: OptionSources, keyword: str) -> PluginCode | None:
         refuse_ahead()
-        file = self._classes.find(kind, name, words.task.collections)
+        file = self._classes.find(kind, name, sources.task.collections)
         if file is None:
             return None
-        if fault := diagnose_unsupported(kind, file.name, words.task.origin):
+        if fault := diagnose_unsupported(kind, file.name, sources.task.origin):
             raise OptionsError([fault])
-        _check_choice(file, words, keyword)
+        _check_choice(file, sources, keyword)
         if file not in self._loaded:
             leave_the_loop()
             with self._loading.setdefault(file, threading.Lock()):
                 if file not in self._loaded:
-                    self._loaded[file] = self._described(file, words.settings.plugin_timeout)
+                    self._loaded[file] = self._described(file, sources.settings.plugin_timeout)
         return self._loaded[file]
 
     def _described(self, file: PluginFile, seconds: float) -> PluginCode:
@@ -151,11 +151,11 @@ def _action_file(plugin: ResolvedPlugin, call: ActionCall) -> PluginFile:
     return PluginFile("action", plugin.name, plugin.path)
 
 
-def _check_choice(file: PluginFile, words: OptionSources, keyword: str) -> None:
+def _check_choice(file: PluginFile, sources: OptionSources, keyword: str) -> None:
     """Raise OptionsError if the template that names a plugin has read data that may come from a host."""
     name = f"ansible_{keyword}"
-    raw = words.templar.scope.get(name) if name in words.defined else getattr(words.task, keyword)
-    if resolve_tracking_data(raw, words.templar)[1]:
+    raw = sources.templar.scope.get(name) if name in sources.defined else getattr(sources.task, keyword)
+    if resolve_tracking_data(raw, sources.templar)[1]:
         message = f"the {file.kind} plugin '{file.name}' runs on the controller, but its name came from a result"
         hint = f"write the name literally in {name} or `{keyword}`, and use 'when' to select the hosts that need it"
-        raise OptionsError.of("data-as-option", message, words.task.origin, help=hint)
+        raise OptionsError.of("data-as-option", message, sources.task.origin, help=hint)

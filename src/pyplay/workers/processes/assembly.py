@@ -1,4 +1,4 @@
-"""Build a worker's host access and task context, once, from the setup that it inherits."""
+"""Create a worker's `TaskContext` and `HostAccess` from the setup that it inherits from the zygote."""
 
 from __future__ import annotations
 
@@ -28,26 +28,26 @@ def assemble(
 ) -> tuple[TaskContext, HostAccess]:
     """Create the objects that this worker's tasks share. Call on the worker's event loop."""
 
-    def tell(diagnostic: Diagnostic) -> None:
+    def report(diagnostic: Diagnostic) -> None:
         if diagnostic.severity is not Severity.NOTE or setup.options.verbosity > 0:
             emit(Notice(diagnostic))
 
-    loop, here = asyncio.get_running_loop(), threading.get_ident()
+    loop, loop_thread = asyncio.get_running_loop(), threading.get_ident()
 
-    def tell_from_anywhere(diagnostic: Diagnostic) -> None:
-        if threading.get_ident() == here:
-            tell(diagnostic)
+    def report_from_any_thread(diagnostic: Diagnostic) -> None:
+        if threading.get_ident() == loop_thread:
+            report(diagnostic)
         else:
-            loop.call_soon_threadsafe(tell, diagnostic)
+            loop.call_soon_threadsafe(report, diagnostic)
 
-    setup.notices.listen(tell_from_anywhere)
-    access = HostAccess(setup.search, setup.settings, prompter, tell, setup.options.verbosity)
+    setup.notices.listen(report_from_any_thread)
+    access = HostAccess(setup.search, setup.settings, prompter, report, setup.options.verbosity)
 
     runtimes: list[TaskPlugins] = []
-    making = threading.Lock()
+    runtime_lock = threading.Lock()
 
     def plugins() -> TaskPlugins:
-        with making:
+        with runtime_lock:
             if not runtimes:
                 from pyplay.workers.plugins.runtime import PluginRuntime  # noqa: PLC0415  # few runs have plugins
 

@@ -25,13 +25,13 @@ class FrameReader:
     def feed(self, data: bytes) -> Iterator[bytes]:
         """Yield the payloads that `data` completes."""
         self._data += data
-        at = 0
-        while len(self._data) - at >= _LENGTH.size:
-            (size,) = _LENGTH.unpack_from(self._data, at)
-            end = at + _LENGTH.size + size
+        offset = 0
+        while len(self._data) - offset >= _LENGTH.size:
+            (size,) = _LENGTH.unpack_from(self._data, offset)
+            end = offset + _LENGTH.size + size
             if len(self._data) < end:
                 break
-            yield bytes(self._data[at + _LENGTH.size : end])
-            at = end
-        if at:
-            del self._data[:at]
+            yield bytes(self._data[offset + _LENGTH.size : end])
+            offset = end
+        if offset:
+            del self._data[:offset]

@@ -1,4 +1,7 @@
-"""The setup that a worker inherits from the zygote. `assembly` builds the task context from it."""
+"""The setup that a worker inherits from the zygote, the process that forks all workers.
+
+`worker_setup` builds it once in the zygote, and `assembly` builds each worker's task context from it.
+"""
 
 from __future__ import annotations
 
@@ -22,11 +25,14 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True, kw_only=True)
 class WorkerSetup:
-    """The objects created once for all workers. Each worker adds later definitions to `known`.
+    """The objects that are created once for all workers.
 
-    `log` is the file descriptor of the variable log (`LogWriter.fd`) that the worker follows; without one, its
-    variables never change. `progress` reports when each host starts a task. `interactive` means that a user can answer
-    prompts at the controller. `notices` receives warnings from reading and loading.
+    Attributes:
+        known: The plays and tasks. Each worker adds the tasks that are defined later, such as included ones.
+        log: The file descriptor of the log of variable changes (`LogWriter.fd`). If None, variables never change.
+        interactive: Whether a user can answer prompts at the controller.
+        progress: Whether to report when each host starts a task.
+        notices: Receives the warnings that arise while files and plugins are loaded.
     """
 
     options: RunOptions

@@ -22,10 +22,10 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True, kw_only=True)
 class WorkerInputs:
-    """The inputs that workers get from the controller, as plain data.
+    """The parsed project and the run's options, as plain data.
 
-    `directories` are the playbook directories, `secrets` the texts that were decrypted so far. `interactive` and
-    `progress` are as in `WorkerSetup`.
+    `directories` are the playbook directories, and `secrets` are the texts that were decrypted so far. See
+    `WorkerSetup` for `interactive` and `progress`.
     """
 
     options: RunOptions
@@ -40,7 +40,8 @@ class WorkerInputs:
     tasks: dict[int, Task]
     interactive: bool = False
     progress: bool = False
-    mode: RunMode | Callable[[], RunMode] | None = None  # a function is called in the zygote; None: a plain run
+    # None for a plain run. If this is a function, the zygote calls it to create the mode.
+    mode: RunMode | Callable[[], RunMode] | None = None
     witness: Any = None  # of a run with a ledger: `planning.ledger.witness.StackObserver`
     view: outside.InputView = field(default_factory=outside.view)
-    vars_plugins: VarsPlugins | None = None  # inherited by fork, with their answers so far
+    vars_plugins: VarsPlugins | None = None  # passed by fork, together with their cached results

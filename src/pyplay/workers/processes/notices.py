@@ -15,18 +15,18 @@ class Notices:
 
     def __init__(self) -> None:
         self._waiting: list[Diagnostic] = []
-        self._tell: Callable[[Diagnostic], object] | None = None
+        self._listener: Callable[[Diagnostic], object] | None = None
 
     def __call__(self, diagnostic: Diagnostic) -> None:
         """Forward or buffer a warning."""
-        if self._tell is None:
+        if self._listener is None:
             self._waiting.append(diagnostic)
         else:
-            self._tell(diagnostic)
+            self._listener(diagnostic)
 
-    def listen(self, tell: Callable[[Diagnostic], object]) -> None:
-        """Send the buffered warnings, and all later ones, to `tell`, which may be called from any thread."""
-        self._tell = tell
+    def listen(self, listener: Callable[[Diagnostic], object]) -> None:
+        """Send the buffered warnings, and all later ones, to `listener`, which may be called from any thread."""
+        self._listener = listener
         waiting, self._waiting = self._waiting, []
         for diagnostic in waiting:
-            tell(diagnostic)
+            listener(diagnostic)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.source import outside
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.messages import ItemResult, TaskResult
-from pyplay.workers.lookahead.messages import Foretold
+from pyplay.workers.lookahead.messages import EarlyResults
 from pyplay.workers.processes.frames import frame
 from pyplay.workers.processes.wire import Records, Secrets
 
@@ -20,14 +20,15 @@ if TYPE_CHECKING:
     from pyplay.workers.processes.wire import Codec
 
 _BATCH_SECONDS = 0.004
-"""Seconds that an answer may wait for others to share its frame with."""
+"""How long a message may be delayed, so that later messages can be sent in the same frame."""
 
 
 class Outbox:
-    """Sends the messages of one event loop iteration as one frame, preceded by any new `secrets`.
+    """Collects the messages of one event loop iteration, and sends them as one frame.
 
-    An iteration can be long: it may cover a whole round of hosts that only compute. The first answer of a run is sent
-    at once, and later ones are delayed only briefly.
+    Any secrets found since the last frame are sent first, so that the controller can mask them. One iteration can take
+    long, for example if it computes a `set_fact` for many hosts. Messages are therefore also sent once they have waited
+    `_BATCH_SECONDS`. The very first message is sent without delay.
     """
 
     def __init__(
@@ -41,17 +42,17 @@ class Outbox:
         self._writer, self._codec, self._secrets = writer, codec, secrets
         self._secrets_sent = len(secrets)
         self._waiting: list[Any] = []
-        self._patience = 0.0
-        self._until = 0.0  # the deadline for sending the queued messages
+        self._max_delay = 0.0
+        self._deadline = 0.0  # the deadline for sending the queued messages
 
     def put(self, *messages: Any) -> None:
         """Queue messages, to be sent in one frame before the next loop iteration."""
         now = self._clock()
         if not self._waiting:
             asyncio.get_running_loop().call_soon(self._flush)
-            self._until, self._patience = now + self._patience, _BATCH_SECONDS
+            self._deadline, self._max_delay = now + self._max_delay, _BATCH_SECONDS
         self._waiting += messages
-        if now >= self._until:
+        if now >= self._deadline:
             self._flush()
 
     def _flush(self) -> None:
@@ -59,19 +60,19 @@ class Outbox:
         if len(self._secrets) != self._secrets_sent:
             messages.insert(0, Secrets(tuple(self._secrets)[self._secrets_sent :]))
             self._secrets_sent = len(self._secrets)
-        if news := outside.view().take_records():
-            messages.insert(0, Records(news))
+        if records := outside.view().take_records():
+            messages.insert(0, Records(records))
         if messages and not self._writer.is_closing():
-            self._writer.write(frame(self._encoded(messages)))
+            self._writer.write(frame(self._encode(messages)))
 
-    def _encoded(self, messages: list[Any]) -> bytes:
+    def _encode(self, messages: list[Any]) -> bytes:
         """Return `messages` as bytes; a result that cannot be serialized is replaced by a failure that says so."""
         try:
             return self._codec.encode(messages)
         except Exception:  # noqa: BLE001  # values come from plugins and may be anything
-            return self._codec.encode([self._travelling(message) for message in messages])
+            return self._codec.encode([self._make_serializable(message) for message in messages])
 
-    def _travelling(self, message: Any) -> Any:
+    def _make_serializable(self, message: Any) -> Any:
         try:
             self._codec.encode(message)
         except Exception as error:
@@ -82,8 +83,8 @@ class Outbox:
                 return TaskResult(host=message.host, task_id=message.task_id, result=failed, failed=True)
             if isinstance(message, ItemResult):
                 return ItemResult(host=message.host, task_id=message.task_id, result=failed)
-            if isinstance(message, Foretold):
-                return Foretold(tuple(self._travelling(result) for result in message.results))
+            if isinstance(message, EarlyResults):
+                return EarlyResults(tuple(self._make_serializable(result) for result in message.results))
             raise
         return message
 

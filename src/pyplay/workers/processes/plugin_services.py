@@ -1,4 +1,7 @@
-"""The per-process services that templates and modules depend on. The controller and the zygote each have their own."""
+"""Find collections, plugins and modules, and create the template environment.
+
+The controller has one `PluginServices`. The zygote creates another, which the workers inherit.
+"""
 
 from __future__ import annotations
 
@@ -50,12 +53,12 @@ class PluginServices:
 
     @cached_property
     def collections(self) -> Collections:
-        """The collections beside the playbooks, and those that are installed."""
+        """The collections next to the playbooks, and the installed ones."""
         return Collections.of(self._settings, self.directories, self._warn)
 
     @cached_property
     def plugins(self) -> UserPlugins:
-        """Users' filters, tests and lookups: beside the playbooks, then where the settings say; roles add theirs."""
+        """The user's plugins: first those next to the playbooks, then the configured paths. Roles add theirs later."""
         plugins = UserPlugins(
             self._settings,
             on_warning=self._warn,
@@ -71,14 +74,14 @@ class PluginServices:
 
     @cached_property
     def lookups(self) -> Mapping[str, Callable[..., Any]]:
-        """Every lookup, users' own and ours; the template engine is not needed to look for one."""
-        from pyplay.templating.plugins.layered import all_lookups  # noqa: PLC0415  # few playbooks name one outside of templates
+        """All lookups by name, both the user's and the built-in ones. This does not load the template engine."""
+        from pyplay.templating.plugins.layered import all_lookups  # noqa: PLC0415  # rarely needed
 
         return all_lookups(self.plugins.lookups, self.plugins.short_name_finders["lookup"])
 
     @cached_property
     def search(self) -> ModuleSearch:
-        """Where modules are found."""
+        """The search path for modules."""
         from pyplay.shipping.search import ModuleSearch  # noqa: PLC0415  # only for names that are not built in
 
         return ModuleSearch(
@@ -87,7 +90,7 @@ class PluginServices:
 
     @property
     def action_folders(self) -> list[str]:
-        """Where users' action plugins may be, outside of roles."""
+        """The directories that may contain the user's action plugins, apart from those in roles."""
         return [*(f"{directory}/action_plugins" for directory in self.directories), *self._settings.action_plugins]
 
     def add_playbook(self, directory: str) -> None:
@@ -95,10 +98,10 @@ class PluginServices:
         if directory in self.directories:
             return
         self.directories.append(directory)
-        made = vars(self)
-        if "plugins" in made:
+        cached = vars(self)
+        if "plugins" in cached:
             self.plugins.add_base_directory(directory)
-        if "search" in made:
+        if "search" in cached:
             self.search.add_playbook(directory)
 
     def add_role(self, directory: str) -> None:
@@ -108,12 +111,16 @@ class PluginServices:
 
     @cached_property
     def environment(self) -> TemplateEnvironment:
-        """The template environment of a process that may block anywhere."""
+        """The controller's template environment, in which lookups may block. Workers use `new_environment`."""
         return self.new_environment()
 
     def new_environment(self, **guards: Any) -> TemplateEnvironment:
-        """Return a template environment; `guards` are `guard_lookups` and `outside` of `standard_environment`."""
-        from pyplay.templating.plugins.standard import standard_environment  # noqa: PLC0415  # half of a listing's time
+        """Return a new template environment.
+
+        `guards` are passed to `standard_environment`, which accepts `guard_lookups` and `outside`.
+        """
+        # this import would double the time of --list-tasks
+        from pyplay.templating.plugins.standard import standard_environment  # noqa: PLC0415
 
         if self._options.planning:
             from pyplay.templating.unknowns.environment import PlanEnvironment  # noqa: PLC0415  # only plans
@@ -133,7 +140,7 @@ class PluginServices:
         )
 
     def _inventory_hostnames(self, pattern: str) -> list[str]:
-        from pyplay.inventory.patterns import select  # noqa: PLC0415  # few templates ask
+        from pyplay.inventory.patterns import select  # noqa: PLC0415  # rarely needed
 
         return [host.name for host in select(self._inventory(), pattern)]
 

@@ -1,4 +1,8 @@
-"""The controller's side of the worker pool: host ownership, running tasks and dead workers."""
+"""The controller's side of the worker pool: send tasks to workers, collect results, replace dead workers.
+
+Each host is assigned to one worker for the whole run, so that its connections can stay open. Workers are forked by the
+zygote (see `zygote`), and each communicates with the controller over its own socket.
+"""
 
 from __future__ import annotations
 
@@ -41,7 +45,7 @@ if TYPE_CHECKING:
 
 Answer = ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress
 
-_READ = 1 << 18
+_READ_SIZE = 1 << 18
 _CLOSE_SECONDS = 40.0  # modules get 30 s to end
 
 
@@ -54,10 +58,11 @@ class _Worker:
 
 
 class WorkerPool:
-    """Workers forked by a zygote; implements `executor.Executor`.
+    """The pool of workers. Implements `executor.Executor`.
 
-    At most `size` workers are used (None: one per core), each forked when it gets its first host. `known` are the plays
-    and tasks of both sides, `secrets` takes the texts that workers decrypted. `terminal` answers prompts.
+    At most `size` workers are used (by default one per core), each forked when it gets its first host. `known` holds
+    the plays and tasks that the controller and the workers share. The secrets that workers decrypt are added to
+    `secrets`. `terminal` shows the workers' prompts.
     """
 
     def __init__(
@@ -74,17 +79,18 @@ class WorkerPool:
         self._selector = selectors.DefaultSelector()
         self._workers: list[_Worker] = []
         self._owners: dict[str, int] = {}
-        self._owned: list[int] = []
+        self._host_counts: list[int] = []
         self._definitions: list[bytes] = []
         self._pending: list[Answer] = []
-        self._asked: deque[tuple[_Worker, PromptRequest]] = deque()  # asked after all earlier answers are processed
-        self._kept: dict[str, str | None] = {}  # answers to questions that are asked only once
+        # Prompts from workers. Each is shown only after all earlier answers have been processed.
+        self._prompt_requests: deque[tuple[_Worker, PromptRequest]] = deque()
+        self._cached_answers: dict[str, str | None] = {}  # answers to questions that are asked only once
         self._zygote: Zygote | None = None
 
     def start(self, zygote: Zygote) -> None:
-        """Use `zygote` to fork workers, which see its inputs and all later definitions.
+        """Set the `zygote` that forks the workers, and request the first worker in the background.
 
-        The first worker is forked in the background. Raises WorkerError as `Zygote.expect` does.
+        Raises WorkerError if the system refuses a socket, or if the zygote has exited.
         """
         self._zygote = zygote
         zygote.expect()
@@ -92,7 +98,7 @@ class WorkerPool:
     def define(self, tasks: Sequence[Task]) -> None:
         """Register tasks created after `start`."""
         definition = self._shared.announce(tuple(tasks))
-        message = self._encoded(definition)
+        message = self._encode(definition)
         self._shared.learn(definition)
         self._definitions.append(message)
         for worker in self._workers:
@@ -100,31 +106,31 @@ class WorkerPool:
 
     def dispatch(self, work: Round) -> None:
         """Start one task on the round's hosts concurrently."""
-        shares: dict[int, list[str]] = {}
+        hosts_by_worker: dict[int, list[str]] = {}
         for host in work.hosts:
-            shares.setdefault(self._owner(host), []).append(host)
-        for index, hosts in shares.items():
-            worker = self._worker(index)  # the first begins while the next is forked
+            hosts_by_worker.setdefault(self._owner(host), []).append(host)
+        for index, hosts in hosts_by_worker.items():
+            worker = self._worker(index)  # forking here lets one worker start its hosts while the next is forked
             for host in hosts:
                 worker.running[host, work.task_id] = None
-            share = work if len(hosts) == len(work.hosts) else replace(work, hosts=tuple(hosts))
-            self._send(worker, self._encoded(RunRound(share)))
+            worker_round = work if len(hosts) == len(work.hosts) else replace(work, hosts=tuple(hosts))
+            self._send(worker, self._encode(RunRound(worker_round)))
 
     @property
     def has_answers(self) -> bool:
-        """Whether answers wait to be received."""
+        """Whether `receive` would return an answer without blocking."""
         return bool(self._pending)
 
     def receive(self, timeout: float | None = None) -> Iterable[Answer]:
         """Wait for an answer and return all available ones, or none after `timeout` seconds (None: no limit)."""
         deadline = None if timeout is None else time.monotonic() + timeout
         while not self._pending:
-            if self._asked:
-                worker, request = self._asked.popleft()
-                self._send(worker, self._encoded(self._prompt(request)))
+            if self._prompt_requests:
+                worker, request = self._prompt_requests.popleft()
+                self._send(worker, self._encode(self._prompt(request)))
                 continue
-            left = None if deadline is None else max(0.0, deadline - time.monotonic())
-            ready = self._selector.select(left)
+            remaining = None if deadline is None else max(0.0, deadline - time.monotonic())
+            ready = self._selector.select(remaining)
             for key, _ in ready:
                 self._read(key.data)
             if not ready and deadline is not None:
@@ -134,22 +140,22 @@ class WorkerPool:
 
     def release(self, hosts: Iterable[str]) -> None:
         """Close the connections of hosts that have no play left."""
-        shares: dict[int, list[str]] = {}
+        hosts_by_worker: dict[int, list[str]] = {}
         for host in hosts:
             if host in self._owners:
-                shares.setdefault(self._owners[host], []).append(host)
-        for index, names in shares.items():
-            self._send(self._workers[index], self._encoded(Release(tuple(names))))
+                hosts_by_worker.setdefault(self._owners[host], []).append(host)
+        for index, names in hosts_by_worker.items():
+            self._send(self._workers[index], self._encode(Release(tuple(names))))
 
     def reset_connection(self, host: str) -> None:
         """Drop the host's connections and Runners in every worker."""
-        message = self._encoded(Reset(host))
+        message = self._encode(Reset(host))
         for worker in self._workers:
             self._send(worker, message)
 
     def cancel(self) -> None:
         """Cancel the running tasks on every host."""
-        message = self._encoded(CancelAll())
+        message = self._encode(CancelAll())
         for worker in self._workers:
             self._send(worker, message)
 
@@ -157,7 +163,7 @@ class WorkerPool:
         """End the workers: Runners are closed first, so that nothing remains on the hosts."""
         if self._zygote is None:
             return
-        message = self._encoded(CloseDown())
+        message = self._encode(CloseDown())
         for worker in self._workers:
             self._send(worker, message)
         self._drain(time.monotonic() + _CLOSE_SECONDS)
@@ -167,11 +173,11 @@ class WorkerPool:
         self._zygote = None
 
     def _drain(self, deadline: float) -> None:
-        """Read until every worker has closed its end, or `deadline`; then close ours."""
-        while self._selector.get_map() and (left := deadline - time.monotonic()) > 0:
-            for key, _ in self._selector.select(left):
+        """Read until every worker has closed its socket or `deadline` has passed, then stop the remaining workers."""
+        while self._selector.get_map() and (remaining := deadline - time.monotonic()) > 0:
+            for key, _ in self._selector.select(remaining):
                 worker: _Worker = key.data
-                if not _received(worker.handle.socket):
+                if not _receive(worker.handle.socket):
                     self._forget(worker)
         for worker in self._workers:
             if worker.handle.socket.fileno() >= 0:
@@ -182,13 +188,13 @@ class WorkerPool:
         """Return the worker that owns `host` for the whole run. A new host goes to the one with the fewest hosts."""
         index = self._owners.get(host)
         if index is None:
-            if len(self._owned) < self._size:
-                index = len(self._owned)
-                self._owned.append(0)
+            if len(self._host_counts) < self._size:
+                index = len(self._host_counts)
+                self._host_counts.append(0)
             else:
-                index = self._owned.index(min(self._owned))
+                index = self._host_counts.index(min(self._host_counts))
             self._owners[host] = index
-            self._owned[index] += 1
+            self._host_counts[index] += 1
         return index
 
     def _worker(self, index: int) -> _Worker:
@@ -205,28 +211,31 @@ class WorkerPool:
             self._send(worker, message)
         return worker
 
-    def _encoded(self, message: Any) -> bytes:
+    def _encode(self, message: Any) -> bytes:
         return frame(self._codec.encode(message))
 
     def _send(self, worker: _Worker, message: bytes) -> None:
-        """Send to a worker. One that is gone is noticed when its end-of-file is read."""
+        """Send a message to a worker.
+
+        Errors are ignored, because a dead worker is detected when `_read` gets end-of-file.
+        """
         try:
             worker.handle.socket.sendall(message)
         except OSError:
             return
 
     def _read(self, worker: _Worker) -> None:
-        data = _received(worker.handle.socket)
+        data = _receive(worker.handle.socket)
         if not data:
-            self._lost(worker)
+            self._replace_dead_worker(worker)
             return
         for payload in worker.reader.feed(data):
             for message in self._codec.decode(payload):
-                self._take(worker, message)
+                self._handle_message(worker, message)
 
-    def _take(self, worker: _Worker, message: Any) -> None:
+    def _handle_message(self, worker: _Worker, message: Any) -> None:
         if isinstance(message, PromptRequest):
-            self._asked.append((worker, message))
+            self._prompt_requests.append((worker, message))
             return
         if isinstance(message, Bug):
             worker.bug = message.message
@@ -257,17 +266,17 @@ class WorkerPool:
             except Aborted:
                 return PromptAnswer(request.number, None, aborted=True)
             return PromptAnswer(request.number, typed)
-        if request.text in self._kept:
-            return PromptAnswer(request.number, self._kept[request.text])
+        if request.text in self._cached_answers:
+            return PromptAnswer(request.number, self._cached_answers[request.text])
         typed = self._terminal.ask(request.text, echo=request.echo)
         if request.keep:
-            self._kept[request.text] = typed
+            self._cached_answers[request.text] = typed
         return PromptAnswer(request.number, typed)
 
-    def _lost(self, worker: _Worker) -> None:
+    def _replace_dead_worker(self, worker: _Worker) -> None:
         """Replace a dead worker and report its unanswered tasks."""
         self._forget(worker)
-        self._asked = deque(asked for asked in self._asked if asked[0] is not worker)
+        self._prompt_requests = deque(entry for entry in self._prompt_requests if entry[0] is not worker)
         end = self._reap(worker)
         reason = worker.bug or f"the worker process {worker.handle.pid} died: {end}"
         self._pending.append(WorkerLost(tuple(worker.running), reason))
@@ -281,8 +290,8 @@ class WorkerPool:
         return "" if self._zygote is None else self._zygote.reap(worker.handle.pid)
 
 
-def _received(channel: socket.socket) -> bytes:
+def _receive(channel: socket.socket) -> bytes:
     try:
-        return channel.recv(_READ)
+        return channel.recv(_READ_SIZE)
     except OSError:
         return b""

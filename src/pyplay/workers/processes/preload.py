@@ -1,4 +1,8 @@
-"""The zygote that is forked when a command begins."""
+"""Fork the zygote as soon as a command starts, and choose what is imported before and after that fork.
+
+The zygote is the process that later forks the workers. Starting it early lets it import the workers' code while the
+controller parses the playbooks. Modules that both processes need are imported once, before the fork.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +46,7 @@ PLANNING = (
     "tempfile",
     "pyplay.workers.planning.lifecycle.records",
 )
-"""What both also need in a plan or an apply."""
+"""Further modules that both the controller and workers need for a plan or an apply."""
 
 
 def early_zygote() -> Zygote:
@@ -77,8 +81,8 @@ def planning_zygote() -> Zygote:
 def applying_zygote() -> Zygote:
     """Return the early zygote of an apply.
 
-    The controller creates the mode, so it needs the worker code too. That is imported once before the fork, and the
-    zygote imports SSH while the controller reads the plan.
+    The controller creates the `ApplyMode`, so it needs the worker code, too. That code is imported once before the
+    fork, and the zygote imports SSH while the controller reads the plan.
     """
     load_shared()
     load()

@@ -1,9 +1,9 @@
-"""Pass the parsed playbooks and inventory from the controller to the zygote, as a pickle or by fork.
+"""Pass the parsed playbooks and inventory from the controller to the zygote, the process that forks workers.
 
-The early zygote is forked when the command starts and imports the worker code while the controller parses. It then
-receives a pickle, which only passes between processes that pyplay forked itself. For large inputs (thousands of tasks,
-or thousands of hosts with variables), copying by `fork` is faster. In that case, or if the inputs contain values from
-user plugins, the early zygote is replaced by a newly forked one.
+The *early* zygote was forked when the command started (see `preload`), so it needs the inputs as a pickle. The pickle
+only passes between processes that pyplay forked itself. For large inputs (thousands of tasks, or thousands of hosts
+with variables), it is faster to fork a new zygote that inherits them. That is also done if the inputs cannot be
+pickled, for example because they contain values from user plugins.
 """
 
 from __future__ import annotations
@@ -26,11 +26,11 @@ if TYPE_CHECKING:
     from pyplay.workers.processes.inputs import WorkerInputs
     from pyplay.workers.processes.zygote import RunWorker
 
-MOST_TASKS, MOST_BYTES = 4000, 1_500_000
+MAX_PICKLED_TASKS, MAX_PICKLE_BYTES = 4000, 1_500_000
 """Above these limits, pickling takes longer than importing the worker code again (about 70 ms)."""
 
-_SENT = tuple(name for name in Task.__slots__ if name not in ("arg_origins", "address"))
-_sent_values = attrgetter(*_SENT)
+_SENT_FIELDS = tuple(name for name in Task.__slots__ if name not in ("arg_origins", "address"))
+_sent_values = attrgetter(*_SENT_FIELDS)
 
 
 def send_inputs(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> Zygote:
@@ -38,45 +38,46 @@ def send_inputs(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> 
 
     The `early` zygote is used if the inputs are small enough, and closed otherwise.
     """
-    parcel = None if early is None else packed(inputs)
-    if early is None or parcel is None:
+    pickled = None if early is None else pickle_inputs(inputs)
+    if early is None or pickled is None:
         if early is not None:
             early.close()
-        zygote = Zygote(load, partial(_take, inputs))
-        zygote.settle([log])
+        zygote = Zygote(load, partial(_set_up_inherited, inputs))
+        zygote.send_setup([log])
         return zygote
     memory = open_memory()
     with open(memory, "wb") as stream:  # noqa: PTH123  # a descriptor
-        stream.write(parcel)
+        stream.write(pickled)
         stream.flush()
-        early.settle([log, memory])
+        early.send_setup([log, memory])
     return early
 
 
-class _TooMuchError(Exception):
+class _TooLargeError(Exception):
     """The pickle exceeds the size limit."""
 
 
-class _Bounded(io.BytesIO):
-    """A buffer that raises _TooMuchError beyond MOST_BYTES."""
+class _BoundedBuffer(io.BytesIO):
+    """A buffer that raises _TooMuchError beyond MAX_PICKLE_BYTES."""
 
     def write(self, data: Any, /) -> int:
         """Append `data`."""
-        if self.tell() + len(data) > MOST_BYTES:
-            raise _TooMuchError
+        if self.tell() + len(data) > MAX_PICKLE_BYTES:
+            raise _TooLargeError
         return super().write(data)
 
 
-def packed(inputs: WorkerInputs) -> bytes | None:
+def pickle_inputs(inputs: WorkerInputs) -> bytes | None:
     """Return `inputs` pickled, or None if they are too large or cannot be pickled."""
-    if len(inputs.tasks) > MOST_TASKS:
+    if len(inputs.tasks) > MAX_PICKLED_TASKS:
         return None
-    buffer = _Bounded()
+    buffer = _BoundedBuffer()
     pickler = pickle.Pickler(buffer, pickle.HIGHEST_PROTOCOL)
-    flat: dict[type, Any] = {Task: _flat} if (inputs.mode or inputs.witness) is None else {}  # these need addresses
+    # Plans, applies and the ledger need the tasks' addresses, so tasks are pickled whole for them.
+    reducers: dict[type, Any] = {Task: _reduce_task} if (inputs.mode or inputs.witness) is None else {}
     if not (inputs.options.planning and any(map(_may_name_tasks, inputs.tasks.values()))):
-        flat[Block] = _left_out
-    pickler.dispatch_table = copyreg.dispatch_table | flat
+        reducers[Block] = _reduce_block
+    pickler.dispatch_table = copyreg.dispatch_table | reducers
     try:
         pickler.dump(inputs)
     except Exception:  # noqa: BLE001  # variables may hold anything; unpicklable inputs are inherited by fork
@@ -85,28 +86,31 @@ def packed(inputs: WorkerInputs) -> bytes | None:
 
 
 def _may_name_tasks(task: Task) -> bool:
-    """Whether `task` or a task that it includes may have `replace_triggered_by`.
+    """Whether `task`, or a task that it includes, may have `replace_triggered_by`.
 
-    A plan needs blocks to resolve that.
+    During planning, workers need the play's blocks to resolve that rule.
     """
     return task.lifecycle is not None or task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 
 
-def _left_out(_: Block) -> tuple[Any, ...]:
-    """Pickle an empty block. Workers need no blocks, and without their links to roles a task is flat data."""
+def _reduce_block(_: Block) -> tuple[Any, ...]:
+    """Reduce a block to an empty one for pickling.
+
+    Workers do not need blocks. Dropping them also cuts the references from a task, through its role, to other tasks.
+    """
     return Block, ()
 
 
-def _flat(task: Task) -> tuple[Any, ...]:
-    """Pickle a task without its argument origins, which only the controller's checks need."""
-    return _task_of, _sent_values(task)
+def _reduce_task(task: Task) -> tuple[Any, ...]:
+    """Reduce a task for pickling, without `arg_origins` and `address`, which a plain run's workers do not need."""
+    return _rebuild_task, _sent_values(task)
 
 
-def _task_of(*values: Any) -> Task:
-    return Task(**dict(zip(_SENT, values, strict=True)))
+def _rebuild_task(*values: Any) -> Task:
+    return Task(**dict(zip(_SENT_FIELDS, values, strict=True)))
 
 
-def _take(inputs: WorkerInputs, descriptors: Sequence[int]) -> RunWorker:
+def _set_up_inherited(inputs: WorkerInputs, descriptors: Sequence[int]) -> RunWorker:
     from pyplay.workers.processes.worker_setup import set_up  # noqa: PLC0415  # only in the zygote
 
     return set_up(inputs, descriptors[0])

@@ -14,9 +14,10 @@ if TYPE_CHECKING:
 
 
 class SharedTasks:
-    """Tasks and plays by their ids. `codec` names them by these ids, so that they stay the same objects on each side.
+    """The plays and tasks by id. The controller and each worker keep their own copy in step.
 
-    When a task is learned, `on_role` is called with its role's directory, because the role may bring plugins.
+    `codec` encodes a known task, play or role as its id, which the receiver resolves to its own object. `on_role` is
+    called with the role directory of each newly defined task, because the role may contain plugins.
     """
 
     def __init__(
@@ -28,17 +29,17 @@ class SharedTasks:
         on_role: Callable[[str], object] | None = None,
     ) -> None:
         self.tasks, self.plays, self.codec, self._on_role = tasks, plays, codec, on_role
-        self._roles = {number: len(play.roles) for number, play in plays.items()}
+        self._role_counts = {number: len(play.roles) for number, play in plays.items()}
 
     def announce(self, tasks: tuple[Task, ...]) -> Define:
         """Return the message that defines `tasks`, and the plays' new roles, for workers. Called in the controller."""
-        grown: dict[int, tuple[Role, ...]] = {}
+        changed_roles: dict[int, tuple[Role, ...]] = {}
         for number in {task.play_id for task in tasks}:
             roles = self.plays[number].roles if number in self.plays else []
-            if len(roles) != self._roles.get(number, 0):
-                self._roles[number] = len(roles)
-                grown[number] = tuple(roles)
-        return Define(tasks, grown)
+            if len(roles) != self._role_counts.get(number, 0):
+                self._role_counts[number] = len(roles)
+                changed_roles[number] = tuple(roles)
+        return Define(tasks, changed_roles)
 
     def learn(self, definition: Define) -> None:
         """Apply a definition from `announce`, on either side."""

@@ -1,4 +1,4 @@
-"""The requests and answers that pass between controller and worker, beside the results in `messages.py`."""
+"""The control messages between the controller and a worker. Task results are in `contract.messages`."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class Codec(Protocol):
-    """Values to bytes and back, keeping trust, origins, vault values and `omit`. See `variables.codec`."""
+    """Serializes messages, preserving trusted strings, origins, vault values and `omit`. See `variables.codec`."""
 
     def encode(self, value: Any) -> bytes:
         """Return `value` as bytes."""
@@ -26,7 +26,7 @@ class Codec(Protocol):
         ...
 
     def learn(self, things: Iterable[Any]) -> None:
-        """Name these roles and tasks by their ids from now on; the other side does the same."""
+        """Encode these roles and tasks as their ids from now on. The other process must learn them, too."""
         ...
 
 
@@ -39,7 +39,10 @@ class RunRound:
 
 @dataclass(frozen=True, slots=True)
 class Define:
-    """Learn tasks that appeared after the workers were forked, and all roles of plays that got new ones."""
+    """Define tasks that were loaded after the workers were forked.
+
+    `roles` holds, by play id, the complete role list of each play that has gained a role.
+    """
 
     tasks: tuple[Task, ...]
     roles: dict[int, tuple[Role, ...]] = field(default_factory=dict[int, "tuple[Role, ...]"])
@@ -71,7 +74,7 @@ class CloseDown:
 
 @dataclass(frozen=True, slots=True)
 class Records:
-    """Worker to controller: what it has read for a plan. See `source.outside`."""
+    """Worker to controller: the files and other inputs that the worker read while planning. See `source.outside`."""
 
     records: Mapping[str, Any]
 

@@ -1,4 +1,8 @@
-"""A worker process: takes rounds, runs one coroutine per host and task, and sends results as they end."""
+"""The main loop of a worker process.
+
+It reads messages from the controller. For each round (one task for some hosts), it starts one coroutine per host, and
+sends each result back as soon as it is ready.
+"""
 
 from __future__ import annotations
 
@@ -40,8 +44,8 @@ if TYPE_CHECKING:
     from pyplay.workers.processes.inherited import WorkerSetup
     from pyplay.workers.task.context import TaskContext
 
-_READ = 1 << 18
-_BUG = 70  # exit status
+_READ_SIZE = 1 << 18
+_BUG_EXIT_STATUS = 70
 
 
 def run_worker(channel: socket.socket, setup: WorkerSetup) -> None:
@@ -58,7 +62,7 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
     worker = Worker(setup, context, access, outbox, prompter)
     frames = FrameReader()
     try:
-        while data := await _received(reader):
+        while data := await _receive(reader):
             for payload in frames.feed(data):
                 if not worker.take(setup.known.codec.decode(payload)):
                     await worker.close()
@@ -66,32 +70,35 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
                     return
         await worker.close()
     except Exception as error:  # noqa: BLE001  # the process's top-level handler
-        await end_by_bug(outbox, error, setup.options.verbosity)
+        await exit_after_bug(outbox, error, setup.options.verbosity)
 
 
-async def _received(reader: asyncio.StreamReader) -> bytes:
-    """Read from the controller; return b"" once it is gone. Exiting with unread answers resets the connection."""
+async def _receive(reader: asyncio.StreamReader) -> bytes:
+    """Read from the controller, and return b"" once it has exited.
+
+    A controller that exits with unread messages causes a connection reset instead of end-of-file.
+    """
     try:
-        return await reader.read(_READ)
+        return await reader.read(_READ_SIZE)
     except ConnectionError:
         return b""
 
 
-async def end_by_bug(outbox: Outbox, error: BaseException, verbosity: int) -> None:
+async def exit_after_bug(outbox: Outbox, error: BaseException, verbosity: int) -> None:
     """Exit after an internal error. The controller gets the report's path; the traceback is printed only at -vvv."""
     outbox.put(Bug("; ".join(describe_crash(error))))
     if verbosity >= 3:
         traceback.print_exception(error)
     await outbox.close()
-    raise SystemExit(_BUG)
+    raise SystemExit(_BUG_EXIT_STATUS)
 
 
 class RemotePrompter:
-    """Asks at the controller's terminal, by messages. Implements `actions.base.Prompter`."""
+    """Forwards prompts to the controller, which owns the terminal. Implements `actions.base.Prompter`."""
 
     def __init__(self, send: Callable[[PromptRequest], None], *, interactive: bool) -> None:
         self._send, self._interactive = send, interactive
-        self._open: dict[int, asyncio.Future[PromptAnswer]] = {}
+        self._pending: dict[int, asyncio.Future[PromptAnswer]] = {}
         self._count = 0
 
     @property
@@ -116,15 +123,15 @@ class RemotePrompter:
 
     def answer(self, message: PromptAnswer) -> None:
         """Deliver the controller's answer to the waiting prompt."""
-        future = self._open.pop(message.number, None)
+        future = self._pending.pop(message.number, None)
         if future is not None and not future.done():
             future.set_result(message)
 
-    async def _request(self, text: str, purpose: Literal["show", "ask", "pause"], **how: Any) -> PromptAnswer:
+    async def _request(self, text: str, purpose: Literal["show", "ask", "pause"], **options: Any) -> PromptAnswer:
         self._count += 1
         future: asyncio.Future[PromptAnswer] = asyncio.get_running_loop().create_future()
-        self._open[self._count] = future
-        self._send(PromptRequest(self._count, text, purpose, **how))
+        self._pending[self._count] = future
+        self._send(PromptRequest(self._count, text, purpose, **options))
         return await future
 
 
@@ -180,15 +187,15 @@ class Worker:
         for host in work.hosts:
             if self._setup.progress:
                 self._outbox.put(Progress(host, task.id))
-            if (result := self._look_ahead.at_once(work, host)) is not None:
+            if (result := self._look_ahead.try_run_now(work, host)) is not None:
                 self._outbox.put(result)
             else:
                 self._spawn(self._run(task, host, work), (host, task.id))
 
     async def _run(self, task: Task, host: str, work: Round) -> None:
-        """Run `task` on `host` and send its result. Both branches use a `TaskRun`."""
+        """Run `task` on `host`, through look-ahead if the round calls for it, and send its result."""
         try:
-            if self._look_ahead.takes(work, host):
+            if self._look_ahead.handles(work, host):
                 self._outbox.put(*await self._look_ahead.run(work, host))
             else:
                 self._outbox.put(
@@ -200,19 +207,19 @@ class Worker:
     def _spawn(self, work: Coroutine[Any, Any, None], answer_for: tuple[str, int] | None = None) -> None:
         running = asyncio.get_running_loop().create_task(work)
         self._running[running] = answer_for
-        running.add_done_callback(self._done)
+        running.add_done_callback(self._on_done)
 
-    def _done(self, ended: asyncio.Task[None]) -> None:
-        """Send a result for a host's task that was cancelled.
+    def _on_done(self, ended: asyncio.Task[None]) -> None:
+        """Clean up after a finished coroutine. If it was a host's task and was cancelled, send a failed result.
 
-        An exception from the coroutine is a bug: the worker exits, and the controller reports the lost tasks and the
-        crash report.
+        An exception from the coroutine is a bug. The worker then exits, and the controller reports the lost tasks and
+        the path of the crash report.
         """
         answer_for = self._running.pop(ended)
         if not ended.cancelled():
             error = ended.exception()
             if error is not None and not isinstance(error, SystemExit):
-                self._spawn(end_by_bug(self._outbox, error, self._context.options.verbosity))
+                self._spawn(exit_after_bug(self._outbox, error, self._context.options.verbosity))
         elif answer_for is not None:
             host, task_id = answer_for
             stopped = outcome.failure("Task failed: stopped by the controller")

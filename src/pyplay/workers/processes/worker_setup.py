@@ -1,4 +1,7 @@
-"""Build the setup that all workers share, in the zygote. Importing this module imports all worker code."""
+"""Build the setup that all workers share. This runs once in the zygote, the process that forks the workers.
+
+Importing this module imports the worker code, so the controller does not import it.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +39,7 @@ if TYPE_CHECKING:
     from pyplay.workers.task.context import TaskContext
 
 
-TALKING = (
+HOST_ACCESS_MODULES = (
     "pyplay.connection.open",
     "pyplay.shipping.build",
     "pyplay.shipping.client",
@@ -45,12 +48,12 @@ TALKING = (
     "pyplay.workers.hosts.host_keys",
     "pyplay.workers.hosts.passphrases",
 )
-"""The modules that `HostAccess` and `TaskRemote` import when the first task talks to a host."""
+"""The modules that `HostAccess` and `TaskRemote` import when the first task contacts a host."""
 
 
-def unpack(log: int, parcel: int) -> RunWorker:
-    """Call `set_up` with the pickled inputs in `parcel`. Both arguments are file descriptors."""
-    with open(parcel, "rb") as stream:  # a descriptor
+def unpack(log: int, inputs_fd: int) -> RunWorker:
+    """Call `set_up` with the inputs pickled in `inputs_fd`. Both arguments are file descriptors."""
+    with open(inputs_fd, "rb") as stream:  # a descriptor
         stream.seek(0)
         return set_up(pickle.load(stream), log)  # noqa: S301  # written by our own controller
 
@@ -61,7 +64,7 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     Optional code is imported here if this run will probably need it: its actions, module shipping, and asyncssh.
     """
     outside.install(inputs.view)
-    inputs.view.take_records()  # the controller has those
+    inputs.view.take_records()  # discard the reads recorded so far, which the controller already has
     setup = setup_of(inputs, log)
     setup.environment.warm_up()
     for name in actions_of(inputs):
@@ -71,9 +74,9 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
 
 
 def load_for_hosts(*, talks: bool, connects: bool) -> None:
-    """Import module shipping if any task `talks` to a host, and SSH if any task `connects`."""
+    """Import the code for sending modules to hosts if `talks` is set, and the SSH client if `connects` is set."""
     if talks:
-        for name in TALKING:
+        for name in HOST_ACCESS_MODULES:
             importlib.import_module(name)
     if connects:
         load_asyncssh()
@@ -92,7 +95,7 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         files.send_warnings_to(notices)
     if inputs.vars_plugins is not None:
         inputs.vars_plugins.send_warnings_to(notices)
-    installed = PluginServices(
+    services = PluginServices(
         options,
         settings,
         inputs.directories,
@@ -102,11 +105,11 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         warn=notices,
     )
     for role in roles.values():
-        installed.add_role(role.path)
-    given = inputs.mode or (_record_mode if inputs.witness else _PlainMode)
-    mode = given if isinstance(given, RunMode) else given()
-    environment = installed.new_environment(guard_lookups=partial(_guarded, mode), on_external_read=refuse_outside)
-    cache = fact_cache(settings, notices, installed.plugins)
+        services.add_role(role.path)
+    mode_or_factory = inputs.mode or (_record_mode if inputs.witness else _PlainMode)
+    mode = mode_or_factory if isinstance(mode_or_factory, RunMode) else mode_or_factory()
+    environment = services.new_environment(guard_lookups=partial(_guard_lookups, mode), on_external_read=refuse_outside)
+    cache = fact_cache(settings, notices, services.plugins)
     variables = VariableManager(
         inventory,
         list(plays.values()),
@@ -122,9 +125,9 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
 
     @functools.cache
     def add_role(directory: str) -> None:
-        installed.add_role(directory)
+        services.add_role(directory)
         if outside.is_dir(folder := f"{directory}/vars_plugins"):
-            variables.add_vars_plugins(folder, installed.plugins, notices)
+            variables.add_vars_plugins(folder, services.plugins, notices)
 
     return WorkerSetup(
         options=options,
@@ -137,8 +140,8 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
             Codec(plays.values(), roles.values(), tasks.values()),
             on_role=add_role,
         ),
-        search=installed.search,
-        plugins=installed.plugins,
+        search=services.search,
+        plugins=services.plugins,
         log=log,
         vault=inputs.vault,
         interactive=inputs.interactive,
@@ -163,5 +166,5 @@ def _record_mode() -> RunMode:
     return RecordMode()
 
 
-def _guarded(mode: RunMode, lookups: Mapping[str, Callable[..., Any]]) -> GuardedLookups:
+def _guard_lookups(mode: RunMode, lookups: Mapping[str, Callable[..., Any]]) -> GuardedLookups:
     return GuardedLookups(mode.lookups(lookups), refuse_ahead)

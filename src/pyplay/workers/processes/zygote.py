@@ -1,10 +1,12 @@
-"""The zygote: an idle copy of the controller, made once, that forks workers and their replacements.
+"""The zygote: a process that is forked once from the controller, and then forks the workers on request.
 
-It imports the worker code, receives the inputs (`send_inputs`), and then forks workers. It has no event loop and no
-thread, so forking it is safe at any time. Its objects are frozen so that the garbage collector skips them, which lets
-workers share their memory. It keeps nothing that belongs to a worker. A worker's socket comes with the request
-(SCM_RIGHTS) and is closed here after the fork, so no worker inherits a sibling's. The zygote and each worker exit at
-end-of-file on their sockets. Whatever ends the controller, `kill -9` included, ends them all.
+It imports the worker code and receives the parsed project (see `send_inputs`), so that workers inherit both. It has no
+event loop and no threads, so it can fork safely at any time. Its objects are frozen (`gc.freeze`), so that garbage
+collection in a worker does not copy the shared memory pages.
+
+Each fork request carries the new worker's socket (SCM_RIGHTS). The zygote closes its copy after the fork, so no worker
+inherits another worker's socket. The zygote and the workers exit at end-of-file on their sockets. They therefore all
+end when the controller does, even after `kill -9`.
 """
 
 from __future__ import annotations
@@ -32,13 +34,13 @@ if TYPE_CHECKING:
 
     RunWorker = Callable[[socket.socket], None]
 
-_MOST = 4096
+_MAX_MESSAGE_SIZE = 4096
 _REAP_SECONDS = 2.0
-_COLLECT_AFTER = 50_000  # objects
+_GC_THRESHOLD = 50_000  # objects
 
 
 class WorkerHandle:
-    """A worker as the controller knows it."""
+    """A worker's pid, and the controller's end of its socket."""
 
     __slots__ = ("pid", "socket")
 
@@ -47,35 +49,36 @@ class WorkerHandle:
 
 
 class Zygote:
-    """The controller's handle on the zygote.
+    """Forks the zygote, and is the controller's handle on it.
 
-    The zygote first calls `load`, concurrently with the controller. It then calls the `settle` argument with the file
-    descriptors that the `settle` method sent. That call returns the worker's main function, which takes the worker's
-    socket.
+    The new process first calls `load`, while the controller continues. When `send_setup` is called, the process passes
+    the file descriptors to `set_up`. That function returns the workers' main function, which takes a worker's socket.
 
     Raises WorkerError if the process cannot be created.
     """
 
-    def __init__(self, load: Callable[[], object], settle: Callable[[Sequence[int]], RunWorker]) -> None:
-        ours, theirs = _pair(socket.SOCK_SEQPACKET)
-        gc.freeze()  # no collection first: it takes 25 ms and finds little, since early objects last the whole run
+    def __init__(self, load: Callable[[], object], set_up: Callable[[Sequence[int]], RunWorker]) -> None:
+        ours, theirs = _socket_pair(socket.SOCK_SEQPACKET)
+        # Skip the usual collection before freezing. It takes 25 ms and frees little, since early objects last the whole
+        # run.
+        gc.freeze()
         _flush()
         try:
             self._pid = os.fork()
         except OSError as error:
             ours.close()
-            raise _refusal(error) from error
+            raise _start_error(error) from error
         else:
             if self._pid == 0:
-                _leave(lambda: _serve(ours, theirs, load, settle))
+                _run_and_exit(lambda: _serve(ours, theirs, load, set_up))
         finally:
             gc.unfreeze()
             theirs.close()
         self._socket, self._forked = ours, False
         self._expected: socket.socket | None = None  # our socket to a worker requested in advance
-        self._end: str | None = None  # how it ended, once it has
+        self._end: str | None = None  # a description of how the zygote exited, once it has
 
-    def settle(self, descriptors: Sequence[int]) -> None:
+    def send_setup(self, descriptors: Sequence[int]) -> None:
         """Send the worker inputs to the zygote. Call once, before the first `fork`.
 
         The zygote processes them while the controller continues. If it has died, `fork` reports that.
@@ -88,48 +91,48 @@ class Zygote:
 
         Raises WorkerError if the system refuses a socket, or if the zygote is gone.
         """
-        self._expected = self._ask()
+        self._expected = self._request_worker()
 
     def fork(self) -> WorkerHandle:
         """Fork a worker and return its pid and our end of its socket.
 
         Raises WorkerError if the system refuses, or if the zygote is gone.
         """
-        channel = self._expected or self._ask()
+        channel = self._expected or self._request_worker()
         self._expected = None
         try:
-            kind, text = self._answer()
+            kind, text = self._read_answer()
         except OSError as error:
             channel.close()
-            raise self._gone() from error
+            raise self._exit_error() from error
         if kind == "errno":
             channel.close()
-            raise _refusal(OSError(int(text), os.strerror(int(text))))
+            raise _start_error(OSError(int(text), os.strerror(int(text))))
         return WorkerHandle(int(text), channel)
 
-    def _ask(self) -> socket.socket:
-        """Request a worker and return our end of its socket; `_answer` reads the reply."""
-        ours, theirs = _pair(socket.SOCK_STREAM)
+    def _request_worker(self) -> socket.socket:
+        """Request a worker and return our end of its socket; `_read_answer` reads the reply."""
+        ours, theirs = _socket_pair(socket.SOCK_STREAM)
         self._forked = True
         try:
             socket.send_fds(self._socket, [b"fork"], [theirs.fileno()])
         except OSError as error:
             ours.close()
-            raise self._gone() from error
+            raise self._exit_error() from error
         finally:
             theirs.close()
         return ours
 
-    def _gone(self) -> WorkerError:
+    def _exit_error(self) -> WorkerError:
         end = self._wait()
         message = f"the process that forks pyplay's workers has exited: {end}"
-        return WorkerError(message, is_bug=end == _ended(BUG_STATUS))
+        return WorkerError(message, is_bug=end == _describe_exit(BUG_STATUS))
 
     def reap(self, pid: int) -> str:
         """Wait for the worker to exit, killing it if it lingers, and describe how it ended."""
         try:
             self._socket.send(f"reap {pid}".encode())
-            return self._answer()[1]
+            return self._read_answer()[1]
         except OSError:
             return "its parent process has exited"
 
@@ -145,40 +148,40 @@ class Zygote:
         self._wait()
 
     def _wait(self) -> str:
-        """Wait for the zygote, which is ending, and say how it ended."""
+        """Wait for the zygote to exit, and return a description of how it ended."""
         if self._end is None:
-            self._end = _ended(os.waitstatus_to_exitcode(os.waitpid(self._pid, 0)[1]))
+            self._end = _describe_exit(os.waitstatus_to_exitcode(os.waitpid(self._pid, 0)[1]))
         return self._end
 
-    def _answer(self) -> tuple[str, str]:
+    def _read_answer(self) -> tuple[str, str]:
         """Return the kind of an answer (`pid`, `errno`, `end`) and its text."""
-        data = self._socket.recv(_MOST)
+        data = self._socket.recv(_MAX_MESSAGE_SIZE)
         if not data:
             raise ConnectionResetError("the process that forks workers has exited")
         kind, _, text = data.decode().partition(" ")
         return kind, text
 
 
-def collect_seldom() -> None:
+def relax_garbage_collection() -> None:
     """Enable garbage collection with a high threshold, because most of a run's objects stay alive."""
-    gc.set_threshold(_COLLECT_AFTER)
+    gc.set_threshold(_GC_THRESHOLD)
     gc.enable()
 
 
-def _pair(kind: socket.SocketKind) -> tuple[socket.socket, socket.socket]:
+def _socket_pair(kind: socket.SocketKind) -> tuple[socket.socket, socket.socket]:
     """Return a connected socket pair of this `kind`. Raises WorkerError on failure."""
     try:
         return socket.socketpair(socket.AF_UNIX, kind)
     except OSError as error:
-        raise _refusal(error) from error
+        raise _start_error(error) from error
 
 
-def _refusal(error: OSError) -> WorkerError:
+def _start_error(error: OSError) -> WorkerError:
     message, help_ = describe_out_of_resources(f"cannot start a worker process ({error.strerror})")
     return WorkerError(f"{message}\n  = help: {help_}")
 
 
-def _ended(code: int) -> str:
+def _describe_exit(code: int) -> str:
     """Describe a process's exit `code`, which is negative if a signal killed it."""
     return f"killed by {signal.Signals(-code).name}" if code < 0 else f"exit status {code}"
 
@@ -189,7 +192,7 @@ def _flush() -> None:
         stream.flush()
 
 
-def _leave(work: Callable[[], None]) -> None:
+def _run_and_exit(work: Callable[[], None]) -> None:
     """Run `work` and exit the process, without unwinding the caller's stack or running exit handlers."""
     status = 0
     try:
@@ -210,9 +213,12 @@ def _serve(
     theirs: socket.socket,
     control: socket.socket,
     load: Callable[[], object],
-    settle: Callable[[Sequence[int]], RunWorker],
+    set_up: Callable[[Sequence[int]], RunWorker],
 ) -> None:
-    """Answer requests until the controller, which has the socket `theirs`, is gone."""
+    """The zygote's main loop: answer requests on `control` until the controller exits.
+
+    `theirs` is the inherited copy of the controller's end of that socket, which is closed here.
+    """
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
     theirs.close()
@@ -223,20 +229,20 @@ def _serve(
     run_worker: RunWorker | None = None
     while True:
         try:
-            data, descriptors, _, _ = socket.recv_fds(control, _MOST, 2)
-        except ConnectionResetError:  # it left an answer unread
+            data, descriptors, _, _ = socket.recv_fds(control, _MAX_MESSAGE_SIZE, 2)
+        except ConnectionResetError:  # the controller exited with an answer unread
             data, descriptors = b"", []
         if not data:
             _reap_all()
             return
         request, _, pid = data.decode().partition(" ")
         if request == "settle":
-            run_worker = settle(descriptors)
+            run_worker = set_up(descriptors)
             gc.freeze()
-            collect_seldom()
+            relax_garbage_collection()
             continue
         if request == "fork":
-            assert run_worker is not None  # noqa: S101  # settled before
+            assert run_worker is not None  # noqa: S101  # the controller always sends the setup first
             answer = _fork(control, descriptors[0], run_worker)
         else:
             answer = f"end {_reap(int(pid))}"
@@ -253,7 +259,7 @@ def _fork(control: socket.socket, descriptor: int, run_worker: RunWorker) -> str
     else:
         if pid == 0:
             control.close()
-            _leave(lambda: run_worker(channel))
+            _run_and_exit(lambda: run_worker(channel))
         return f"pid {pid}"
     finally:
         channel.close()
@@ -278,7 +284,7 @@ def _reap(pid: int) -> str:
         except ChildProcessError:
             return "it is gone"
         if reaped_pid:
-            return _ended(os.waitstatus_to_exitcode(status))
+            return _describe_exit(os.waitstatus_to_exitcode(status))
         if time.monotonic() > deadline:
             os.kill(pid, signal.SIGKILL)
         time.sleep(0.002)

@@ -23,7 +23,7 @@ from pyplay.workers.contract import outcome
 from pyplay.workers.contract.messages import IncludeCall, JobReport
 from pyplay.workers.contract.values import add_notices, author_failure, explain, variable
 from pyplay.workers.hosts.become_options import may_have_unknown_become
-from pyplay.workers.hosts.option_words import defined_names
+from pyplay.workers.hosts.option_sources import defined_names
 from pyplay.workers.task.action_name import resolved
 from pyplay.workers.task.arguments import module_defaults, render_arguments, rendered_apply
 from pyplay.workers.task.background import START, background_of, start_job, wait_for_job

@@ -17,7 +17,7 @@ from pyplay.source.text import Trusted, origin_of
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
-from pyplay.workers.contract.values import KEYWORD, number, resolve_keyword, truth
+from pyplay.workers.contract.values import KEYWORD_ERROR_PREFIX, number, resolve_keyword, truth
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -84,13 +84,13 @@ def check_values(templar: Templar, task: Task) -> None:
         try:
             READERS[row.takes](value)
         except BadValueError as error:
-            message = f"{KEYWORD.format(row.name)} it {error}"
+            message = f"{KEYWORD_ERROR_PREFIX.format(row.name)} it {error}"
             raise PlaybookError.of("bad-value", message, origin_of(raw), help=error.hint) from error
     if _reads_environment(task):
         try:
             environment_of(templar, task)
         except AuthorError as error:
-            raise error.with_prefix(KEYWORD.format("environment")) from error
+            raise error.with_prefix(KEYWORD_ERROR_PREFIX.format("environment")) from error
     for name in _TEXTS:
         raw = getattr(task, name)
         if isinstance(raw, str) and is_template(raw):

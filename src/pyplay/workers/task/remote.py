@@ -23,9 +23,9 @@ from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
 from pyplay.workers.contract.hints import add_become_hint
 from pyplay.workers.contract.values import variable
-from pyplay.workers.hosts import option_words
-from pyplay.workers.hosts.departures import departing
-from pyplay.workers.hosts.option_words import RoutePlugins, defined_names
+from pyplay.workers.hosts import option_sources
+from pyplay.workers.hosts.departures import blocking_users
+from pyplay.workers.hosts.option_sources import RoutePlugins, defined_names
 from pyplay.workers.task.keywords import environment_of
 
 with late_modules(
@@ -224,7 +224,7 @@ class TaskRemote:
 
     async def _close_blocking_runners(self, module: str, args: Mapping[str, Any], destination: Destination) -> None:
         """Close the Runners that would block a call of `module`."""
-        departs = None if self._request.check_mode else departing(module, args)
+        departs = None if self._request.check_mode else blocking_users(module, args)
         if departs is not None:
             await self._access.connections.clear(destination, departs)
 
@@ -315,7 +315,7 @@ class TaskRemote:
         name, seen = f"ansible_{module.shebang_program}_interpreter", there.with_vars(request.overlay)
         value = variable(seen, name)
         if value is not None:
-            option_words.check_program(name, seen.scope.get(name), value, kind, request.target)
+            option_sources.check_program(name, seen.scope.get(name), value, kind, request.target)
         return None if value is None else {module.shebang_program: str(value)}
 
     def _read(self) -> tuple[Destination, dict[str, str]]:

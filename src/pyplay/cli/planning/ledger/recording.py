@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from pyplay.cli.running.session import Session
     from pyplay.engine.context import Observer
-    from pyplay.engine.run import Loaded
+    from pyplay.engine.run import LoadedPlaybook
     from pyplay.workers.processes.zygote import Zygote
 
 
@@ -70,7 +70,7 @@ class _RecordedRun(Follower):
             yield both
 
 
-def run_recorded(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> int:
+def run_recorded(session: Session, playbooks: Sequence[LoadedPlaybook], early: Zygote | None = None) -> int:
     """Run the playbooks plainly, record what they do, and return the exit code. It takes no lock."""
     with closing(open_ledger(session)) as ledger:
         stack = stack_of(session)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from pyplay.cli.running.dependencies import survey_of
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.graph.opening import OpenedPlay
+from pyplay.engine.graph.opening import ExpandedPlay
 from pyplay.graph.model import Reason
 from pyplay.plan.approvals import lasting
 
@@ -33,7 +33,7 @@ def _edges(session: Session) -> Iterator[tuple[str, str]]:
     loader = session.new_loader()
     survey = survey_of(session, [play for _, plays in session.load_plays(loader) for play in plays])
     for play in survey.plays:
-        opened = OpenedPlay(survey, play, loader)
+        opened = ExpandedPlay(survey, play, loader)
         reasons = (Reason.DEPENDS_ON, Reason.REFERENCE) if survey.uses_graph(play) else (Reason.DEPENDS_ON,)
         if survey.uses_graph(play) or any(task.depends_on for task in loader.tasks.values()):
             for each in survey.analysis(play, opened.items, opened.names).dependencies():

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.cli.planning.removing.pruning import still_orphans
 from pyplay.cli.planning.removing.remover import Remover, grouped
-from pyplay.engine.planning.applier import Applier, Replacing
+from pyplay.engine.planning.applier import Applier, ReplacementProgress
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import RUN, update
 from pyplay.plan.approvals import lasting
@@ -26,14 +26,14 @@ def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: in
 
     A failure keeps the old resources of its host even if it was rescued: the rescue may have gone back to them.
     """
-    replacing = applier.replacing or Replacing()
+    replacing = applier.replacing or ReplacementProgress()
     _taint_missed(remover.ledger, applier.plan, replacing)
     due: list[Removal] = []
     kept: set[str] = set()
     for host, _, replacement in applier.plan.replacements:
         if replacement.removals and not replacement.removes_first:
             unfinished = any(step.verdict is Verdict.CHANGE for step in applier.not_applied(host))
-            if code or unfinished or host in replacing.troubled:
+            if code or unfinished or host in replacing.failed_hosts:
                 kept.add(host)
             else:
                 due += replacement.removals
@@ -41,7 +41,7 @@ def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: in
         remover.say(
             f"The old resources on {', '.join(sorted(kept))} are kept until an apply finishes without failures."
         )
-    if any(each.removes_first for each in replacing.begun.values()) or any(each.changes for each in due):
+    if any(each.removes_first for each in replacing.started.values()) or any(each.changes for each in due):
         update(remover.ledger, partial(_marked, remover.ledger, run))
     if not due:
         return code
@@ -57,12 +57,12 @@ def _marked(ledger: Ledger, run: str) -> Batch:
     return Batch(put=[replace(document, body={**document.body, "replaced": True})])
 
 
-def _taint_missed(ledger: Ledger, plan: Plan, replacing: Replacing) -> None:
+def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) -> None:
     """Taint the resources whose trigger has fired on a host that stopped before them; it will not fire again."""
     missed = {
         key_of(host, step, resource)
         for host, step, replacement in plan.replacements
-        if (host, lasting(step.address), step.item) not in replacing.begun
+        if (host, lasting(step.address), step.item) not in replacing.started
         and replacing.history.has_fired(host, replacement.watches)
         for resource in step.managed
         if resource.id in replacement.resources

@@ -1,4 +1,8 @@
-"""Read connection and become options from a host's variables and a task's keywords."""
+"""Read connection and become options from a host's variables and a task's keywords.
+
+`OptionSources` bundles everything that such an option can come from. A *route* is the resulting pair of connection
+options and become options.
+"""
 
 from __future__ import annotations
 
@@ -24,9 +28,9 @@ if TYPE_CHECKING:
     from pyplay.templating.scope import Scope
     from pyplay.templating.templar import Templar
 
-_OF_METHODS = ("exe", "flags", "pass", "password", "user")
+_BECOME_OPTIONS = ("exe", "flags", "pass", "password", "user")
 
-NAMES = frozenset({
+CONNECTION_VARIABLES = frozenset({
     "ansible_become", "ansible_become_exe", "ansible_become_flags", "ansible_become_method", "ansible_become_pass",
     "ansible_become_password", "ansible_become_user", "ansible_connection", "ansible_connection_timeout",
     "ansible_host", "ansible_host_key_checking", "ansible_interpreter_python_fallback",
@@ -38,27 +42,27 @@ NAMES = frozenset({
     "ansible_local_become_success_timeout", "ansible_private_key", "ansible_private_key_passphrase",
     "ansible_ssh_executable", "ansible_ssh_pkcs11_provider", "ansible_ssh_private_key",
     "ansible_ssh_private_key_passphrase", "ansible_su_prompt_l10n",
-    *(f"ansible_{method}_{option}" for method in BECOME_METHODS for option in _OF_METHODS),
+    *(f"ansible_{method}_{option}" for method in BECOME_METHODS for option in _BECOME_OPTIONS),
     "ansible_shell_type", "ansible_sudo_chdir",
 })  # fmt: skip
-"""Variables that are read here; few of them are set for a host."""
+"""The variables that configure built-in connections and become methods. A host usually sets only a few."""
 
 
 def defined_names(scope: Scope, overlay: Mapping[str, Any]) -> set[str]:
-    """Return the subset of NAMES that is set in `scope` or `overlay`.
+    """Return the connection variables that are set in `scope` or `overlay`.
 
-    The fallback values that a scope provides to templates (`ansible_host` …) do not count.
+    The default values that a scope provides to templates (for `ansible_host` and others) do not count as set.
     """
     if isinstance(scope, VariableScope):
-        names = scope.defined(NAMES)
+        names = scope.defined(CONNECTION_VARIABLES)
     else:
-        names = {name for name in NAMES if scope.get(name) is not MISSING}
-    return names | (overlay.keys() & NAMES)
+        names = {name for name in CONNECTION_VARIABLES if scope.get(name) is not MISSING}
+    return names | (overlay.keys() & CONNECTION_VARIABLES)
 
 
 @dataclass(frozen=True, slots=True)
 class OptionSources:
-    """The option sources of one task on one host. `defined` is the subset of NAMES that is set."""
+    """The option sources of one task on one host. `defined` holds the connection variables that are set."""
 
     host: str
     templar: Templar
@@ -78,7 +82,7 @@ class OptionSources:
     def variable(self, *names: str) -> Any:
         """Return the rendered value of the last of `names` that is defined and not null."""
         for name in reversed(names):
-            if name in self.defined or name not in NAMES:
+            if name in self.defined or name not in CONNECTION_VARIABLES:
                 value = variable(self.templar, name)
                 if value is not None:
                     return value
@@ -86,21 +90,23 @@ class OptionSources:
 
 
 class RoutePlugins(Protocol):
-    """Adds become and connection plugins to a route; asked only for names that are not built in."""
+    """Resolves become and connection plugins. It is called only for names that are not built in."""
 
-    def become(self, name: str, become: BecomeOptions, words: OptionSources) -> BecomeOptions:
+    def become(self, name: str, become: BecomeOptions, sources: OptionSources) -> BecomeOptions:
         """Return `become` with the plugin `name` added, or unchanged if there is no such plugin. Raises AuthorError."""
         ...
 
-    def connection(self, route: ConnectionOptions, words: OptionSources) -> ConnectionOptions:
+    def connection(self, route: ConnectionOptions, sources: OptionSources) -> ConnectionOptions:
         """Return `route` with the plugin for its kind added, or unchanged if there is none. Raises AuthorError."""
         ...
 
 
 def check_program(name: str, raw: object, value: Any, kind: str, host: str) -> None:
-    """Raise OptionsError if the interpreter comes from untrusted data and is not a plain program on the host itself.
+    """Raise OptionsError if an interpreter variable holds an unsafe value that came from a host.
 
-    Data about localhost may name a program on the controller, because that is where the data came from.
+    `raw` and `value` are the variable `name` before and after rendering. A value from a fact or result must be a plain
+    program name without arguments. It must not select a program on the controller either, unless `host` is localhost,
+    in which case the value came from the controller itself.
     """
     if not is_data(raw):
         return
