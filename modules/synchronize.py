@@ -65,6 +65,11 @@ _OPTION_NEEDING_LINKS = re.compile(r"--(keep-dirlinks|(link|copy|compare)-dest|b
 MAX_OUTPUT_BYTES = 1 << 27
 
 
+def is_local(path):
+    """Whether rsync looks for a path on this machine."""
+    return ":" not in path.split("/", 1)[0]
+
+
 def is_remote(path):
     """Whether rsync reaches a path over SSH."""
     head = path.split("/", 1)[0]
@@ -97,6 +102,13 @@ def attribute_arguments(args):
     return words
 
 
+def precautions(args):
+    """Return the arguments that keep another machine from sending devices, pipes and setuid programs."""
+    if is_local(args["src"]) or "--super" in args["rsync_opts"] or "--fake-super" in args["rsync_opts"]:
+        return []
+    return ["--no-D", "--chmod=Fug-s"]
+
+
 def build_argv(args, program, check):
     """Return the arguments for rsync."""
     words = [program]
@@ -116,7 +128,7 @@ def build_argv(args, program, check):
     words += [word for name, word in flags if args[name]]
     if args["rsync_timeout"]:
         words.append("--timeout=%d" % args["rsync_timeout"])
-    words += attribute_arguments(args)
+    words += attribute_arguments(args) + precautions(args)
     if is_remote(args["src"]) or is_remote(args["dest"]):
         words.append("--rsh=" + ssh_words(args))
     if args["rsync_path"]:
@@ -141,8 +153,10 @@ def protect_destination(args):
 
     Returns None if `dest` is remote or needs no protection. See `module_utils.pinning`.
     """
-    if ":" in args["dest"].split("/", 1)[0]:
+    if not is_local(args["dest"]):
         return None
+    if is_local(args["src"]):
+        pinning.Pin(os.path.dirname(args["src"]))  # refuses a link that another user planted
     pin = pinning.Pin(args["dest"])
     source = os.path.join(os.path.abspath(args["src"]), "")
     needs_links = (

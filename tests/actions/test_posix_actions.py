@@ -64,7 +64,8 @@ def test_the_destination_of_rsync(
 ) -> None:
     (tmp_path / "files" / "d").mkdir(parents=True)
     found = words(bench, f"ansible.posix.synchronize: {{{options}}}", **{**SSH, **variables})
-    assert found.replace(str(tmp_path), "@") == HEAD + RSH.format(ssh) + path + TAIL + ends
+    head = HEAD.replace("--archive", "--archive --no-D --chmod=Fug-s") if ends.startswith("joe@") else HEAD
+    assert found.replace(str(tmp_path), "@") == head + RSH.format(ssh) + path + TAIL + ends
 
 
 @pytest.mark.usefixtures("rsync")

@@ -362,7 +362,7 @@ WORDS = [
     ({"dest": "u@h:/d"}, "--delay-updates -F --compress --archive --rsh=ssh -S none -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o LogLevel=ERROR"),
     (
         {"src": "h:/s", "private_key": "/k", "dest_port": 22, "verify_host": True, "ssh_connection_multiplexing": True, "ssh_args": "-C"},
-        "--delay-updates -F --compress --archive --rsh=ssh -i /k -o Port=22 -C",
+        "--delay-updates -F --compress --archive --no-D --chmod=Fug-s --rsh=ssh -i /k -o Port=22 -C",
     ),
 ]  # fmt: skip
 
@@ -373,3 +373,29 @@ def test_the_arguments_for_rsync(module: RunModule, programs: Path, options: dic
     given = {"src": "/s", "dest": "/d", **options}
     result = module("synchronize", **given)
     assert result["msg"] == f"{words} --out-format=%i %n%L {given['src']} {given['dest']}\n"
+
+
+@ROOT
+@needs("rsync")
+@pytest.mark.parametrize("trusting", [[], ["--super"]])
+def test_a_pull_brings_no_device_and_no_setuid_program(
+    module: RunModule, programs: Path, tmp_path: Path, trusting: list[str]
+) -> None:
+    # This host's rsync sends everything, whatever it is asked for.
+    program(programs, "ssh", 'while [ "$1" != rsync ]; do shift; done; shift 3; exec rsync --server --sender -D "$@"')
+    (tree := tmp_path / "host").mkdir()
+    os.mkfifo(tree / "pipe")
+    (tree / "shell").touch()
+    (tree / "shell").chmod(0o6755)
+    result = module("synchronize", src=f"host:{tree}/", dest=tmp_path / "here", rsync_opts=trusting)
+    modes = {path.name: path.stat().st_mode & 0o6000 for path in (tmp_path / "here").glob("*")}
+    assert modes == ({"pipe": 0, "shell": 0o6000} if trusting else {"shell": 0}), result
+
+
+@ROOT
+@needs("rsync")
+def test_root_copies_no_source_through_another_users_link(module: RunModule, tmp_path: Path) -> None:
+    (tmp_path / "private").mkdir()
+    (tmp_path / "link").symlink_to(tmp_path / "private")
+    os.lchown(tmp_path / "link", 65534, 65534)
+    assert "does not follow" in module("synchronize", src=f"{tmp_path}/link/", dest=tmp_path / "out")["msg"]
