@@ -1,10 +1,9 @@
 """Parts of text files. The identity is `PATH#SELECTOR`; other kinds that live in a file build on this."""
 
-import fcntl
 import os
-import time
 
 from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils.resources.edit_lock import EditLock
 from pyplay.remote.module_utils.resources.path import (
     ATTRIBUTES,
     PathSurvey,
@@ -17,7 +16,6 @@ from pyplay.remote.module_utils.resources.survey import UnobservableError, diges
 from pyplay.remote.module_utils.resources.target import Target
 
 _BETWEEN = " ... "
-_PATIENCE = 10  # seconds; any user can hold a lock on a directory for ever
 
 
 def identity_of(path, selector):
@@ -86,14 +84,6 @@ def observe(identity):
     return observe_with(select_text, identity)
 
 
-def _takes_lock(descriptor):
-    try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        return False
-    return True
-
-
 class PartSurvey(PathSurvey):
     """The base for modules that edit one file. They note its new content as `content`."""
 
@@ -103,20 +93,13 @@ class PartSurvey(PathSurvey):
 
     def lock(self, directory):
         """Wait for other calls that edit a file in `directory`: hosts that share a delegate would lose lines."""
-        if self.module.check_mode or self._lock is not None:
-            return
-        end = time.monotonic() + _PATIENCE
-        try:
-            self._lock = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
-            while not _takes_lock(self._lock) and time.monotonic() < end:
-                time.sleep(0.01)
-        except OSError:  # the directory is missing or unreadable, or its file system has no locks
-            pass
+        if not self.module.check_mode and self._lock is None:
+            self._lock = EditLock(directory)
 
     def unlock(self):
         """Let the next call edit."""
         if self._lock is not None:
-            os.close(self._lock)
+            self._lock.release()
 
     def part(self, real, selector, shown=None):
         """Return a part of the file at a real path; `shown` stands for that path in the identity."""
