@@ -2,6 +2,7 @@
 
 import json
 import os
+import stat
 
 from pyplay.remote.module_utils.boot import boot_id
 
@@ -32,16 +33,30 @@ OPTIONS = {
 }
 
 
+def read_status(path):
+    """Return the text of a status file. Raises OSError, or ValueError if another user may have planted it."""
+    with open(os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), encoding="utf-8") as stream:
+        status = os.fstat(stream.fileno())
+        owners = ("0", str(os.geteuid()), os.environ.get("SUDO_UID"))
+        if not stat.S_ISREG(status.st_mode) or str(status.st_uid) not in owners:
+            raise ValueError("%s is not a status file of this user; run async_status as the job's user" % path)
+        return stream.read()
+
+
 def run(module):
     """Read the status file."""
     args = module.args
     directory = args["_async_dir"] or os.environ.get("ANSIBLE_ASYNC_DIR") or "~/.ansible_async"
-    path = os.path.join(os.path.expanduser(os.path.expandvars(directory)), args["jid"])
+    directory = os.path.expanduser(os.path.expandvars(directory))
+    path = os.path.join(directory, args["jid"])
     base = {"ansible_job_id": args["jid"], "results_file": path, "started": True, "changed": False}
     base.update(stdout="", stderr="")
+    if os.path.dirname(path) != os.path.dirname(os.path.join(directory, "job")):
+        module.fail("jid must be a job id, not a path", **dict(base, finished=True))
     try:
-        with open(path, encoding="utf-8") as stream:
-            text = stream.read()
+        text = read_status(path)
+    except ValueError as error:
+        module.fail(str(error), **dict(base, finished=True))
     except OSError:
         if args["mode"] == "cleanup":
             base["erased"] = base.pop("results_file")
@@ -54,6 +69,8 @@ def run(module):
     try:
         status = json.loads(text)
     except ValueError:
+        status = None
+    if not isinstance(status, dict):
         module.fail("the job's status file cannot be read", **dict(base, finished=True, data=text))
     boot = status.pop("_boot", "")
     if boot and not status.get("finished") and boot != boot_id():
