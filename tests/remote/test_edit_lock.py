@@ -6,12 +6,10 @@ import fcntl
 import os
 import time
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 
 from pyplay.remote.module_utils.resources import edit_lock
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 EditLock: Any = edit_lock.EditLock
 
@@ -33,9 +31,9 @@ def test_concurrent_edits_lose_nothing(tmp_path: Path) -> None:
 
 def test_what_others_can_lock_delays_no_edit(tmp_path: Path) -> None:
     first = EditLock(tmp_path)
-    path = vars(first)["_path"]
+    path = Path(vars(first)["_path"])
     first.release()
-    assert not os.path.exists(path)
+    assert not path.exists()
     held = [os.open(tmp_path, os.O_RDONLY), os.open(path, os.O_CREAT)]
     os.fchmod(held[1], 0o666)
     for descriptor in held:
@@ -43,6 +41,6 @@ def test_what_others_can_lock_delays_no_edit(tmp_path: Path) -> None:
     start = time.monotonic()
     EditLock(tmp_path).release()
     assert time.monotonic() - start < 5
-    os.unlink(path)
+    path.unlink()
     for descriptor in held:
         os.close(descriptor)

@@ -8,7 +8,7 @@ import os
 import time
 
 _PATIENCE = 10  # seconds; the holder may have been stopped
-_PLACES = ("/run", "/run/user/{uid}", "/tmp")  # noqa: S108  # another user's file there is not used
+_PLACES = ("/run", "/run/user/{uid}", "/tmp")  # another user's file there is not used
 
 
 class EditLock:
