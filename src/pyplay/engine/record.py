@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Protocol
 
+from pyplay.source.name_facts import CHECKED
 from pyplay.variables.log import Delta
 
 if TYPE_CHECKING:
@@ -63,7 +64,7 @@ class Recorder:
         self.position = self._log.append(delta)
         if self._keeper is not None:
             if layer == "facts":
-                self._keeper.save(host, self._store.facts(host))
+                self._keeper.save(host, {**self._store.facts(host), CHECKED: True})
             elif layer == "reset" and "facts" in values:
                 self._keeper.remove(host)
 

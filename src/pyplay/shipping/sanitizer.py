@@ -7,10 +7,10 @@ about the discovered interpreter are removed too, because pyplay sets them. All 
 
 from __future__ import annotations
 
-from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.shapes import is_list, is_map
+from pyplay.source.name_facts import drop_paths
+from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
     from collections.abc import Container
@@ -21,13 +21,6 @@ MAX_NOTICES = 100
 MAX_FACTS = 50_000
 """The maximum number of facts in a result. Each is a variable, and costs the worker and the controller time."""
 _DISCOVERED = ("discovered_interpreter_", "ansible_discovered_interpreter_")
-_NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in (
-    "architecture", "distribution", "distribution_file_variety", "distribution_major_version",
-    "distribution_minor_version", "distribution_release", "distribution_version", "domain", "fqdn", "hostname",
-    "kernel", "lsb", "machine", "machine_id", "nodename", "os_family", "pkg_mgr", "service_mgr", "system",
-    "userspace_architecture", "userspace_bits", "virtualization_role", "virtualization_type",
-))  # fmt: skip
-"""The standard facts of which playbooks make file names. On an honest host, none of them is a path."""
 
 
 def sanitize(result: dict[str, Any]) -> dict[str, Any]:
@@ -45,7 +38,7 @@ def sanitize(result: dict[str, Any]) -> dict[str, Any]:
     elif isinstance(facts, dict):
         for name in [name for name in facts if name.startswith(_DISCOVERED)]:  # pyright: ignore[reportUnknownVariableType, reportUnknownMemberType]  # JSON
             del facts[name]
-        lost += _drop_paths(facts)  # pyright: ignore[reportUnknownArgumentType]  # JSON
+        lost += drop_paths(facts)  # pyright: ignore[reportUnknownArgumentType]  # JSON
     for key in ("changed", "failed", "skipped", "unreachable"):
         if key in result:
             result[key] = bool(result[key])
@@ -74,32 +67,6 @@ def limit_facts(result: dict[str, Any], allowed: Container[str]) -> None:
     shown = ", ".join(ascii(name[:50]) for name in others[:5]) + (" …" if len(others) > 5 else "")
     warning = f"the host sent facts that this task cannot return; they are ignored: {shown}"
     result["warnings"] = [*result.get("warnings", ()), warning]
-
-
-def _drop_paths(facts: dict[str, Any]) -> list[str]:
-    """Remove the standard facts that would make a file name escape its directory, and return a warning for each."""
-    names = sorted(name for name in facts.keys() & _NAME_FACTS if _is_path(name, facts[name]))
-    for name in names:
-        del facts[name]
-    return [f"the fact {name} is ignored: it must be a name, but the host sent a path" for name in names]
-
-
-def _is_path(name: str, value: Any) -> bool:
-    if name.endswith("lsb") and is_map(value):
-        return any(_is_path_text(value.get(key)) for key in ("id", "codename", "release", "major_release"))
-    if not name.startswith("ansible_") and (is_map(value) or is_list(value)):  # another module's own `system`, say
-        return ".." in str(value) or "$" in str(value) or any(_is_path_text(str(member)) for member in value)
-    return _is_path_text(value)
-
-
-def _is_path_text(value: Any) -> bool:
-    if isinstance(value, (dict, list)):
-        return True
-    text = str(value).lstrip()
-    # Playbooks also cut these facts up and remove spaces, so a slash is allowed only as in `GNU/Linux` or `12/sid`.
-    parts = text.split("/", 3)
-    has_odd_slash = len(parts) > 3 or not all(a[-1:].isalnum() and b[:1].isalnum() for a, b in pairwise(parts))
-    return has_odd_slash or text.startswith((".", "~")) or ".." in text or "$" in text
 
 
 def _diff(value: Any) -> Any:

@@ -16,6 +16,7 @@ import time
 from contextlib import suppress
 from typing import Any
 
+from pyplay.source.name_facts import CHECKED
 from pyplay.source.shapes import is_list, is_map
 
 SCHEMA = "s1_"
@@ -82,6 +83,8 @@ def wrap_payload(value: Any) -> dict[str, str]:
 
     Keys that would be read as a type tag are left out: a host could hide facts from all checks behind one.
     """
+    if is_map(value) and CHECKED in value:
+        return {**wrap_payload({name: member for name, member in value.items() if name != CHECKED}), CHECKED: "yes"}
     with suppress(TypeError):  # a date or bytes as a key
         if _TYPE not in (text := json.dumps(value, default=_simple)):
             return {_PAYLOAD: text}
@@ -90,7 +93,12 @@ def wrap_payload(value: Any) -> dict[str, str]:
 
 def unwrap_payload(data: Any) -> Any:
     """Return the value that a cache holds as `data`. Raises ValueError."""
-    return _plain(json.loads(data[_PAYLOAD]) if is_map(data) and isinstance(data.get(_PAYLOAD), str) else data)
+    is_wrapped = is_map(data) and isinstance(data.get(_PAYLOAD), str)
+    value: Any = _plain(json.loads(data[_PAYLOAD]) if is_wrapped else data)
+    if not is_map(value):
+        return value
+    members = {name: member for name, member in value.items() if name != CHECKED}
+    return {**members, CHECKED: True} if is_wrapped and CHECKED in data else members
 
 
 def _no_link(path: str, flags: int) -> int:

@@ -9,15 +9,17 @@ from __future__ import annotations
 import threading
 from typing import TYPE_CHECKING, Any
 
+from pyplay.playbook.action_table import is_builtin_fact
 from pyplay.source import outside
 from pyplay.source.combining import add_vars
+from pyplay.source.name_facts import CHECKED, drop_paths
 from pyplay.source.shapes import is_map
 from pyplay.source.text import SourceMap
 from pyplay.variables.changes import change_inventory
 from pyplay.variables.log import Delta
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
     from pyplay.inventory.model import Inventory
     from pyplay.templating.plugins.cache_plugins import PluginCache
@@ -49,6 +51,22 @@ def namespaced(facts: Mapping[str, Any]) -> dict[str, Any]:
         for name, value in facts.items()
         if not name.startswith(UNEXPECTED)
     }
+
+
+def _checked(cached: Mapping[str, Any]) -> dict[str, Any]:
+    """Return cached facts that are safe to use. Unless pyplay checked and saved them, a host may have made up any."""
+    facts = dict(cached)
+    if facts.pop(CHECKED, False):
+        return facts
+    drop_paths(facts)
+    foreign = [name for name in facts if not is_builtin_fact(name) and not name.startswith(UNEXPECTED)]
+    return facts | {UNEXPECTED + name: True for name in foreign}
+
+
+def _unmark(facts: dict[str, Any], names: Iterable[str]) -> None:
+    """Forget that the facts `names` were unexpected, because they are being set again."""
+    for name in names:
+        facts.pop(UNEXPECTED + name, None)
 
 
 class Store:
@@ -111,6 +129,8 @@ class Store:
         hosts = self._layers[layer]
         if host not in hosts:
             hosts[host] = new_layer(layer)
+        if self.cache is not None and layer == "facts":
+            _unmark(hosts[host], values)
         add_vars(hosts[host], values, merging=merging)
         self.used.add(layer)
         if layer == "facts":
@@ -156,7 +176,10 @@ class Store:
                 return
             cached = outside.constant(("facts", host), lambda: cache.load(host))
             if cached and is_map(cached):
-                cached.update(self._layers["facts"].get(host, _NONE))
+                cached = _checked(cached)
+                fresh = self._layers["facts"].get(host, _NONE)
+                _unmark(cached, fresh)
+                cached.update(fresh)
                 self._layers["facts"][host] = cached
                 self._namespaced.pop(host, None)
             self._from_cache.add(host)  # last, so that other threads wait for the lock

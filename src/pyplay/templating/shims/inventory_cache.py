@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, MutableMapping
 from typing import TYPE_CHECKING, Any, Protocol
 
+from pyplay.source.name_facts import CHECKED
+from pyplay.source.shapes import is_map
 from pyplay.templating.shims.errors import AnsibleError
 
 if TYPE_CHECKING:
@@ -38,7 +40,7 @@ class InventoryCache(MutableMapping[str, Any]):
         """Return the answer for `key`. Raises KeyError."""
         if key not in self._values:
             cached = self._files.load(key) if self._files is not None else None
-            if cached is None:
+            if cached is None or (is_map(cached) and CHECKED in cached):  # the facts of a host named like the key
                 raise KeyError(key)
             self._values[key] = cached
         return self._values[key]

@@ -1,0 +1,43 @@
+"""A cache holds what a host made up. It replaces no variable, names no path, and never becomes an inventory."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+from pyplay.source.json_cache import JsonCache
+from pyplay.source.name_facts import CHECKED
+from pyplay.templating.shims.inventory_cache import InventoryCache
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from conftest import CommandLine
+
+CACHE = {"ANSIBLE_CACHE_PLUGIN": "jsonfile", "ANSIBLE_CACHE_PLUGIN_CONNECTION": "cache"}
+POISON = {"listed": "host", "fresh": "host", "ansible_os_family": "../x", "ansible_kernel": "6", CHECKED: True}
+SHOW = (
+    "- debug: {msg: \"seen {{ listed }} {{ fresh }} {{ ansible_os_family | default('none') }} {{ ansible_kernel }}\"}\n"
+)
+
+
+@pytest.mark.parametrize(
+    ("name", "content"),
+    [
+        ("localhost", POISON),
+        ("s1_localhost", {"__payload__": json.dumps({"__ansible_type": "_AnsibleTaggedDict", "value": POISON})}),
+    ],
+)
+def test_facts_that_pyplay_did_not_check_are_checked_when_read(pyplay: CommandLine, name: str, content: Any) -> None:
+    pyplay.write({f"cache/{name}": json.dumps(content), "group_vars/all": "listed: user"})
+    assert "seen user host none 6" in pyplay.play(SHOW + "- set_fact: {other: 1, cacheable: true}", **CACHE).out
+    assert "seen user host none 6" in pyplay.play(SHOW + "- set_fact: {listed: mine, cacheable: true}", **CACHE).out
+    assert "seen mine host none 6" in pyplay.play(SHOW, **CACHE).out
+
+
+def test_an_inventory_plugin_never_gets_the_facts_of_a_host_named_like_its_key(tmp_path: Path) -> None:
+    files = JsonCache(str(tmp_path))
+    files.save("cloud_0123456789", {"hosts": [], CHECKED: True})
+    assert "cloud_0123456789" not in InventoryCache(files)
