@@ -178,3 +178,16 @@ def test_a_fact_replaces_no_variable_that_an_option_refers_to(pyplay: CommandLin
     done = pyplay("-i", "h,", "site.json", ANSIBLE_GATHERING="explicit", ANSIBLE_PYTHON_INTERPRETER=sys.executable)
     assert done.code == 0, done.out + done.err
     assert not (pyplay.root / "pwned").exists()
+
+
+def test_a_vars_plugin_gets_templates_from_a_file_only_if_it_asks(pyplay: CommandLine) -> None:
+    plugin = """
+    from ansible.plugins.vars import BaseVarsPlugin
+    class VarsModule(BaseVarsPlugin):
+        def get_vars(self, loader, path, entities, cache=True):
+            asked = loader.load_from_file("report.json", trusted_as_template=True)
+            return {**loader.load_from_file("report.json"), "asked": asked["word"]}
+    """
+    report = {"word": "{{ 6 * 7 }}", "ansible_connection": "local"}
+    pyplay.write({"vars_plugins/reports.py": plugin, "report.json": json.dumps(report)})
+    assert "{{ 6 * 7 }} 42" in pyplay.play("- debug: {msg: '{{ word }} {{ asked }}'}").out

@@ -6,8 +6,10 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.model import Origin
 from pyplay.inventory.varfiles import EXTENSIONS, files_for
-from pyplay.source.yaml import load_file, load_text
+from pyplay.source.text import Computed, mark_trusted
+from pyplay.source.yaml import load_text, read_text
 from pyplay.templating.bases.members import Host
 from pyplay.templating.shims.lookup_base import AnsiblePlugin, DataLoader
 from pyplay.templating.shims.vaults import VaultLib
@@ -67,10 +69,17 @@ class VarsLoader(DataLoader):
                 return files_for(folder, name + suffix, suffixes)
         return []
 
-    def load_from_file(self, file_name: Any, cache: Any = None, unsafe: Any = None, *_: Any, **__: Any) -> Any:
-        """Return the data of a YAML or JSON file; its strings may be templates. Raises PlaybookError."""
+    def load_from_file(self, file_name: Any, cache: Any = None, unsafe: Any = None, *_: Any, **how: Any) -> Any:
+        """Return the data of a YAML or JSON file. Raises PlaybookError.
+
+        Its strings are templates only with `trusted_as_template`: the file may have been fetched from a host.
+        """
         del cache, unsafe
-        return load_file(self.path_dwim(os.fsdecode(file_name)), vault=self._vault_secrets)
+        path, vault = self.path_dwim(os.fsdecode(file_name)), self._vault_secrets
+        text, secret = read_text(path, vault=vault)
+        if secret or how.get("trusted_as_template"):
+            return load_text(text, path, vault=vault, secret=secret)
+        return mark_trusted(load_text(text, path, vault=vault, trusted=False), Origin(path), Computed)
 
     def load(self, data: Any, *_: Any, **__: Any) -> Any:
         """Return the data of YAML or JSON text; its strings are not templates. Raises PlaybookError."""
