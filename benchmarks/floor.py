@@ -2,7 +2,7 @@
 
     python benchmarks/floor.py INVENTORY [w1|w1x10|w3|ping|facts]
 
-A bare asyncssh client, one persistent Python for each host, one frame there and back for each task, the file work done
+A bare asyncssh client, one persistent Python for each host, one round trip for each task, the file work done
 in that process (`ping`, `w3`: in a fork of it), no templates, no playbook. It is what the marks are measured against,
 not a program anybody would use.
 """

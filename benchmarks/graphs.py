@@ -3,7 +3,7 @@
 python benchmarks/graphs.py INVENTORY HOST ADDRESS_OF_THIS_MACHINE
 
 It installs and removes PACKAGES, and leaves files in /tmp/pyplay-graphs. A critical path is measured by running
-its tasks alone. With names (w1, mixed, diamond) behind the address, only those workloads run.
+its tasks alone. To run only some workloads, add their names (w1, mixed, diamond).
 """
 
 from __future__ import annotations

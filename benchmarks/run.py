@@ -1,11 +1,12 @@
-"""Measure pyplay against the floor, and when asked against its rivals, on the same hosts.
+"""Measure pyplay against the floor, and optionally against its rivals, on the same hosts.
 
     python benchmarks/run.py [--only w1-warm@10 …] [--runs 5] [--ansible BIN] [--rivals BIN]
 
-`--ansible` and `--rivals` name the directories of ansible-playbook, and of ansible-playbook with Mitogen and pyinfra;
-without them only the floor and pyplay are measured and the rivals' figures of the last time are kept, beside what the
-floor took at that time. Floor and pyplay run in turns; a rival runs once. Every run is checked for having done the
-work. The figures go to `--out` (JSON); `report.py` makes the tables of docs/performance.md of them.
+`--ansible` is the directory of ansible-playbook. `--rivals` is that of pyinfra and of ansible-playbook with Mitogen.
+Without them, the rivals keep their previous figures, together with the floor's time from that day.
+
+The floor and pyplay run alternately, and each rival runs once. Every run is checked for having done the work.
+The figures go to `--out` as JSON, from which `report.py` makes the tables of docs/performance.md.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Print the CPU time of a task with a module alone, by an action plugin that only calls it, and by one that forks.
+"""Print the CPU time of a module that is called directly, through a simple action plugin, and through one that forks.
 
 python -m benchmarks.plugins.action_cost
 """

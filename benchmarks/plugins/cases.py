@@ -76,7 +76,7 @@ def _lookup(name: str, options: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _options(options: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
-    """Return options, each with values of its type and of others."""
+    """Return options, each with values of the right type and of wrong types."""
     for option, spec in options.items():
         if not re.fullmatch(r"[a-z]\w*", option) or option == "errors":
             continue

@@ -2,8 +2,8 @@
 
     python -m benchmarks.plugins.observe PROGRAM OUT.json [--lab INVENTORY] [SCENARIO ...]
 
-PROGRAM is `ansible-playbook` or `pyplay`; `kinds` compares their two files. It needs root: all but `host` run
-in namespaces of its own, without a network. ANSIBLE_COLLECTIONS_PATH must name the collections, outside of /tmp.
+PROGRAM is `ansible-playbook` or `pyplay`; `kinds` compares their two files. It needs root: every scenario but `host`
+runs in private namespaces, without a network. ANSIBLE_COLLECTIONS_PATH must name the collections, outside of /tmp.
 
 Programs: age buildah docker (the client) etcd helm kube-apiserver lxc memcached mongod moto_server nmap podman
 redis-server runc sops sshd. Libraries, on PYTHONPATH:

@@ -2,9 +2,9 @@
 
     PYTHONPATH=LIBRARIES python -m benchmarks.plugins.table --core /…/bin/python --documentation DUMP.json --work DIR
 
-`--core` is a Python that has the ansible package. `--documentation` is what `ansible-doc --metadata-dump
---no-fail-on-errors` of it printed. What plugins need from PyPI is found by both sides through PYTHONPATH; this side
-must run with the same version of Python. There is no network: lookups fail alike in both.
+`--core` is a Python that has the ansible package. `--documentation` is the output of its `ansible-doc --metadata-dump
+--no-fail-on-errors`. Both sides find the plugins' libraries through PYTHONPATH, so they need the same version of
+Python. There is no network: lookups fail alike in both.
 
 An outcome is alike if the values are equal, or if both fail and (for plugins of collections) give the same message.
 What differs between two runs of ansible-core (random numbers, times) is compared by its type.

@@ -55,7 +55,7 @@ CORES = len(os.sched_getaffinity(0))
         (BEGIN.format(allowed=9) + BROKEN, 250, "the process that forks pyplay's workers has exited: exit status 70"),
     ],
 )
-def test_it_is_one_line_and_no_traceback(tmp_path: Path, script: str, code: int, said: str, cores: int) -> None:
+def test_the_error_is_one_line_and_no_traceback(tmp_path: Path, script: str, code: int, said: str, cores: int) -> None:
     (tmp_path / "site.yml").write_text("- hosts: localhost\n  gather_facts: false\n  tasks: [{debug: {msg: x}}]\n")
     command = [sys.executable, "-c", dedent(script) + "main(sys.argv[1:])", "-i", "localhost,", "site.yml"]
     chosen = sorted(os.sched_getaffinity(0))[:cores]

@@ -151,7 +151,7 @@ class ScriptedPool:
 
 
 def made_result(host: str, task: Task, answer: Any) -> TaskResult:
-    """Make a result of a word (ok, changed, failed, unreachable, skipped, ignored) or of TaskResult's fields."""
+    """Build a result from a status (ok, changed, failed, unreachable, skipped, ignored) or TaskResult's fields."""
     fields = dict(answer) if isinstance(answer, dict) else {}
     word = answer if isinstance(answer, str) else fields.pop("word", "ok")
     flags: dict[str, Any] = {
@@ -411,7 +411,7 @@ class Stage:
 
     @property
     def trace(self) -> list[str]:
-        """What was run, a word per round: `task:hosts`."""
+        """The rounds that ran, each as `task:hosts`."""
         found: list[str] = []
         for work in self.pool.rounds:
             task = self.pool.tasks[work.task_id]

@@ -30,7 +30,7 @@ class Maker:
 
 
 class Rendered:
-    """Renders every value to what a table gives for it."""
+    """Renders each value by looking it up in a table."""
 
     def __init__(self, **values: Any) -> None:
         self.values = values

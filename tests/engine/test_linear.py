@@ -138,7 +138,7 @@ class TestAnyErrorsFatal:
         assert stage.batch.context.failed_hosts.failed == {"a", "b", "c"}
         assert stage.figures("a") == "ok=1"
 
-    def test_all_go_to_the_rescue(self, stage: Any) -> None:
+    def test_all_hosts_go_to_the_rescue(self, stage: Any) -> None:
         block = stage.build.block(stage.build.task("t", any_errors_fatal=True), "not", rescue=["mend"], always=["end"])
         stage.run([block, "after"], "a b", failing("t:a"))
         assert stage.trace == ["t:ab", "mend:ab", "end:ab", "after:ab"]

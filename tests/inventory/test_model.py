@@ -145,7 +145,7 @@ def test_inventory_file_is_the_first_source_of_a_host() -> None:
     assert (host.inventory_file, host.inventory_dir) == ("/inv/hosts", "/inv")
 
 
-def test_it_pickles_flat() -> None:
+def test_an_inventory_pickles_flat() -> None:
     text = "\n".join(f"[g{g}]\nh[0:499]\n" for g in range(20))
     inventory = inventory_of(text)
     inventory.groups_of(inventory.hosts["h1"])

@@ -205,7 +205,7 @@ def test_a_path_below_an_unreadable_directory_is_absent_with_a_warning(module: R
 
 
 def as_nobody(call: Callable[[], object]) -> str:
-    """Return what `call` gives, as text, in a process of a user without groups."""
+    """Return the result of `call` as text, from a process of an unprivileged user without groups."""
 
     def work() -> str:
         os.setgroups([])

@@ -39,7 +39,7 @@ OLD = {f"d/{folder}/{number}": f"old {number} " * 4000 for folder in ("dir", "di
 
 @dataclass(frozen=True, slots=True)
 class Case:
-    """A call: files that are there before, the module's options (`@` is the directory of all) and a label."""
+    """One call: the files that exist beforehand, the module's options (`@` is their directory), and a label."""
 
     module: str
     label: str

@@ -1,11 +1,11 @@
-"""Parity cases of modules: from a file of `modules/` to the playbook that both implementations run, and what it gave.
+"""Parity cases of modules: turn a file of `modules/` into a playbook for both implementations, and read its results.
 
 `modules/NAME.yml` is a mapping:
 
-    where: local | lab      # local (the default): this machine, the variable `d` names a directory of the run's own;
+    where: local | lab      # local (the default): this machine, with a private directory in the variable `d`;
                             # lab: two equal real hosts over SSH, as root, one for each implementation
     needs: [programs]       # skipped where one of them is not installed
-    network: own            # local: without the machine's network, in one of its own
+    network: own            # local only: run in a private network namespace
     vars: {…}               # variables of the play
     module_defaults: {…}    # the play's
     prepare: [tasks]        # run once before, not compared
@@ -14,11 +14,11 @@
     errors: [tasks]         # each fails
     cleanup: [tasks]        # run at the end, not compared
     ignored: [keys]         # keys of results that are not compared, each with a comment that says why
-    words: [keys]           # keys that hold our own words (msg): compared is only whether they are there
+    words: [keys]           # keys that hold messages (msg): only their presence is compared
     web: true               # the variable `web` is the address of the web server of `tests/support/web.py`
 
-The files of `modules/files` are next to the playbook. Each task is registered; a name that a task itself registers is
-given another one in all but the last of the three runs, where other tasks of the phase read it, too.
+The files of `modules/files` are next to the playbook. Every task is registered. If a task registers a name itself, that
+name is changed in the first two of the three runs, including where other tasks of the phase read it.
 """
 
 from __future__ import annotations
@@ -166,9 +166,9 @@ def tasks_by_name(case: Case) -> dict[str, Task]:
 
 
 def shape(value: Any, case: Case) -> Any:
-    """Return a result as it is compared: what differs between any two runs is left as the name of its type alone.
+    """Return a result for comparison: values that vary between runs are replaced by the name of their type.
 
-    Of failures and skipped tasks our own words are left out, too.
+    The messages of failures and skipped tasks are left out, too.
     """
     if isinstance(value, dict):
         dropped = DROPPED | case.ignored | (MESSAGES if value.get("failed") or value.get("skipped") else set())
@@ -188,11 +188,14 @@ def _shape_of(key: str, value: Any, case: Case) -> Any:
 
 
 def kinder(actual: Any, expected: Any, name: str) -> Any:
-    """Return our result without what it may report beyond ansible-core's.
+    """Return our result without the extra information that it may have over ansible-core's.
 
-    That is more of a failure, more of what check mode would do (all, where ansible-core only skips, or fails for want of
-    what earlier tasks would have made), a diff where it has none, and the attributes that change behind the diff of a
-    file's content.
+    That is:
+
+    - more details of a failure;
+    - more predictions in check mode (the whole result, if ansible-core skips the task or lacks a prerequisite);
+    - a diff where ansible-core has none;
+    - changed attributes after the diff of a file's content.
     """
     if not isinstance(actual, dict) or not isinstance(expected, dict):
         return actual
@@ -235,7 +238,7 @@ def differences(actual: Any, expected: Any, where: str = "") -> list[str]:
 
 
 def load(path: Path, renamed: dict[str, str], case: Case) -> dict[str, Any]:
-    """Return the results that a run wrote, as they are compared; the words of `renamed` are replaced in all texts."""
+    """Return the results that a run wrote, ready for comparison. The keys of `renamed` are replaced in all texts."""
     text = path.read_text()
     for word, other in renamed.items():
         text = re.sub(

@@ -74,7 +74,7 @@ def test_flow(flow: list[Any], tmp_path: Path, *, forced: bool) -> None:
 
 
 def without_banners_of_meta(*outcomes: Any) -> Any:
-    """Return the outcomes without banners that stand alone: ansible-core shows one for each host that acts."""
+    """Return the outcomes without banners that have no results: ansible-core shows one per host for meta tasks."""
     for outcome in outcomes:
         outcome.tasks = [(name, seen) for name, seen in outcome.tasks if seen or not name.endswith("TASK meta")]
     return outcomes

@@ -1,8 +1,10 @@
-"""Each module by itself through ansible-core and through pyplay: results, diffs, and the files they leave are the same.
+"""Each module gives the same results, diffs and files under ansible-core and under pyplay.
 
-The cases are files of `modules/`; `module_cases` describes their format. Three variables of the environment:
-PYPLAY_ORACLE names the directory of ansible-playbook, PYPLAY_ORACLE_COLLECTIONS the one that holds the collection
-ansible.posix for it, PYPLAY_PARITY_HOSTS two lab hosts, which are h1,h2 otherwise.
+The cases are files of `modules/`; `module_cases` describes their format. Three environment variables apply:
+
+- PYPLAY_ORACLE: the directory of ansible-playbook
+- PYPLAY_ORACLE_COLLECTIONS: the directory that holds its collection ansible.posix
+- PYPLAY_PARITY_HOSTS: two lab hosts, by default h1,h2
 """
 
 from __future__ import annotations

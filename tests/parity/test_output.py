@@ -1,7 +1,7 @@
-"""What reporters write is, line by line, what ansible-core's callbacks write.
+"""Reporters write the same lines as ansible-core's callbacks.
 
-Left out: messages (each has its own words), and where ansible-core writes a loop of commands or a result under no_log as
-if a command had ended with -1.
+Messages are not compared. Neither are command loops and results under no_log, which ansible-core prints as if a
+command had exited with -1.
 """
 
 from __future__ import annotations
@@ -82,7 +82,7 @@ def lines(command: list[str], directory: Path, settings: dict[str, str], options
 
 
 def told(text: str, *, oneline: bool) -> list[str]:
-    """Return the lines that are compared: no excerpts of failing tasks, no times; of `oneline` no spaces, no debug."""
+    """Return the lines to compare, without source excerpts and times; for `oneline` also without spaces and debug."""
     kept: list[str] = []
     excerpt = False
     for line in text.splitlines():

@@ -115,7 +115,7 @@ def test_the_names() -> None:
     ],
 )
 def test_internal_arguments_are_refused(task: dict[str, Any], tmp_path: Path) -> None:
-    from projects import run_both  # noqa: PLC0415  # with what this test alone needs
+    from projects import run_both  # noqa: PLC0415  # only this test needs it
 
     for outcome in run_both({"site.yml": [play(task)]}, tmp_path):
         assert outcome.code != 0

@@ -54,7 +54,7 @@ for path in sys.argv[2:]:
 
 
 @pytest.mark.parametrize("python", [*PYTHONS, Path(sys.executable)], ids=lambda path: path.parts[-3])
-def test_it_behaves_like_json(python: Path) -> None:
+def test_the_replacement_behaves_like_json(python: Path) -> None:
     command = [str(python), "-I", "-S", "-c", COMPARED, str(SOURCE)]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.stderr == ""

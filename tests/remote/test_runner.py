@@ -141,7 +141,7 @@ def test_the_exit_status_is_the_modules(tmp_path: Path, text: str, rc: int) -> N
     assert (result["failed"], result["rc"]) == (True, rc)
 
 
-def test_the_environment_is_the_calls_alone(tmp_path: Path) -> None:
+def test_the_environment_applies_only_to_its_call(tmp_path: Path) -> None:
     write_module(tmp_path, "env.py", HEAD + "print(json.dumps({'x': os.environ.get('X'), 'tz': time.tzname[0]}))\n")
 
     async def go() -> None:

@@ -18,7 +18,7 @@ def test_a_late_pattern_does_what_the_pattern_does() -> None:
     assert late.pattern == plain.pattern
 
 
-def test_it_is_compiled_when_it_is_used() -> None:
+def test_a_pattern_is_compiled_on_first_use() -> None:
     with calls_of(re.compile) as compiled:
         late = late_pattern("a+")
         assert compiled == []

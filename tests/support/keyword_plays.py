@@ -1,17 +1,20 @@
-"""Plays that differ in one keyword: with it, and without it. What they show is reported in short lines.
+"""Pairs of plays, one with a keyword and one without. Their output is reduced to short lines.
 
-An entry of the table gives for one keyword: `value`; `tasks`, the tasks that show what it does; `with` and `without`,
-the lines that are expected. The keyword is put on the object that it is tried on: the play, a role that holds the
-tasks, a block around them, each of them, or, as handlers, each of them. Further words of an entry:
+The table has an entry for each keyword. It holds the keyword's `value`, the `tasks` that show its effect, and the lines
+that are expected `with` and `without` it. The keyword is tried on each object that takes it: the play, a role that
+holds the tasks, a block around them, each task, and each task as a handler. An entry may have further keys:
 
-- `objects`: the objects, for words that are not in pyplay's table (options of `loop_control`, older spellings)
+- `objects`: the objects, for keywords that are not in pyplay's table (options of `loop_control`, older spellings)
 - `hosts`: the names of the hosts, by default `[a]`; `@` becomes the play's number, so that no two plays share a host
-- `more`: further keywords of the play; `after`: tasks of its `post_tasks`; `notifies`: what the first task notifies
-- `alone`: each variant is a run of its own (it fails, or is refused), and its exit code is a line, too
-- `banners`, `unordered`, `sees`: task names are lines; the order does not matter; what a pattern finds is a line, once
-- `arguments`, `stdin` of the command; `core`: why ansible-core's lines are others
+- `more`: further keywords of the play; `after`: its `post_tasks`; `notifies`: what the first task notifies
+- `alone`: each variant is a separate run (it fails, or is refused), and its exit code is added to the lines
+- `banners`: task names are added to the lines
+- `unordered`: the order of the lines does not matter
+- `sees`: a pattern; each distinct match is added to the lines
+- `arguments`, `stdin`: the arguments and input of the command
+- `core`: why ansible-core's lines differ
 - `same`: why leaving the keyword out changes nothing on this object
-- `play`, `role`, `block`, `task`, `handler`: words that are different on this object
+- `play`, `role`, `block`, `task`, `handler`: keys that are overridden for this object
 """
 
 from __future__ import annotations

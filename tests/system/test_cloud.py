@@ -1,7 +1,7 @@
 """Cloud hosts: made by a module of a collection against moto, added to the inventory, then configured.
 
 PYPLAY_CLOUD names a virtual environment with moto's server, boto3 and the collection amazon.aws in its site-packages
-(`pip install 'moto[server]' boto3 ansible`). The instances are SSH servers on loopback, as moto's have no machine.
+(`pip install 'moto[server]' boto3 ansible`). The instances are SSH servers on loopback, since moto starts no machines.
 """
 
 from __future__ import annotations

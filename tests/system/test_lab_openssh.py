@@ -115,7 +115,7 @@ def test_passwords_for_login_and_sudo_through_ssh(lab) -> None:
 
 
 @pytest.mark.lab
-def test_a_forwarded_port_is_there_for_tasks(lab) -> None:
+def test_tasks_can_use_a_forwarded_port(lab) -> None:
     def greet() -> None:
         with server.accept()[0] as guest:
             guest.sendall(b"from the controller\n")

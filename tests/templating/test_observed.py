@@ -19,7 +19,7 @@ HERE = Path(__file__).parent
 CASES = sorted([*HERE.glob("filters/cases/*.json"), *HERE.glob("tests/cases/*.json")])
 
 UNORDERED = {"union", "intersect", "difference", "symmetric_difference"}
-"""Core gives these in the order of its hash table, we in that of first appearance."""
+"""Core returns these in the order of its hash table, and pyplay in the order of first appearance."""
 
 OURS: dict[str, Any] = json.loads((HERE / "differences.json").read_text())
 """Where we differ on purpose: expression → our value (or "error") and why."""

@@ -173,7 +173,7 @@ ROWS: list[tuple[str, Any]] = [
 @pytest.mark.parametrize(
     ("template", "expected"), ROWS, ids=[row[0][:60].encode("unicode_escape").decode() for row in ROWS]
 )
-def test_a_template_gives(templar: Templar, template: str, expected: Any) -> None:
+def test_the_value_of_a_template(templar: Templar, template: str, expected: Any) -> None:
     result = templar.resolve(Trusted(template))
     assert result == expected
     assert isinstance(result, type(expected))

@@ -1,4 +1,4 @@
-"""pyinfra: a large file there and back."""
+"""pyinfra: upload and download a large file."""
 
 from pyinfra import host
 from pyinfra.operations import files

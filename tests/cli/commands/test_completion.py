@@ -51,7 +51,7 @@ def project(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.mark.parametrize(("typed", "expected"), ROWS)
 @pytest.mark.usefixtures("project")
-def test_what_may_follow(typed: str, expected: list[str]) -> None:
+def test_completion_candidates(typed: str, expected: list[str]) -> None:
     found = candidates(typed.split(" "))
     assert found == expected or (typed.endswith(" -m") and "--module-name" not in found)
 

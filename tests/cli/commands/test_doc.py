@@ -27,7 +27,7 @@ if TYPE_CHECKING:
         (("ansible.builtin.set_fact",), "- cacheable: bool"),
     ],
 )
-def test_one_description(pyplay: CommandLine, words: tuple[str, ...], said: str) -> None:
+def test_the_description_of_one_name(pyplay: CommandLine, words: tuple[str, ...], said: str) -> None:
     done = pyplay("doc", *words)
     assert done.code == 0
     assert said in done.out

@@ -33,7 +33,7 @@ def closed(part: dict[str, Any]) -> dict[str, Any]:
     return {**part, "additionalProperties": False} if "properties" in part else part
 
 
-def test_the_schema_lists_every_word() -> None:
+def test_the_schema_lists_every_enumerated_value() -> None:
     parts = json.loads(SCHEMA)["$defs"]
     for part, key, words in (
         ("group", "status", HostStatus),

@@ -39,7 +39,7 @@ def requests() -> Iterator[Requests]:
 
 @pytest.fixture
 def open_door(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Have servers let in whoever asks for `none`, after anything else was refused."""
+    """Make servers accept the method `none`, even after another method was refused."""
 
     async def welcome(self: Any, _packet: Any) -> None:
         await self._conn.send_userauth_success()

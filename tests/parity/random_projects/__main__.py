@@ -1,7 +1,7 @@
 """Compares random projects: `python -m random_projects --first 1 --count 100 --oracle …/bin` from tests/parity.
 
 Prints each project on which pyplay and ansible-core differ (its seed, the first difference) and, with `--shrink SECONDS`, the smallest
-project found that still differs so; at the end, how many agree.
+project found that still differs in that way. Finally prints how many agree.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Recognises the differences that docs/coming-from-ansible.md lists; each is named by a quotation from its row.
 
-Differences of display are taken out, and the comparison continues. One that changes the course of the run must be the
-earliest difference of all hosts; what follows it cannot be compared.
+Differences in display are removed, and the comparison continues. A difference that changes the course of the run must be
+the earliest on any host, and the rest of the run is not compared.
 """
 
 from __future__ import annotations

@@ -122,7 +122,7 @@ def test_cancelling_answers_forevery_host(make_pool: Callable[..., WorkerPool]) 
     assert all(result.failed and "stopped" in result.result["msg"] for result in found.values())
 
 
-def test_progress_tells_when_a_host_begins(make_pool: Callable[..., WorkerPool]) -> None:
+def test_progress_is_reported_when_a_host_begins(make_pool: Callable[..., WorkerPool]) -> None:
     pool = make_pool("debug: {msg: x}", progress=True)
     pool.dispatch(Round(0, ("h1",), 0))
     assert isinstance(answers(pool, 1)[0], Progress)

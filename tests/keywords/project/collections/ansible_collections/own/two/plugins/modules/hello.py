@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""A module that says which collection it is of."""
+"""A module that reports the name of its collection."""
 
 import json
 import sys
