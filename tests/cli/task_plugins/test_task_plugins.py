@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pyplay.source.reads import SetBy, who_may_set_plugin_option
-from pyplay.workers.plugins.action_code import ISOLATE, marked
+from pyplay.workers.plugins.action_code import ISOLATE, compile_with_marks
 
 if TYPE_CHECKING:
     from tests.cli.conftest import CommandLine
@@ -187,7 +187,7 @@ def test_a_refused_connection_stops_the_run_before_any_task(project: CommandLine
     ("class A:\n def __exit__(self): pass", True), ("f().__dict__.clear()", True), ("import a\nf(x=[a.b])", True),
 ])  # fmt: skip
 def test_what_makes_a_plugin_fork(source: str, *, forks: bool) -> None:
-    codes = [marked(source.encode(), "plugin.py", has_libraries=True)]
+    codes = [compile_with_marks(source.encode(), "plugin.py", has_libraries=True)]
     for code in codes:
         codes += [each for each in code.co_consts if isinstance(each, CodeType)]
     assert any(ISOLATE in code.co_names for code in codes) is forks

@@ -35,10 +35,10 @@ class Host:
     async def route(self) -> Any:
         return SimpleNamespace(host="h", address="a"), None
 
-    def wait(self, seconds: int, poll: int, patience: float = 0.1) -> dict[str, Any]:
+    def wait(self, seconds: int, poll: int, grace: float = 0.1) -> dict[str, Any]:
         job = Background(seconds, poll)
         waiting = wait_for_job(
-            self, dict(STARTED), job, asyncio.sleep, lambda *told: self.told.append(told), patience=patience
+            self, dict(STARTED), job, asyncio.sleep, lambda *told: self.told.append(told), grace=grace
         )  # type: ignore[arg-type]
         return asyncio.run(waiting)
 

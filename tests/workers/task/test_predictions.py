@@ -53,31 +53,33 @@ def test_a_missing_prerequisite_that_an_earlier_task_may_create_is_excused(
     forgiven: bool,  # noqa: FBT001  # a column
 ) -> None:
     predictions = Predictions()
-    predictions.settle("h", module, args, dict(CHANGED))
-    result = predictions.settle("h", "file", {}, lacking(kind, name))
+    predictions.adjust_result("h", module, args, dict(CHANGED))
+    result = predictions.adjust_result("h", "file", {}, lacking(kind, name))
     assert LACKS not in result
     assert result.get("failed", False) is not forgiven
     assert result["changed"] is forgiven
     assert ("warnings" in result) is forgiven
-    assert predictions.settle("other", "file", {}, lacking(kind, name))["failed"], "another host has nothing of it"
+    assert predictions.adjust_result("other", "file", {}, lacking(kind, name))["failed"], (
+        "another host has nothing of it"
+    )
 
 
 @pytest.mark.parametrize("result", [{"changed": False}, {"failed": True, "changed": False}])
 def test_an_unchanged_task_creates_nothing(result: dict[str, Any]) -> None:
     predictions = Predictions()
-    predictions.settle("h", "group", {"name": "g"}, result)
-    assert predictions.settle("h", "user", {}, lacking("group", "g"))["failed"]
+    predictions.adjust_result("h", "group", {"name": "g"}, result)
+    assert predictions.adjust_result("h", "user", {}, lacking("group", "g"))["failed"]
 
 
 def test_a_command_that_was_skipped_may_have_made_anything() -> None:
     predictions = Predictions()
-    predictions.settle("h", "shell", {}, {"changed": False, "skipped": True})
-    assert not predictions.settle("h", "user", {}, lacking("group", "g")).get("failed")
+    predictions.adjust_result("h", "shell", {}, {"changed": False, "skipped": True})
+    assert not predictions.adjust_result("h", "user", {}, lacking("group", "g")).get("failed")
 
 
 def test_reading_a_predicted_file_is_skipped() -> None:
     predictions = Predictions()
-    predictions.settle("h", "copy", {"dest": "/etc/x"}, dict(CHANGED))
-    result = predictions.settle("h", "slurp", {"src": "/etc/x"}, lacking("path", "/etc/x"))
+    predictions.adjust_result("h", "copy", {"dest": "/etc/x"}, dict(CHANGED))
+    result = predictions.adjust_result("h", "slurp", {"src": "/etc/x"}, lacking("path", "/etc/x"))
     assert (result["skipped"], result["changed"]) == (True, False)
     assert "failed" not in result

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError
-from pyplay.workers.task.keywords import Refused, first_false
+from pyplay.workers.task.keywords import FalseCondition, first_false
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 
-def weigh(templar: Templar, conditions: Sequence[Any], keyword: str) -> Refused | Unknown | None:
+def weigh(templar: Templar, conditions: Sequence[Any], keyword: str) -> FalseCondition | Unknown | None:
     """Return the first condition that is false, else the first unknown that was met, else None: all are true.
 
     Raises AuthorError, unless an unknown condition comes first: that one may keep a run from reaching the error.
@@ -22,15 +22,15 @@ def weigh(templar: Templar, conditions: Sequence[Any], keyword: str) -> Refused 
     unknown: Unknown | None = None
     for condition in conditions:
         try:
-            refused = first_false(templar, (condition,), keyword)
+            false_condition = first_false(templar, (condition,), keyword)
         except UnknownUseError as use:
             unknown = use.unknown if unknown is None else unknown
         except AuthorError:
             if unknown is None:
                 raise
         else:
-            if refused is not None:
-                return refused
+            if false_condition is not None:
+                return false_condition
     return unknown
 
 

@@ -22,7 +22,7 @@ from pyplay.workers.planning.journal import Journal, variables_of
 from pyplay.workers.planning.lookups import PlannedLookups
 from pyplay.workers.planning.planned_item import PlannedItem, doubt_behind
 from pyplay.workers.planning.recording import RecordedTask, talks
-from pyplay.workers.task.keywords import Refused
+from pyplay.workers.task.keywords import FalseCondition
 from pyplay.workers.task.task_run import OPEN, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
@@ -127,7 +127,7 @@ class _PlannedTask(RecordedTask):
         self._outcomes.append(await self.item({}).run())
         return None
 
-    async def _refused(self, error: AuthorError) -> dict[str, Any] | None:
+    async def _skip_without_items(self, error: AuthorError) -> dict[str, Any] | None:
         """If the items are unknown, so are the loop's variables: `item.name is defined` skips nothing."""
         item_vars: dict[str, Any] = {}
         if doubt := self._doubt or doubt_behind(error, self._journal.forecast(variables_of(self._host))):
@@ -135,16 +135,16 @@ class _PlannedTask(RecordedTask):
             names = [str(self._base.resolve(name)) for name in (control.loop_var, control.index_var) if name]
             item_vars = dict.fromkeys((*names, "ansible_loop"), Unknown(doubt.reason, doubt.decided_by, defined=True))
         verdict = await self._weigh(self._task.when, item_vars)
-        return outcome.skipped(verdict.condition) if isinstance(verdict, Refused) else None
+        return outcome.skipped(verdict.condition) if isinstance(verdict, FalseCondition) else None
 
-    async def _breaks(self, ended: ItemOutcome, item_vars: Mapping[str, Any]) -> bool:
+    async def _should_break(self, ended: ItemOutcome, item_vars: Mapping[str, Any]) -> bool:
         control = self._task.loop_control
         if control is not None and isinstance(await self._weigh(control.break_when, item_vars), Unknown):
             self._length_known = False
             return False
-        return await super()._breaks(ended, item_vars)
+        return await super()._should_break(ended, item_vars)
 
-    async def _weigh(self, conditions: Any, item_vars: Mapping[str, Any]) -> Refused | Unknown | None:
+    async def _weigh(self, conditions: Any, item_vars: Mapping[str, Any]) -> FalseCondition | Unknown | None:
         """Evaluate conditions; if they are unknown, the remaining items become uncertain."""
         try:
             verdict = await self._context.evaluator.run(weigh, self._item_templar(item_vars), conditions, "when")

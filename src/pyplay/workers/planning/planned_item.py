@@ -42,8 +42,8 @@ from pyplay.workers.planning.probes import Judgement, content_diffs, judge, rewr
 from pyplay.workers.planning.recording import talks, uses_result
 from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
-from pyplay.workers.task.facts import visible
-from pyplay.workers.task.keywords import Refused, lenient_flag, notifications_of
+from pyplay.workers.task.facts import facts_as_variables
+from pyplay.workers.task.keywords import FalseCondition, lenient_flag, notifications_of
 from pyplay.workers.task.predictions import LACKS
 from pyplay.workers.task.projections import TASK
 
@@ -85,14 +85,14 @@ class PlannedItem(ProbedItem):
     async def _result(self) -> dict[str, Any]:
         try:
             if self._position == WHOLE_TASK and self._doubt is not None:
-                await self._hide(self.templar())
+                await self._evaluate_no_log(self.templar())
                 return self._undecided(self._doubt)
             return await self._run()
         except AuthorError as error:
             doubt = self._doubt or doubt_behind(error, self._journal.forecast(variables_of(self._host)))
             return author_failure(error) if doubt is None else self._undecided(doubt)
 
-    def _refusal(self, templar: Templar) -> Refused | None:
+    def _false_condition(self, templar: Templar) -> FalseCondition | None:
         verdict = weigh(templar, self._task.when, "when")
         if not isinstance(verdict, Unknown):
             return verdict
@@ -123,7 +123,7 @@ class PlannedItem(ProbedItem):
         if FORESEEN not in result:
             if attempts > 1:
                 result["attempts"] = 1
-            if await self._judge(result) or attempts == 1:
+            if await self._evaluate_conditions(result) or attempts == 1:
                 return result
             result = self._still_waiting()
         return await self._context.evaluator.run(self._judge_foreseen, result)
@@ -175,7 +175,7 @@ class PlannedItem(ProbedItem):
             facts = dict.fromkeys(names, unknown)
             self._loop_state.store.take({"ansible_facts": facts}, self._task, self._host)
             self._loop_state.overlay.update(
-                visible(facts, self._task, self.templar(), lambda: self._base.scope, injects=True)
+                facts_as_variables(facts, self._task, self.templar(), lambda: self._base.scope, injects=True)
             )
 
     # -- the probe -----------------------------------------------------------------------------------------------
@@ -293,7 +293,7 @@ class PlannedItem(ProbedItem):
             self._planned = replace(self._planned, settled=False, reason=reason, answer=None)
         return {"changed": False, "failed": False, FORESEEN: self._shape.unknown(reason, changed=None)}
 
-    def _verdict(self, result: dict[str, Any], conditions: Any, keyword: str) -> bool:
+    def _apply_condition(self, result: dict[str, Any], conditions: Any, keyword: str) -> bool:
         with suppress(AuthorError):
             verdict = weigh(self.templar(), conditions, keyword)
             if isinstance(verdict, Unknown):
@@ -302,7 +302,7 @@ class PlannedItem(ProbedItem):
                 )
                 result[keyword.removesuffix("_when")] = keyword == "changed_when"
                 return True
-        return super()._verdict(result, conditions, keyword)
+        return super()._apply_condition(result, conditions, keyword)
 
     def _judge_foreseen(self, result: dict[str, Any]) -> dict[str, Any]:
         """Evaluate `changed_when` and `failed_when` on a partly unknown result."""
@@ -311,15 +311,15 @@ class PlannedItem(ProbedItem):
             self._loop_state.overlay.setdefault(TASK, {})
         for key, conditions in (("changed", task.changed_when), ("failed", task.failed_when)):
             if conditions:
-                self._remember({FORESEEN: foreseen})
+                self._expose_result({FORESEEN: foreseen})
                 verdict = truth_of(self.templar(), conditions, f"{key}_when")
                 foreseen = foreseen.derived(members={**foreseen.members, key: verdict})
         if foreseen["failed"] is True:
             outcome.set_failed(result, failed=True)
         return {**result, "changed": foreseen["changed"] is not False, FORESEEN: foreseen}
 
-    def _remember(self, result: dict[str, Any]) -> None:
-        super()._remember(result)
+    def _expose_result(self, result: dict[str, Any]) -> None:
+        super()._expose_result(result)
         if FORESEEN in result and self._register:
             self._loop_state.overlay[self._register] = result[FORESEEN]
         if FORESEEN in result and TASK in self._loop_state.overlay:

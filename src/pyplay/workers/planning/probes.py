@@ -135,5 +135,5 @@ def _provider(lacks: Any, forecast: Forecast) -> str:
 
 def _is_predicted(needed: ResourceId, forecast: Forecast) -> bool:
     if needed.kind in ("unit", "program", "package"):  # files bring these
-        return PossibleObjects(paths={path.rstrip("/") for path in forecast.paths}).holds(*needed)
+        return PossibleObjects(paths={path.rstrip("/") for path in forecast.paths}).may_contain(*needed)
     return forecast.provides(needed)

@@ -1,1 +1,1 @@
-"""Runs action, become and connection plugins. It is loaded only if a run uses one."""
+"""Run users' action, become and connection plugins in a worker. This package is loaded only if a run uses one."""

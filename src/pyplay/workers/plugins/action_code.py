@@ -1,7 +1,9 @@
-"""Marks the statements of an action plugin that could affect other hosts, so that it forks before the first one.
+"""Instrument an action plugin's code, so that it forks before any statement that could affect other hosts.
 
-A call begins in a thread of the worker, and most calls end there. The marks guard against accidents, not against
-attacks: plugins are trusted code.
+Ansible runs each call of a plugin in a new process, so plugins may change process-wide state. To save that fork, pyplay
+starts the call in a thread of the worker, and most calls also end there. This module inserts a *mark*, a call to a hook
+in `action_process`, before each statement that may change shared state, such as an import of an unknown library or a
+call of `os.chdir`. The marks guard against accidents, not attacks, because plugins are trusted code.
 """
 
 from __future__ import annotations
@@ -17,8 +19,11 @@ if TYPE_CHECKING:
     from types import CodeType
 
 ISOLATE, CHANGE, RESUME = "__pyplay_isolate__", "__pyplay_change__", "__pyplay_resume__"
-"""The global functions that marked code calls: before a far-reaching statement, on an object whose attribute it
-sets, and where it handles an exception."""
+"""The names of the global functions that marked code calls.
+
+ISOLATE is called before a statement that may change shared state. CHANGE is called on an object before one of its
+attributes is set. RESUME is called at the start of each `except` and `finally` block.
+"""
 
 _HARMLESS = tuple(f"{name}." for name in (
     "__future__", "base64", "collections", "copy", "datetime", "hashlib", "json", "re", "shlex", "typing",
@@ -27,13 +32,13 @@ _HARMLESS = tuple(f"{name}." for name in (
     "ansible.constants", "ansible.errors", "ansible.plugins.action", "ansible.template", "ansible.utils",
     *(f"ansible.module_utils.{name}" for name in ("_text", "common", "parsing", "six")),
 ))  # fmt: skip
-_FAR_REACHING = frozenset({
+_UNSAFE_NAMES = frozenset({
     "__builtins__", "__dict__", "__import__", "_shared_loader_obj", "delattr", "environment", "eval", "exec", "exit",
     "globals", "input", "prompt", "prompt_until", "quit", "setattr", "vars",
     "_variable_manager", "get_variable_manager",
-    "__del__", "__exit__", "open",  # the worker's copy of the call would run these, or flush the file, once more
+    "__del__", "__exit__", "open",  # after a fork, the worker would run these (or flush the file) a second time
 })  # fmt: skip
-_NOT_RUN = ("annotation", "returns")  # fields that only name a class
+_ANNOTATION_FIELDS = ("annotation", "returns")  # AST fields that hold type annotations
 _BLOCKS = ("body", "orelse", "finalbody")
 
 
@@ -42,8 +47,11 @@ def needs_libraries(source: bytes) -> bool:
     return not all(_is_harmless(full) for node in top_imports(ast.parse(source)) for _, full in _imports(node))
 
 
-def marked(source: bytes, path: str, *, has_libraries: bool) -> CodeType:
-    """Compile a plugin with its marks. With `has_libraries`, the imports at its top have been run and did no harm."""
+def compile_with_marks(source: bytes, path: str, *, has_libraries: bool) -> CodeType:
+    """Compile a plugin's source with marks inserted.
+
+    `has_libraries` means that its top-level imports have already been run safely, so they need no marks.
+    """
     tree = ast.parse(source, path)
     _Marker(tree, top_imports(tree) if has_libraries else []).visit(tree)
     return compile(ast.fix_missing_locations(tree), path, "exec", dont_inherit=True)
@@ -52,49 +60,53 @@ def marked(source: bytes, path: str, *, has_libraries: bool) -> CodeType:
 class _Marker(ast.NodeVisitor):
     def __init__(self, tree: ast.Module, imported: list[ast.stmt]) -> None:
         self._imported = imported
-        self._meanings: dict[str, set[str]] = {}
+        self._import_targets: dict[str, set[str]] = {}
         for node in ast.walk(tree):
             for name, full in _imports(node):
                 is_bare = isinstance(node, ast.Import) and full.partition(".")[0] == name
-                self._meanings.setdefault(name, set()).add(name if is_bare else full)
+                self._import_targets.setdefault(name, set()).add(name if is_bare else full)
 
     def generic_visit(self, node: ast.AST) -> None:
         blocks: dict[str, list[Any]] = {name: vars(node)[name] for name in _BLOCKS if is_list(vars(node).get(name))}
-        reaching = {each for block in blocks.values() for each in block if self._reaches_far(each)}
+        unsafe = {child for block in blocks.values() for child in block if self._is_unsafe(child)}
         super().generic_visit(node)
         for name, block in blocks.items():
-            statements = [part for each in block for part in ([_mark(ISOLATE, each)] * (each in reaching) + [each])]
+            statements = [part for child in block for part in ([_mark(ISOLATE, child)] * (child in unsafe) + [child])]
             if block and (name == "finalbody" or isinstance(node, ast.ExceptHandler)):
                 statements.insert(0, _mark(RESUME, block[0]))
             setattr(node, name, statements)
         if isinstance(node, ast.Attribute) and not isinstance(node.ctx, ast.Load):
             node.value = ast.copy_location(ast.Call(ast.Name(CHANGE, ast.Load()), [node.value], []), node.value)
 
-    def _reaches_far(self, node: Any) -> bool:
-        """Whether a statement or an expression may affect others. The statements inside it do not count."""
+    def _is_unsafe(self, node: Any) -> bool:
+        """Whether a statement or expression may change shared state. Nested statements are checked separately."""
         if isinstance(node, (ast.Import, ast.ImportFrom)):
             is_done = node in self._imported and node.names[0].name != "*"
             return not is_done and not all(_is_harmless(full) or full == "os" for _, full in _imports(node))
         if isinstance(node, ast.While):  # it might never end
             return True
         if _opens_for_reading(node):
-            return any(map(self._reaches_far, [*node.args, *node.keywords]))
-        if isinstance(node, ast.Subscript) and not isinstance(node.ctx, ast.Load) and _root(node) in self._meanings:
+            return any(map(self._is_unsafe, [*node.args, *node.keywords]))
+        if (
+            isinstance(node, ast.Subscript)
+            and not isinstance(node.ctx, ast.Load)
+            and _root(node) in self._import_targets
+        ):
             return True
-        name, *members = _dotted(node)
-        if not _FAR_REACHING.isdisjoint([name, *members, getattr(node, "attr", ""), getattr(node, "name", "")]):
+        name, *members = _dotted_names(node)
+        if not _UNSAFE_NAMES.isdisjoint([name, *members, getattr(node, "attr", ""), getattr(node, "name", "")]):
             return True
-        if name in self._meanings:
-            return not all(_is_harmless(".".join([full, *members])) for full in self._meanings[name])
-        return any(map(self._reaches_far, _parts(node)))
+        if name in self._import_targets:
+            return not all(_is_harmless(".".join([full, *members])) for full in self._import_targets[name])
+        return any(map(self._is_unsafe, _child_expressions(node)))
 
 
-def _parts(node: ast.AST) -> Iterator[ast.AST]:
+def _child_expressions(node: ast.AST) -> Iterator[ast.AST]:
     for field, value in ast.iter_fields(node):
         members: list[Any] = value if is_list(value) else [value]
-        for each in members if field not in _NOT_RUN else ():
-            if isinstance(each, ast.AST) and not isinstance(each, (ast.stmt, ast.ExceptHandler)):
-                yield each
+        for child in members if field not in _ANNOTATION_FIELDS else ():
+            if isinstance(child, ast.AST) and not isinstance(child, (ast.stmt, ast.ExceptHandler)):
+                yield child
 
 
 def _mark(function: str, place: ast.stmt) -> ast.stmt:
@@ -106,9 +118,9 @@ def _is_harmless(full_name: str) -> bool:
 
 
 def _opens_for_reading(node: Any) -> bool:
-    if not (isinstance(node, ast.Call) and _dotted(node.func) == ["open"]):
+    if not (isinstance(node, ast.Call) and _dotted_names(node.func) == ["open"]):
         return False
-    modes = [*node.args[1:2], *(each.value for each in node.keywords if each.arg in ("mode", None))]
+    modes = [*node.args[1:2], *(child.value for child in node.keywords if child.arg in ("mode", None))]
     return all(isinstance(mode, ast.Constant) and mode.value in ("r", "rb", "rt") for mode in modes)
 
 
@@ -122,10 +134,10 @@ def _imports(node: ast.AST) -> Iterator[tuple[str, str]]:
             yield alias.asname or alias.name.partition(".")[0], alias.name
 
 
-def _dotted(node: ast.AST) -> list[str]:
-    """Return the names in `a.b.c`. The first is empty if `node` is another kind of expression."""
+def _dotted_names(node: ast.AST) -> list[str]:
+    """Return `["a", "b", "c"]` for `a.b.c`. The first name is empty if the chain does not start with a plain name."""
     if isinstance(node, ast.Attribute):
-        return [*_dotted(node.value), node.attr]
+        return [*_dotted_names(node.value), node.attr]
     return [node.id if isinstance(node, ast.Name) else ""]
 
 

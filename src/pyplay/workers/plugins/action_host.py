@@ -1,4 +1,8 @@
-"""Carries the calls of an action plugin from its thread to the worker's loop, and from there to the host."""
+"""`TaskHost`, which carries out an action plugin's requests, such as running a module or copying a file.
+
+The plugin runs synchronously in a thread. Each method here hands its work to the worker's event loop and waits for the
+result. During planning, a request whose effect cannot be predicted ends the plugin (see `stop_plan`).
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ from pyplay.templating.shims.errors import AnsibleActionFail, AnsibleConnectionF
 from pyplay.templating.shims.plugin_scope import with_plugin_variables
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError, find_causing_unknown, unknown_in
 from pyplay.workers.contract import outcome
-from pyplay.workers.plugins.action_values import as_data, passed_on, texts_in
+from pyplay.workers.plugins.action_values import as_data, texts_in, touched_variables
 from pyplay.workers.plugins.host_files import private_file
 from pyplay.workers.plugins.isolation import Interrupted
 from pyplay.workers.plugins.module_program import module_program
@@ -42,14 +46,14 @@ _CLEANUP_SECONDS = 10
 
 
 class TaskHost:
-    """Implements `ActionHost` for one call of a plugin.
+    """Implements `ActionHost` for one call of a plugin. `plans` is true during planning.
 
     Attributes:
-        ending: An error that ends the task whatever the plugin catches or returns, such as a contradiction of the plan.
-        extras: Members of the result that only pyplay's own actions may set.
-        facts: Facts that only pyplay may set.
+        ending: An error that ends the task even if the plugin catches it, such as a contradiction of the plan.
+        extras: The result of an add_host, group_by or set_stats call, which is merged into the task's result.
+        facts: Facts that only pyplay may set, such as the discovered interpreter.
         notices: The warnings and deprecations of all modules that were called.
-        started_job: Whether a module was sent to the background.
+        started_job: Whether a module was started as an async job.
     """
 
     def __init__(
@@ -60,7 +64,7 @@ class TaskHost:
         self._copies: dict[str, Any] = {}
         self._job = remote.request.background or Background(0, 0, call.settings.async_dir)
         self._pending: set[asyncio.Task[Any]] = set()
-        self._sent: dict[str, Content] = {}  # temporary files that nothing can have altered since
+        self._sent: dict[str, Content] = {}  # the content of uploaded files by path, until a call may have changed them
         self._changed = self._closed = self.started_job = False
         self.ending: Exception | None = None
         self.extras: dict[str, Any] = {}
@@ -70,7 +74,7 @@ class TaskHost:
     def module(self, task: Any, name: str, args: Mapping[str, Any], *, background: bool, lenient: bool) -> Any:
         """Run a module and return its result. `lenient` drops the options that the module does not have."""
         values = as_data(args)
-        return self._step(task, name, lambda: self._module(name, values, background=background, lenient=lenient))
+        return self._run_step(task, name, lambda: self._module(name, values, background=background, lenient=lenient))
 
     async def _module(self, name: str, args: dict[str, Any], *, background: bool, lenient: bool) -> dict[str, Any]:
         module = self._remote.build(name)
@@ -82,7 +86,8 @@ class TaskHost:
             basename = args.pop("_original_basename", None) or Path(args.get("src") or "").name
             content = self._sent.get(args.get("src", ""))
             if content is not None and (isinstance(content.source, bytes) or Path(content.source).exists()):  # noqa: ASYNC240
-                # Without the temporary path the call is the same in every run, as plans and ledgers need it.
+                # Send the content itself, without the random temporary path. Plans and the ledger need the call to be
+                # the same in every run.
                 rest = {key: value for key, value in args.items() if key not in ("src", "remote_src", "content")}
                 return await put_content(self._call, rest, content, name=basename, source="")
             args["_name"] = basename
@@ -108,11 +113,11 @@ class TaskHost:
             outer,
             task=replace(outer.task, action=row.full_name, resolved_action=row.full_name, args=task.args),
             args=as_data(task.args),
-            templar=with_plugin_variables(outer.templar, passed_on(variables)),
+            templar=with_plugin_variables(outer.templar, touched_variables(variables)),
             check_mode=bool(task.check_mode),
         )
         self._sent.clear()
-        result = self._step(task, name, lambda: _act(call))
+        result = self._run_step(task, name, lambda: _act(call))
         if REQUEST_KEY in result and self.extras:
             raise AnsibleError(
                 "an action plugin can call add_host, group_by or set_stats only once; use a loop on the task"
@@ -123,8 +128,8 @@ class TaskHost:
             self.set_variables(row.layer, result.get("ansible_facts") or {})
         return result
 
-    def _step(self, task: Any, name: str, run: Callable[[], Awaitable[dict[str, Any]]]) -> dict[str, Any]:
-        """Return the result of a module or an action that does a part of the task's work."""
+    def _run_step(self, task: Any, name: str, run: Callable[[], Awaitable[dict[str, Any]]]) -> dict[str, Any]:
+        """Run the module or action `name` by calling `run`, and record the side effects of its result."""
         if not task.check_mode and not (traits_of(name).reads and not traits_of(name).writes_here):
             self.stop_plan(f"it calls {name} outside check mode")
         job = replace(self._job, seconds=int(task.async_val)) if task.async_val else None
@@ -145,7 +150,7 @@ class TaskHost:
         return result
 
     def read(self, name: str, args: Mapping[str, Any], *, become: bool = True) -> Any:
-        """Return the result of a built-in module's call that changes nothing. It runs in check mode, too."""
+        """Run a built-in module that changes nothing, even in check mode, and return its result."""
         return self._wait(lambda: self._files.call(name, args, become=become))
 
     def command(self, line: str, stdin: bytes, executable: str | None, *, become: bool) -> dict[str, Any]:
@@ -170,12 +175,12 @@ class TaskHost:
         return self._wait(self._files.make_directory)
 
     def remove_directory(self, path: str) -> None:
-        """Remove a directory that `make_directory` made; any other is left alone."""
+        """Remove a directory that `make_directory` created. Other paths are ignored."""
         self._wait(lambda: self._files.remove([path]))
 
     def put(self, source: bytes | str, path: str) -> None:
-        """Write bytes, or the local file at a path, to the host."""
-        self._writes(path)
+        """Write `source` to `path` on the host. `source` is either the content or the path of a local file."""
+        self._check_write(path)
         if isinstance(source, bytes):
             content = Content.of(source)
         else:
@@ -187,7 +192,7 @@ class TaskHost:
     def make_executable(self, paths: Sequence[str]) -> None:
         """Let the owner execute files that `put` wrote."""
         for path in paths:
-            self._writes(path)
+            self._check_write(path)
             self._wait(lambda path=path: self._files.make_executable(path))
 
     def fetch(self, path: str, local: str) -> None:
@@ -197,7 +202,7 @@ class TaskHost:
         with Path(local).open("wb") as stream:
             self._wait(lambda: self._files.call("fetch", args, become=become, sink=stream.write))
 
-    def _writes(self, path: str) -> None:
+    def _check_write(self, path: str) -> None:
         if not self._files.is_temporary(path):
             self.stop_plan("it writes a file without a module")
 
@@ -211,17 +216,17 @@ class TaskHost:
             self._call.templar.environment.secrets.add(text)
 
     def stop_plan(self, reason: str) -> None:
-        """End the plugin if it is being planned: what it does next cannot be predicted."""
+        """During planning, end the plugin and leave its task undecided, because of `reason`. Otherwise do nothing."""
         if self._plans and self._call.check_mode:
             raise self._end(UnknownUseError(Unknown(f"what the action plugin does ({reason})")))
 
     def check_known(self, value: Any) -> None:
-        """End the plugin if `value` is unknown in a plan, or is an error that an unknown caused."""
+        """During planning, end the plugin if `value` is unknown until apply, or is an error due to such a value."""
         if (unknown := self.unknown_of(value)) is not None:
             raise self._end(UnknownUseError(unknown))
 
     def unknown_of(self, value: Any) -> Unknown | None:
-        """Return the unknown of a plan that is in `value`, or that caused it if it is an error."""
+        """Return the `Unknown` that `value` contains or, for an error, that caused it. Always None outside planning."""
         if not self._plans:
             return None
         return find_causing_unknown(value) if isinstance(value, Exception) else unknown_in(value)
@@ -245,7 +250,7 @@ class TaskHost:
         return answer
 
     def warn(self, diagnostic: Diagnostic) -> None:
-        """Show a message of a forked plugin."""
+        """Show a warning from a plugin that runs in a forked process."""
         self.plugin_env.display.warning(diagnostic)
 
     def learn(self, secrets: Sequence[str], notices: Sequence[Diagnostic], records: Mapping[str, Any] | None) -> None:
@@ -259,11 +264,11 @@ class TaskHost:
         return Interrupted()
 
     def _wait(self, run: Callable[[], Awaitable[T]]) -> T:
-        """Run a coroutine on the loop and wait for it. Errors are converted to Ansible's."""
+        """Run a coroutine on the event loop and wait for it. Errors are converted to Ansible's exception classes."""
         if self._closed or self.ending is not None:
             raise Interrupted
         try:
-            return asyncio.run_coroutine_threadsafe(self._tracked(run), self._loop).result()
+            return asyncio.run_coroutine_threadsafe(self._run_tracked(run), self._loop).result()
         except HostUnreachable as error:
             raise AnsibleConnectionFailure(str(error)) from error
         except ActionFailed as error:
@@ -272,10 +277,10 @@ class TaskHost:
         except PyplayError as error:
             self.check_known(error)
             raise AnsibleError(str(error)) from error
-        except Exception as error:  # noqa: BLE001  # raised again on the loop
+        except Exception as error:  # noqa: BLE001  # `ActionRun` raises it again on the event loop
             raise self._end(error) from None
 
-    async def _tracked(self, run: Callable[[], Awaitable[T]]) -> T:
+    async def _run_tracked(self, run: Callable[[], Awaitable[T]]) -> T:
         task = asyncio.current_task()
         if task is None or self._closed:
             raise asyncio.CancelledError
@@ -286,20 +291,23 @@ class TaskHost:
             self._pending.discard(task)
 
     async def close(self, job_seconds: int) -> None:
-        """End the calls that still run, take no further ones, and remove the temporary directories."""
+        """Cancel the running calls, refuse further ones, and remove the temporary directories.
+
+        If an async job was started, the directories are removed only after `job_seconds`.
+        """
         self._closed = True
         self.remove_copies()
         for task in self._pending:
             task.cancel()
         if self._files.directories:
-            with suppress(PyplayError, ActionFailed, TimeoutError):  # the task's own result says more
+            with suppress(PyplayError, ActionFailed, TimeoutError):  # a cleanup error must not hide the task's result
                 async with asyncio.timeout(_CLEANUP_SECONDS):
                     await self._files.remove(self._files.directories, job_seconds if self.started_job else 0)
 
 
 async def _act(call: ActionCall) -> dict[str, Any]:
-    """Run one of pyplay's actions. A source that the plugin has made stays out of a plan's snapshot."""
+    """Run a built-in action. If the plugin created its `src` file, that file is not stored in a plan's snapshot."""
     source = str(call.args.get("src"))
-    made = source.startswith("/") and not source.startswith((call.templar.basedir, *call.search_path))
-    with outside.view().live() if made else nullcontext():
+    is_generated = source.startswith("/") and not source.startswith((call.templar.basedir, *call.search_path))
+    with outside.view().live() if is_generated else nullcontext():
         return await action_of(call.task.resolved_action)(call)

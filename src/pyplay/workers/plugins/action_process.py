@@ -1,7 +1,8 @@
-"""Moves one call of an action plugin into its own process, at the moment when it could affect other hosts.
+"""Move one call of an action plugin into its own process, just before it could affect other hosts.
 
-The plugin's thread forks. The child continues running the plugin; the thread serves the child's calls to the host, and
-then leaves the plugin by `Moved` without running any more of it.
+The marks that `action_code` inserts call the hooks of `ActionProcess`, which forks the plugin's thread. The child
+continues running the plugin. In the worker, the thread serves the child's requests to the host until the child ends. It
+then raises `Moved` to unwind the plugin's stack without running any more of its code.
 """
 
 from __future__ import annotations
@@ -30,15 +31,15 @@ if TYPE_CHECKING:
     from pyplay.workers.plugins.plugin_code import PluginCode
 
 T = TypeVar("T")
-_MADE_FOR_THE_CALL = (ActionBase, ActionTemplar, BaseException, ConnectionView, PlayContext, ShellBase, TaskView)
+_PER_CALL_CLASSES = (ActionBase, ActionTemplar, BaseException, ConnectionView, PlayContext, ShellBase, TaskView)
 
 
 class Moved(BaseException):
-    """Leaves plugin code that runs, or has run, in another process."""
+    """Unwinds the plugin's stack in the worker, because the plugin continues in another process."""
 
 
 class MovableHost:
-    """Has the methods of `TaskHost`, in whichever process the plugin is."""
+    """A proxy for the `TaskHost`. After a fork, its `target` is switched to a `ForkedHost`."""
 
     def __init__(self, target: Any) -> None:
         self.target = target
@@ -47,28 +48,31 @@ class MovableHost:
         return getattr(self.target, name)
 
     def check_known(self, value: Any) -> None:
-        """End the plugin if `value` is unknown in a plan. Callers keep this method across the move."""
+        """Call `target.check_known`. This is a real method, because callers keep a reference to it across the fork."""
         self.target.check_known(value)
 
 
 class ActionProcess:
-    """Where one call runs. `forks` limits the number of children; `printed` gets the child's output."""
+    """Runs one call of a plugin, and forks if necessary.
+
+    `forks` limits the number of child processes. `printed` receives the child's output.
+    """
 
     def __init__(
         self, code: PluginCode, host: TaskHost, templar: Templar, forks: threading.Semaphore, printed: io.StringIO
     ) -> None:
         self._code, self._host, self._templar, self._forks, self._printed = code, host, templar, forks, printed
         self.host = MovableHost(host)
-        self._other: Child | Parent | None = None
+        self._peer: Child | Parent | None = None
         self._outcome: Outcome = (None, None)
-        self._is_loading = self._is_left = False
+        self._is_loading = self._has_moved = False
 
     def run(self, function: Callable[[], T]) -> T:
         """Return the result of `function`, which runs the plugin and must let `Moved` pass. Raises ChildEndedError."""
         outcome = attempt(function)
-        if isinstance(self._other, Parent):
-            self._finish(self._other, outcome)
-        return unwrap_outcome(self._outcome if self._is_left else outcome)
+        if isinstance(self._peer, Parent):
+            self._finish(self._peer, outcome)
+        return unwrap_outcome(self._outcome if self._has_moved else outcome)
 
     def load(self, marked: CodeType) -> LoadedPlugin:
         """Return the plugin with a new module and class. Raises PlaybookError, Moved."""
@@ -76,7 +80,7 @@ class ActionProcess:
         try:
             return self._code.fresh(marked, {ISOLATE: self._isolate, CHANGE: self._change, RESUME: self.resume})
         except Moved:  # the importer's lock was held, so forking was unsafe
-            self._is_loading = self._is_left = False
+            self._is_loading = self._has_moved = False
             self._isolate()
             return self._code.fresh()
         finally:
@@ -84,53 +88,60 @@ class ActionProcess:
 
     def resume(self) -> None:
         """Raise Moved if the plugin must not continue in this process."""
-        if self._is_left:
+        if self._has_moved:
             raise Moved
 
     def end_if_forked(self, error: BaseException) -> None:
         """Exit if this is a process that the plugin itself has forked."""
-        if isinstance(self._other, Parent):
-            self._other.end_if_forked(error)
+        if isinstance(self._peer, Parent):
+            self._peer.end_if_forked(error)
 
     def kill(self) -> None:
         """End the child, if there is one, and the programs that it has started."""
-        if isinstance(self._other, Child):
-            self._other.kill()
+        if isinstance(self._peer, Child):
+            self._peer.kill()
 
     def _change(self, target: Any) -> Any:
-        """Return `target`, whose attribute is about to be set."""
+        """Return `target`, whose attribute is about to be set.
+
+        Fork first, unless the object belongs only to this call.
+        """
         cls = target if isinstance(target, type) else target.__class__
-        if not isinstance(target, _MADE_FOR_THE_CALL) and cls.__module__ != self._code.file.module:
+        if not isinstance(target, _PER_CALL_CLASSES) and cls.__module__ != self._code.file.module:
             self._isolate()
         return target
 
     def _isolate(self) -> None:
-        """Return in the child, and raise Moved in the worker once the child has ended."""
-        if isinstance(self._other, Parent):
+        """Fork, unless this is already the child.
+
+        The child returns; the worker waits for the child and raises Moved.
+        """
+        if isinstance(self._peer, Parent):
             return
-        if not (self._is_loading or self._is_left):
-            while not self._forks.acquire(timeout=1):  # an interrupted thread may swallow a wake-up call
+        if not (self._is_loading or self._has_moved):
+            # retry, because an interrupted thread may have consumed the wake-up
+            while not self._forks.acquire(timeout=1):
                 pass
             self._outcome = attempt(self._fork)
-            if isinstance(self._other, Parent):
+            if isinstance(self._peer, Parent):
                 return
             self._forks.release()
-        self._is_left = True
+        self._has_moved = True
         raise Moved
 
     def _fork(self) -> Any:
-        other = self._other = fork(session=True, collect_output=True)
-        if isinstance(other, Parent):
-            self.host.target = ForkedHost(other, self._host, self._templar)
+        peer = self._peer = fork(session=True, collect_output=True)
+        if isinstance(peer, Parent):
+            self.host.target = ForkedHost(peer, self._host, self._templar)
             return None
         try:
-            outcome = other.outcome(self._host)
+            outcome = peer.outcome(self._host)
         except BaseException:
-            other.kill()
+            peer.kill()
             raise
         finally:
-            other.close()
-            self._printed.write(other.printed.decode("utf-8", "replace"))
+            peer.close()
+            self._printed.write(peer.printed.decode("utf-8", "replace"))
         return unwrap_outcome(outcome)
 
     def _finish(self, parent: Parent, outcome: Outcome) -> NoReturn:

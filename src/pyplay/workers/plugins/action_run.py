@@ -1,4 +1,4 @@
-"""One call of an action plugin: its inputs, and the handling of its result or exception."""
+"""Run one call of an action plugin: build the objects that it expects, and convert its result or exception."""
 
 from __future__ import annotations
 
@@ -38,8 +38,13 @@ if TYPE_CHECKING:
     from pyplay.workers.task.remote import TaskRemote
 
 Route = tuple[ConnectionOptions, BecomeOptions | None]
-_FOR_PLUGINS = (NO_LOG_KEY, "_ansible_verbose_always", "_ansible_verbose_override", "_ansible_facts_cacheable")
-"""The private keys allowed in a plugin's result. Others are dropped, because they may come from a host."""
+_ALLOWED_INTERNAL_KEYS = (
+    NO_LOG_KEY,
+    "_ansible_verbose_always",
+    "_ansible_verbose_override",
+    "_ansible_facts_cacheable",
+)
+"""The internal keys that a plugin's result may contain. Others are dropped, because they may come from a host."""
 
 
 class ActionRun:
@@ -52,7 +57,10 @@ class ActionRun:
         self._host = TaskHost(call, remote, files, code.plugin_env, plans=bool(context.options.planning))
 
     async def result(self, marked: CodeType, threads: PluginThreads, forks: threading.Semaphore) -> dict[str, Any]:
-        """Run the plugin's `marked` code and return the task's result. Raises what pyplay's own actions raise."""
+        """Run the plugin and return the task's result. Raises the same exceptions as built-in actions.
+
+        `marked` is the plugin's code as instrumented by `action_code`.
+        """
         host, printed, background = self._host, io.StringIO(), self._request.background
         route = await self._route()
         process = ActionProcess(self._code, host, self._call.templar, forks, printed)
@@ -68,14 +76,17 @@ class ActionRun:
         if host.ending is not None:
             raise host.ending
         if printed.tell() and not (self._request.private or result.get(NO_LOG_KEY)):
-            host.notices["warnings"].append(f"{self._call.task.action} printed: {_shown(printed.getvalue())}")
-        return self._completed(result)
+            host.notices["warnings"].append(f"{self._call.task.action} printed: {_printed_text(printed.getvalue())}")
+        return self._add_side_results(result)
 
     async def _route(self) -> Route:
-        """Return the task's route. A plugin that stays on the controller also serves hosts that cannot be reached."""
+        """Return the task's connection and become options, or placeholders if they are invalid.
+
+        A plugin that never contacts its host must work even then.
+        """
         try:
             return await self._call.remote.route()
-        except AuthorError:  # raised again by its first call to the host
+        except AuthorError:  # raised again if the plugin contacts the host
             return ConnectionOptions(kind="unknown", host=self._request.target, address=self._request.target), None
 
     def _failure(self, error: BaseException) -> BaseException:
@@ -85,7 +96,7 @@ class ActionRun:
         return error
 
     def _outcome(self, process: ActionProcess, marked: CodeType, route: Route) -> dict[str, Any]:
-        """Return the plugin's result. Raises only errors of pyplay's own."""
+        """Run the plugin and return its result. The plugin's exceptions are converted to pyplay's."""
         try:
             return self._run(process, process.load(marked), *route)
         except Moved:
@@ -93,9 +104,9 @@ class ActionRun:
         except BaseException as error:  # noqa: BLE001  # the top-level handler for plugin code
             process.end_if_forked(error)
             try:
-                return self._after_error(error)
-            except UnstorableError as fault:  # in the result that the exception carries
-                return self._after_error(fault)
+                return self._handle_error(error)
+            except UnstorableError as unstorable:  # the result attached to the exception cannot be serialized
+                return self._handle_error(unstorable)
 
     def _run(
         self, process: ActionProcess, loaded: LoadedPlugin, route: ConnectionOptions, become: BecomeOptions | None
@@ -105,7 +116,7 @@ class ActionRun:
         self._check_class(loaded)
         context = play_context(route, become)
         if route.kind == "local":
-            context.remote_addr, context.connection_user = self._request.target, _user()
+            context.remote_addr, context.connection_user = self._request.target, _controller_user()
         context.check_mode, context.diff = call.check_mode, call.diff
         context.no_log, context.verbosity = self._request.private, call.verbosity
         variables = TaskVars.of(call.templar, host.check_known)
@@ -126,7 +137,7 @@ class ActionRun:
             plugin.cleanup()
         if result is not None and not is_map(result):
             raise TypeError(f"run() must return a dict, not {type(result).__name__}")
-        return _sanitized(result or {})
+        return _sanitize(result or {})
 
     def _manager(self, host: TaskHost) -> VariableManager:
         variables: Any = self._context.variables
@@ -143,14 +154,14 @@ class ActionRun:
             message = f"the action plugin '{loaded.file.name}' must run once for all hosts (BYPASS_HOST_LOOP)"
             raise PlaybookError.of("unsupported-plugin", message, task.origin, help="add `run_once: true` to the task")
 
-    def _after_error(self, error: BaseException) -> dict[str, Any]:
+    def _handle_error(self, error: BaseException) -> dict[str, Any]:
         """Return the result of a plugin that skipped its task. Raises the task's failure for any other exception."""
         if isinstance(error, AnsibleActionSkip):
-            return {**_sanitized(error.result), "skipped": True, "msg": str(error)}
+            return {**_sanitize(error.result), "skipped": True, "msg": str(error)}
         if isinstance(error, AnsibleActionFail):
-            raise ActionRefused(**{**_sanitized(error.result), "msg": str(error)})
+            raise ActionRefused(**{**_sanitize(error.result), "msg": str(error)})
         cause = error.__cause__
-        if isinstance(cause, PyplayError) and str(cause) == str(error):  # ours, and the plugin let it pass
+        if isinstance(cause, PyplayError) and str(cause) == str(error):  # our own error, which the plugin did not catch
             raise cause
         if isinstance(error, AnsibleConnectionFailure):
             raise HostUnreachable(self._request.target, self._request.target, str(error))
@@ -158,8 +169,8 @@ class ActionRun:
             raise error
         raise ActionRefused(f"Task failed: {describe_exception(error)} ({self._code.file.origin_of(error)})")
 
-    def _completed(self, result: dict[str, Any]) -> dict[str, Any]:
-        """Add the side results of the plugin's calls, even if the plugin did not return them."""
+    def _add_side_results(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Add the facts, warnings and requests from the plugin's calls to `result`, even if the plugin dropped them."""
         host, store = self._host, self._call.store
         facts: dict[str, Any] = result.pop("ansible_facts") if is_map(result.get("ansible_facts")) else {}
         if result.get(NO_LOG_KEY):
@@ -169,26 +180,26 @@ class ActionRun:
             result["ansible_facts"] = facts
         for key, notices in host.notices.items():
             if notices:
-                result[key] = [*notices, *(each for each in result.get(key, ()) if each not in notices)]
+                result[key] = [*notices, *(notice for notice in result.get(key, ()) if notice not in notices)]
         if self._request.background is not None and not (host.started_job and "ansible_job_id" in result):
             result[NO_JOB_KEY] = True
         return result | host.extras
 
 
 @cache
-def _user() -> str | None:
+def _controller_user() -> str | None:
     with suppress(KeyError):
         return pwd.getpwuid(os.getuid()).pw_name
     return None
 
 
-def _shown(printed: str) -> str:
-    """Return what a plugin printed. A text that was cut is withheld: part of a secret would not be masked."""
+def _printed_text(printed: str) -> str:
+    """Return what a plugin printed. Truncated output is withheld, because half of a secret would not be masked."""
     is_cut = len(printed.encode("utf-8", "replace")) >= MAX_PRINTED_BYTES
     return f"{MAX_PRINTED_BYTES // 1024} kB or more, which are not shown" if is_cut else printed.strip()
 
 
-def _sanitized(result: Any) -> dict[str, Any]:
+def _sanitize(result: Any) -> dict[str, Any]:
     data = {str(key): value for key, value in as_data(result).items()}
-    flags = {key: True for key in _FOR_PLUGINS if data.get(key)}
+    flags = {key: True for key in _ALLOWED_INTERNAL_KEYS if data.get(key)}
     return sanitize(data) | flags

@@ -1,4 +1,4 @@
-"""The `_templar` and the `_loader` of an action plugin."""
+"""The objects that an action plugin gets as `self._templar` and `self._loader`."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from pyplay.templating.shims.plugin_scope import with_plugin_variables
 from pyplay.templating.shims.vaults import VaultLib
 from pyplay.templating.text_files import HEADER, OPTIONS
 from pyplay.workers.contract.values import explain
-from pyplay.workers.plugins.action_values import TaskVars, opened, passed_on
+from pyplay.workers.plugins.action_values import TaskVars, decrypted_copy, touched_variables
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 
 
 class ActionLoader(DataLoader):
-    """Reads files beside the playbook. Decrypted copies last until the task ends."""
+    """Reads files relative to the playbook. Decrypted copies of vault files are removed when the task ends."""
 
     find_vars_files: Any = VarsLoader.find_vars_files
 
@@ -52,7 +52,7 @@ class ActionLoader(DataLoader):
 
     def _parsed(self, data: Any) -> Any:
         call, text = self.action_call, os.fsdecode(data.read() if hasattr(data, "read") else data)
-        return opened(
+        return decrypted_copy(
             load_text(str.__str__(text), "<plugin>", vault=call.vault, trusted=may_be_evaluated(data)), call.templar
         )
 
@@ -78,11 +78,11 @@ class ActionLoader(DataLoader):
 
 
 class ActionTemplar(PluginTemplar):
-    """Renders trusted text. In a plan, a result that is not known yet ends the plugin."""
+    """Renders trusted text for a plugin. During planning, a value that is not known yet ends the plugin."""
 
     def __init__(self, loader: ActionLoader, variables: Mapping[str, Any] | None = None) -> None:
-        self._own, self._check = loader.action_call.templar, loader.host.check_known
-        super().__init__(loader, variables, templar=self._own)
+        self._task_templar, self._check = loader.action_call.templar, loader.host.check_known
+        super().__init__(loader, variables, templar=self._task_templar)
         self._overrides: dict[str, Any] = {}
         self._directories: Sequence[str] = ()
         self._jinja: Any = None
@@ -90,18 +90,18 @@ class ActionTemplar(PluginTemplar):
     @property
     def basedir(self) -> str:
         """The playbook's directory."""
-        return self._own.basedir
+        return self._task_templar.basedir
 
     @property
     def environment(self) -> Any:
-        """A copy of Jinja's environment. Delimiters and a search path that are set on it hold for this templar."""
+        """A private copy of the Jinja environment. Delimiters or a search path set on it apply to this templar only."""
         if self._jinja is None:
-            self._jinja = copy.copy(self._own.environment.jinja)
+            self._jinja = copy.copy(self._task_templar.environment.jinja)
             self._jinja.loader = jinja2.FileSystemLoader(self._directories)
         return self._jinja
 
     def copy_with_new_env(self, available_variables: Mapping[str, Any] | None = None, **context: Any) -> ActionTemplar:
-        """Return a templar with other variables, another `searchpath` or other options of Jinja."""
+        """Return a copy of this templar with different variables, `searchpath` or Jinja options."""
         other = copy.copy(self)
         path = context.get("searchpath") or self._search_path()
         other._variables = self._variables if available_variables is None else available_variables
@@ -119,53 +119,55 @@ class ActionTemplar(PluginTemplar):
         finally:
             vars(self).update(before)
 
-    def template(self, variable: Any, *_: Any, fail_on_undefined: bool | None = True, **how: Any) -> Any:
-        """Render a value deeply. Raises AnsibleUndefinedVariable, AnsibleTemplateError."""
-        options: dict[str, Any] = {**self._options(), **(how.get("overrides") or {})}
+    def template(self, variable: Any, *_: Any, fail_on_undefined: bool | None = True, **kwargs: Any) -> Any:
+        """Render a value recursively. Raises AnsibleUndefinedVariable, AnsibleTemplateError."""
+        options: dict[str, Any] = {**self._options(), **(kwargs.get("overrides") or {})}
         is_text = may_be_evaluated(variable)
         try:
-            if is_text and how.get("convert_bare") and re.split(r"[.\[| ]", variable)[0] in self.available_variables:
+            if is_text and kwargs.get("convert_bare") and re.split(r"[.\[| ]", variable)[0] in self.available_variables:
                 value = self.evaluate_expression(variable)
-            elif is_text and (options or how.get("escape_backslashes") is False or variable.startswith(HEADER)):
-                value = self._rendered(lambda templar: templar.render_native(variable, **options))
+            elif is_text and (options or kwargs.get("escape_backslashes") is False or variable.startswith(HEADER)):
+                value = self._render_with(lambda templar: templar.render_native(variable, **options))
             else:
-                value = self._rendered(lambda templar: templar.resolve(variable))
+                value = self._render_with(lambda templar: templar.resolve(variable))
         except AnsibleUndefinedVariable:
             if fail_on_undefined is False:
                 return variable
             raise
-        trims = is_text and how.get("preserve_trailing_newlines") is False
+        trims = is_text and kwargs.get("preserve_trailing_newlines") is False
         return value.removesuffix("\n") if trims and isinstance(value, str) else value
 
     do_template = template
 
-    def evaluate_expression(self, expression: str, **how: Any) -> Any:
+    def evaluate_expression(self, expression: str, **kwargs: Any) -> Any:
         """Return the value of a trusted expression, which also sees `local_variables`."""
         if not may_be_evaluated(expression):
             raise AnsibleTemplateError("the expression comes from untrusted data, so it is not evaluated")
-        return self._rendered(lambda templar: templar.with_vars(how.get("local_variables") or {}).evaluate(expression))
+        return self._render_with(
+            lambda templar: templar.with_vars(kwargs.get("local_variables") or {}).evaluate(expression)
+        )
 
     def evaluate_conditional(self, conditional: Any) -> bool:
         """Whether a trusted condition holds."""
-        return self._rendered(lambda templar: templar.condition(conditional))
+        return self._render_with(lambda templar: templar.condition(conditional))
 
-    def resolve_variable_expression(self, expression: str, **how: Any) -> Any:
+    def resolve_variable_expression(self, expression: str, **kwargs: Any) -> Any:
         """Return the value of a dotted variable name."""
         if not all(word.isidentifier() or word.isdecimal() for word in expression.split(".")):
             raise AnsibleTemplateError(f"{expression!r} does not name a variable")
-        return self.evaluate_expression(Trusted(expression), **how)
+        return self.evaluate_expression(Trusted(expression), **kwargs)
 
     def _search_path(self) -> Sequence[str]:
         return self._directories if self._jinja is None else self._jinja.loader.searchpath
 
     def _options(self) -> dict[str, Any]:
-        shared = self._own.environment.jinja
-        mine = {name: getattr(self._jinja or shared, name) for name in OPTIONS}
-        return self._overrides | {name: value for name, value in mine.items() if value != getattr(shared, name)}
+        shared = self._task_templar.environment.jinja
+        current = {name: getattr(self._jinja or shared, name) for name in OPTIONS}
+        return self._overrides | {name: value for name, value in current.items() if value != getattr(shared, name)}
 
-    def _rendered(self, render: Callable[[Templar], Any]) -> Any:
+    def _render_with(self, render: Callable[[Templar], Any]) -> Any:
         templar = with_plugin_variables(
-            self._own, passed_on(self._variables), only=not isinstance(self._variables, TaskVars)
+            self._task_templar, touched_variables(self._variables), only=not isinstance(self._variables, TaskVars)
         )
         for directory in reversed(self._search_path()):
             templar = templar.with_search_directory(directory)

@@ -1,4 +1,4 @@
-"""The values that go into an action plugin and come out of it."""
+"""Convert the values that are passed to an action plugin (`task_vars`) and those that it returns."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ class _Unread(str):
 
 
 class TaskVars(LazyMap):
-    """`task_vars`: a dict of all variables, not rendered. Each is copied when it is first read."""
+    """The `task_vars` of a plugin: a dict of all variables, unrendered. Each value is copied when it is first read."""
 
     __slots__ = ("pyplay_view",)
     pyplay_view: VarsView  # plugin options are looked up in this view
 
     @classmethod
     def of(cls, templar: Templar, check: Callable[[Any], None]) -> TaskVars:
-        """Return the variables of `templar`. `check` sees each value that is read."""
+        """Return the variables of `templar`. `check` is called with each value that the plugin reads."""
 
         def read(value: Any) -> Any:
             if type(value) is not _Unread:
@@ -41,7 +41,7 @@ class TaskVars(LazyMap):
                 return LazyMap(read, unread)
             raw = templar.scope.get(str(value))
             check(raw)
-            return opened(raw, templar)
+            return decrypted_copy(raw, templar)
 
         unread = {name: _Unread(name) for name in (*templar.scope.names(), "ansible_connection", "ansible_host")}
         variables = cls(read, {**unread, "vars": _Unread("vars")})
@@ -66,17 +66,20 @@ class TaskVars(LazyMap):
         return variables
 
 
-def passed_on(variables: Mapping[str, Any] | None) -> Mapping[str, Any]:
-    """Return the variables that a plugin may have changed: those it read or set, or all of a plain mapping."""
+def touched_variables(variables: Mapping[str, Any] | None) -> Mapping[str, Any]:
+    """Return the variables that a plugin may have changed.
+
+    For a `TaskVars`, those are the ones that it read or set. For any other mapping, they are all of them.
+    """
     return variables.touched() if isinstance(variables, TaskVars) else variables or {}
 
 
-def opened(value: Any, templar: Templar) -> Any:
+def decrypted_copy(value: Any, templar: Templar) -> Any:
     """Return a deep copy of a raw value. Encrypted values are decrypted, and masked from then on."""
     if is_map(value):
-        return {key: opened(member, templar) for key, member in value.items()}
+        return {key: decrypted_copy(member, templar) for key, member in value.items()}
     if is_list(value):
-        return [opened(member, templar) for member in value]
+        return [decrypted_copy(member, templar) for member in value]
     if isinstance(value, Secret):
         templar.environment.secrets.add(value)
     return templar.render(value) if isinstance(value, (VaultText, *SECRET_SCALARS)) else value
@@ -84,14 +87,14 @@ def opened(value: Any, templar: Templar) -> Any:
 
 def as_data(value: Any) -> Any:
     """Copy `value` as plain data, since other processes do not have the plugin's classes. Raises UnstorableError."""
-    return _exact(finish(value))
+    return _to_builtin_types(finish(value))
 
 
-def _exact(value: Any) -> Any:
+def _to_builtin_types(value: Any) -> Any:
     if is_map(value):
-        return {_exact(key): _exact(member) for key, member in value.items()}
+        return {_to_builtin_types(key): _to_builtin_types(member) for key, member in value.items()}
     if is_list(value):
-        return [_exact(member) for member in value]
+        return [_to_builtin_types(member) for member in value]
     if isinstance(value, str):
         return value if isinstance(value, (Trusted, Computed)) else str.__str__(value)
     if isinstance(value, bytes):
@@ -102,7 +105,7 @@ def _exact(value: Any) -> Any:
 
 
 def texts_in(value: Any) -> Iterator[str]:
-    """Yield the texts in plain data, without the keys."""
+    """Yield all strings in `value`, except mapping keys."""
     if isinstance(value, str):
         yield value
     elif is_map(value) or is_list(value):

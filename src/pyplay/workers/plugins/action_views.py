@@ -1,4 +1,4 @@
-"""The task and the connection as an action plugin sees them."""
+"""The objects that an action plugin gets as `self._task`, `self._play_context` and `self._connection`."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ class _PlayView(Play):
 
 
 class TaskView(Task):
-    """`_task`. Keywords that are not set here are rendered when a plugin reads them."""
+    """A plugin's `self._task`. Keywords that `__init__` does not set are rendered when the plugin reads them."""
 
     def __init__(
         self, call: ActionCall, request: RemoteRequest, context: PlayContext, loader: Any, manager: VariableManager
@@ -68,7 +68,7 @@ class TaskView(Task):
         self.environment: Any = [environment_of(call.templar, task)]
 
     def _shown(self, value: Any) -> Any:
-        return value  # a copy already, whose conditions can still be evaluated
+        return value  # already a copy; keep it as it is, so that its conditions can still be evaluated
 
     def _keyword(self, name: str) -> Any:
         raw = getattr(self._call.task, name)
@@ -88,7 +88,7 @@ class TaskView(Task):
         return other
 
     def portable(self, args: Mapping[str, Any]) -> TaskView:
-        """Return a view that can be pickled: it has `args`, and the keywords that hold for a call to the host."""
+        """Return a picklable copy with only `args` and the keywords that affect a module call."""
         other = object.__new__(TaskView)
         other.args, other.environment = as_data(args), self.merged_environment()
         other.check_mode, other.async_val = bool(self.check_mode), int(self.async_val or 0)
@@ -101,7 +101,7 @@ class TaskView(Task):
 
 
 def play_context(connection: ConnectionOptions, become: BecomeOptions | None) -> PlayContext:
-    """Return the `_play_context` of a route."""
+    """Return a plugin's `self._play_context` for these connection and become options."""
     context = PlayContext(
         connection="ssh" if connection.kind == "openssh" else connection.kind,
         remote_addr=connection.address,
@@ -119,7 +119,7 @@ def play_context(connection: ConnectionOptions, become: BecomeOptions | None) ->
 
 
 class ConnectionView(ConnectionBase):
-    """`_connection`: whichever connection the task has, with the methods of a connection plugin."""
+    """A plugin's `self._connection`: the task's actual connection, behind the API of Ansible's connection plugins."""
 
     has_pipelining = True
 
@@ -142,7 +142,7 @@ class ConnectionView(ConnectionBase):
             _set_options(self.become, {name: value for name, value in vars(context).items() if "become_" in name})
 
     def exec_command(self, cmd: str, in_data: bytes | None = None, sudoable: bool = True) -> tuple[int, bytes, bytes]:
-        """Run a command line as the user who logs in."""
+        """Run a command line as the login user."""
         result = self.pyplay_host.command(cmd, to_bytes(in_data or b""), None, become=False)
         return result["rc"], result["stdout"].encode(), result["stderr"].encode()
 

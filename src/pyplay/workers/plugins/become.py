@@ -1,4 +1,8 @@
-"""A become plugin as one of the methods of `connection.become`."""
+"""Adapt a user's become plugin to the `BecomeMethod` interface of `connection.become`.
+
+The plugin's code runs in a separate process, as `_Guest`. The worker asks it to build the command line and to recognize
+password prompts in the output.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +31,7 @@ if TYPE_CHECKING:
 _RAW_TERMINAL = "test -t 0 && stty raw -echo -iexten; "  # run0 and machinectl insert their own terminal
 _PLAIN_USER = re.compile(r"[\w.@][\w.@+\\-]*\$?")
 _WANTS_TERMINAL = re.compile(rb"(?i)(must have|no|not) (a )?(tty|terminal)|(tty|terminal) is required|from a terminal")
-_CHECK_SECONDS = 5  # a plugin looks at output on the event loop, where other hosts wait for it
+_CHECK_SECONDS = 5  # short, because the event loop waits while a plugin checks output
 _COLORS = re.compile(rb"\x1b\[[0-9;]*m")
 
 
@@ -44,7 +48,8 @@ def with_become_plugin(
     }
     values = read_options(plugin, sources, keywords)
     general = {"user": become.user, "pass": become.password, "exe": become.exe, "flags": become.flags}
-    values = {f"become_{name}": value for name, value in general.items()} | values  # for those it does not document
+    # fill in the options that the plugin does not document
+    values = {f"become_{name}": value for name, value in general.items()} | values
     user = str(values.get("become_user") or become.user)
     if not _PLAIN_USER.fullmatch(user):  # plugins put it into a shell line unquoted
         message = f"{sources.host}: become_user is not a valid user name: {user!r}"
@@ -112,13 +117,13 @@ class _PluginMethod:
         try:
             yield
         except AuthorError as error:
-            fault = error.diagnostics[0]
-            reason = "; ".join(filter(None, (fault.message, fault.help)))
-            raise BecomeError(self.name, self._become.user, f"{reason} ({fault.origin})") from error
+            diagnostic = error.diagnostics[0]
+            reason = "; ".join(filter(None, (diagnostic.message, diagnostic.help)))
+            raise BecomeError(self.name, self._become.user, f"{reason} ({diagnostic.origin})") from error
 
 
 class _Guest:
-    """The plugin object, in its process."""
+    """Holds the plugin object inside the plugin's process. The worker calls these methods by name."""
 
     def __init__(self, code: PluginCode) -> None:
         self._code = code

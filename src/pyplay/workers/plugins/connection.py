@@ -1,4 +1,8 @@
-"""A connection plugin as a `Connection`. Plugins run each command to completion, with all input given up front."""
+"""Adapt a user's connection plugin to pyplay's `Connection` interface. This is the worker's side.
+
+The plugin's code runs in a separate process (see `connection_guest`). Most plugins can only run a command to
+completion, with all input given up front, so they cannot keep a Runner alive between module calls.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +29,7 @@ from pyplay.workers.hosts.option_sources import OptionSources, first
 from pyplay.workers.plugins.connection_guest import Guest, Prompts, marker, summary
 from pyplay.workers.plugins.host_files import private_file
 from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
-from pyplay.workers.plugins.options import check_login_words, read_options
+from pyplay.workers.plugins.options import check_user_and_port, read_options
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -39,9 +43,9 @@ _STATUS_BYTES = 16
 def with_connection_plugin(
     route: ConnectionOptions, plugin: PluginCode, sources: OptionSources, threads: PluginThreads
 ) -> ConnectionOptions:
-    """Return `route` through the plugin, with its options. Raises OptionsError."""
+    """Return `route`, changed to connect through `plugin` with the plugin's options. Raises OptionsError."""
     task, options = sources.task, sources.options
-    check_login_words(sources)
+    check_user_and_port(sources)
     keywords = {
         "remote_user": first(sources.keyword(task.remote_user), options.user),
         "port": sources.keyword(task.port),
@@ -72,8 +76,11 @@ class _ConfiguredConnection:
         return connection
 
 
-class _Served:
-    """What the plugin's process may ask: about the prompts of the become `method` of the current command."""
+class _WorkerCallbacks:
+    """The methods that the plugin's process may call in the worker.
+
+    They show warnings, and check output for the prompts of `method`, the become method of the current command.
+    """
 
     def __init__(self, warning: Callable[[Any], None]) -> None:
         self.warning = warning
@@ -87,7 +94,10 @@ class _Served:
 
 
 class _Program:
-    """What `LocalProcess` needs of a `Popen`, for a program of the plugin. Its status arrives through a pipe."""
+    """The part of `Popen` that `LocalProcess` needs, for a program that the plugin's process started.
+
+    That program is not our child, so its exit status arrives through the pipe `status`.
+    """
 
     def __init__(self, pid: int, status: int) -> None:
         os.set_blocking(status, False)
@@ -109,19 +119,22 @@ class PluginConnection:
     def __init__(self, options: ConnectionOptions, code: PluginCode, threads: PluginThreads) -> None:
         self._options, self._code, self._threads = options, code, threads
         self._process: PluginProcess | None = None
-        self._served = _Served(code.plugin_env.display.warning)
-        self._turn = asyncio.Lock()
+        self._callbacks = _WorkerCallbacks(code.plugin_env.display.warning)
+        self._lock = asyncio.Lock()
         self._programs: list[LocalProcess] = []
-        self._resets = self._hands_out_programs = False
+        self._resets = self._exposes_processes = False
         self.alive = True
 
     async def open(self, values: Mapping[str, Any]) -> None:
-        """Make the plugin object and let it connect. Raises HostUnreachable, RunnerError."""
-        self._hands_out_programs = await self._call("connect", values)
+        """Create the plugin object and connect. Raises HostUnreachable, RunnerError."""
+        self._exposes_processes = await self._call("connect", values)
 
     def keeps_processes(self, become: BecomeOptions | None) -> bool:
-        """Whether `start` works: the plugin hands out the processes that it starts, and no terminal is needed."""
-        return self._hands_out_programs and (become is None or become.method in ("sudo", "su"))
+        """Whether `start` works.
+
+        The plugin must expose the processes that it starts, and become must need no terminal.
+        """
+        return self._exposes_processes and (become is None or become.method in ("sudo", "su"))
 
     async def start(self, argv: Sequence[str], *, pty: bool = False) -> LocalProcess:
         """Start `argv`, and return it with its streams."""
@@ -132,7 +145,7 @@ class PluginConnection:
         pid, (*ends, status) = await self._call("start", shlex.join(argv))
         process = LocalProcess(cast("Any", _Program(pid, status)))
         await process.connect(*ends)
-        self._programs = [*(each for each in self._programs if not each.ended), process]
+        self._programs = [*(program for program in self._programs if not program.ended), process]
         return process
 
     async def execute(self, argv: Sequence[str], become: BecomeOptions | None, stdin: bytes) -> Completed:
@@ -155,11 +168,11 @@ class PluginConnection:
             + (f"; status=$?; rm -rf {posixpath.dirname(file)}; exit $status" if file else "")
         )
         done: Completed = await self._call("execute", line, stdin if pipes else b"", prompts, become=method)
-        _, begun, out = (b"\n" + done.out).partition(f"\n{marker(key)}".encode())
-        if begun:
+        _, marker_found, out = (b"\n" + done.out).partition(f"\n{marker(key)}".encode())
+        if marker_found:
             return done._replace(out=out.partition(b"\n")[2])
         if become is None or method is None:
-            raise self._lost(summary(done))
+            raise self._unreachable(summary(done))
         reason = method.refusal(done.out + done.errors) or summary(done, become.password)
         raise BecomeError(become.method, become.user, reason)
 
@@ -168,7 +181,7 @@ class PluginConnection:
         self._resets = True
 
     async def close(self) -> None:
-        """End what was started, and let the plugin close."""
+        """Stop the programs that `start` started, then close the plugin and its process."""
         for program in self._programs:
             program.close()
         await asyncio.gather(*(program.reap() for program in self._programs))
@@ -181,19 +194,27 @@ class PluginConnection:
             await self._threads.run(lambda: process.close(EXIT_SECONDS))
 
     async def _upload(self, data: bytes, reader: BecomeOptions | None) -> str:
-        """Return the path of a file with `data` on the host. The local copy is ours: the plugin may be killed."""
+        """Copy `data` to a file on the host, and return its path.
+
+        The worker creates and removes the local copy, because the plugin's process may be killed.
+        """
         name, file = private_file(data)
         with file:
             return await self._call("upload", name, reader.user if reader else "root")
 
     async def _call(self, method: str, *args: Any, become: BecomeMethod | None = None) -> Any:
-        """Call the plugin in its turn. One that lost its host or its process, or was interrupted, is not used again."""
-        async with self._turn:
+        """Call `method` of the `Guest` in the plugin's process, one call at a time.
+
+        The connection counts as dead once the host is unreachable, the process has died, or a call was cancelled.
+        """
+        async with self._lock:
             if not self.alive and method not in ("reset", "close"):
-                raise self._lost("the connection was closed")
-            self._served.method = become
+                raise self._unreachable("the connection was closed")
+            self._callbacks.method = become
             try:
-                return await self._threads.run(lambda: self._started().call("a call to the host", "run", method, args))
+                return await self._threads.run(
+                    lambda: self._ensure_process().call("a call to the host", "run", method, args)
+                )
             except asyncio.CancelledError:
                 self.alive = False
                 if self._process is not None:
@@ -202,13 +223,13 @@ class PluginConnection:
             except ThreadError as error:
                 raise self._failure(error.raised) from None
             finally:
-                self._served.method = None
+                self._callbacks.method = None
 
-    def _started(self) -> PluginProcess:
+    def _ensure_process(self) -> PluginProcess:
         if self._process is None:
             code = self._code
             self._process = PluginProcess(code.file, code.plugin_env, partial(Guest, code, self._options), session=True)
-            self._process.served = self._served
+            self._process.served = self._callbacks
         return self._process
 
     def _failure(self, error: BaseException) -> BaseException:
@@ -219,6 +240,6 @@ class PluginConnection:
             return RunnerError(f"{error} ({self._code.file.path})")
         return error
 
-    def _lost(self, reason: str) -> HostUnreachable:
+    def _unreachable(self, reason: str) -> HostUnreachable:
         self.alive = False
         return HostUnreachable(self._options.host, self._options.address, reason)

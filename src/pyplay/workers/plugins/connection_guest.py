@@ -1,4 +1,4 @@
-"""A connection plugin's side of the connection, in its own process."""
+"""The part of a plugin connection that runs in the plugin's own process. `connection` is the worker's side."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ if TYPE_CHECKING:
     from pyplay.templating.plugins.forking import Parent
     from pyplay.workers.plugins.plugin_code import PluginCode
 
-_SHOWN = 300
+_MAX_SHOWN_CHARACTERS = 300
 
 
 class Prompts(NamedTuple):
-    """How the user is changed for one command."""
+    """The become settings of one command, which the plugin needs in order to answer a password prompt."""
 
     method: str
     user: str
@@ -41,7 +41,7 @@ class Prompts(NamedTuple):
 
 
 class _Become(BecomeBase):
-    """`connection.become`: lets the plugin recognize and answer the prompt of any become method."""
+    """The plugin's `self.become`. It asks the worker to recognize prompts, so it works for any become method."""
 
     def __init__(self, parent: Parent, prompts: Prompts) -> None:
         self._parent, self._key = parent, prompts.key
@@ -57,7 +57,7 @@ class _Become(BecomeBase):
 
 
 class Guest:
-    """The plugin object. The worker calls the other methods through `run`."""
+    """Holds the plugin object. The worker calls its methods by name, through `run`."""
 
     def __init__(self, code: PluginCode, options: ConnectionOptions, parent: Parent) -> None:
         self._code, self._options, self._parent = code, options, parent
@@ -65,7 +65,7 @@ class Guest:
         self._pipes: bool | None = None
 
     def run(self, method: str, args: tuple[Any, ...]) -> Any:
-        """Return what the method returns. Raises HostUnreachable, BecomeError, RunnerError."""
+        """Call `method` and convert the plugin's exceptions. Raises HostUnreachable, BecomeError, RunnerError."""
         try:
             return getattr(self, method)(*args)
         except AnsibleConnectionFailure as error:
@@ -79,7 +79,10 @@ class Guest:
             raise RunnerError(f"the connection plugin '{file.name}' failed: {reason}") from None
 
     def connect(self, values: Mapping[str, Any]) -> bool:
-        """Make the plugin object and let it connect. Return whether it hands out the programs that it starts."""
+        """Create the plugin object and connect.
+
+        Return whether the plugin exposes its processes, as `start` requires.
+        """
         self._plugin = self._code.fresh().create(play_context(self._options, None), None)
         self._plugin.set_options(direct=values)
         self._plugin._connect()  # noqa: SLF001
@@ -105,14 +108,18 @@ class Guest:
         return done
 
     def takes_input(self) -> bool:
-        """Whether `in_data` reaches a command. Some plugins only claim so: ansible-core does not pipe by default."""
+        """Whether `in_data` really reaches a command.
+
+        This is tested, because some plugins claim to support pipelining but do not. ansible-core does not use it by
+        default, so their authors may never notice.
+        """
         if self._pipes is None:
             claims = self._plugin.has_pipelining or self._plugin.always_pipeline_modules
             self._pipes = bool(claims) and b"<piped>" in self.execute('read -r word; echo "<$word>"', b"piped\n").out
         return self._pipes
 
     def upload(self, source: str, reader: str) -> str:
-        """Copy a local file to a private one of the host, which the user `reader` may open, and return its path."""
+        """Copy a local file to a private directory on the host, and return its path. The user `reader` may read it."""
         directory = f"/tmp/.pyplay-{secrets.token_hex(12)}"  # noqa: S108  # new, and 0700
         path = f"{directory}/input"
         self._require(f"mkdir -m 700 {directory}", f"make {directory}")
@@ -124,11 +131,11 @@ class Guest:
         return path
 
     def reset(self) -> None:
-        """Let the plugin drop what outlives `close`."""
+        """Call the plugin's `reset`, which also drops persistent connections."""
         self._plugin.reset()
 
     def close(self) -> None:
-        """Let the plugin close."""
+        """Call the plugin's `close`."""
         self._plugin.close()
 
     def _require(self, line: str, purpose: str) -> None:
@@ -152,9 +159,9 @@ def _as_bytes(output: Any) -> bytes:
 
 
 def summary(done: Completed, password: str | None = None) -> str:
-    """Say how a command ended, without the `password`."""
+    """Return a message with a command's exit status and the end of its output, with `password` masked."""
     text = (done.out + done.errors).decode("utf-8", "replace").strip()
     return (
         f"the command exited with status {done.status}: "
-        f"{(text.replace(password, MASK) if password else text)[-_SHOWN:]}"
+        f"{(text.replace(password, MASK) if password else text)[-_MAX_SHOWN_CHARACTERS:]}"
     )

@@ -1,4 +1,4 @@
-"""The task's host as a plugin in a forked process sees it."""
+"""The replacement for `TaskHost` in an action plugin that has moved to a forked process (see `action_process`)."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from jinja2 import TemplateError
 from pyplay.diagnostics.errors import PyplayError
 from pyplay.source import outside
 from pyplay.templating.shims.display import redirect
-from pyplay.workers.plugins.action_values import as_data, passed_on
+from pyplay.workers.plugins.action_values import as_data, touched_variables
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 class ForkedHost:
-    """Has the methods of `TaskHost`, and runs them in the worker. Only plain data goes there."""
+    """Forwards the methods of `TaskHost` to the worker. Arguments are converted to plain data first."""
 
     def __init__(self, parent: Parent, inherited: TaskHost, templar: Templar) -> None:
         self._parent, self._inherited, self._templar, self.plugin_env = parent, inherited, templar, inherited.plugin_env
@@ -35,7 +35,7 @@ class ForkedHost:
 
     def __getattr__(self, method: str) -> Any:
         def call(*args: Any, **kwargs: Any) -> Any:
-            return self._call(method, *(each if type(each) is bytes else as_data(each) for each in args), **kwargs)
+            return self._call(method, *(arg if type(arg) is bytes else as_data(arg) for arg in args), **kwargs)
 
         return call
 
@@ -44,9 +44,12 @@ class ForkedHost:
         return self._call("module", task.portable({}), str(name), as_data(args), **how)
 
     def builtin(self, task: Any, name: str, variables: Mapping[str, Any] | None) -> Any:
-        """Run one of pyplay's actions and return its result. Variables that are not data are left out."""
+        """Run a built-in action and return its result.
+
+        Variables that cannot be converted to plain data are left out.
+        """
         values: dict[str, Any] = {}
-        for key, value in passed_on(variables).items():
+        for key, value in touched_variables(variables).items():
             if key not in ("hostvars", "vars"):
                 with suppress(PyplayError, TemplateError):
                     values[key] = as_data(value)
@@ -61,17 +64,17 @@ class ForkedHost:
         self._call("fetch", str(path), os.path.abspath(local))  # noqa: PTH100
 
     def check_known(self, value: Any) -> None:
-        """End the plugin if `value` is unknown in a plan."""
+        """During planning, end the plugin if `value` is not known until apply."""
         if (unknown := self._inherited.unknown_of(value)) is not None:
             self._call("check_known", unknown)
 
     def share(self) -> None:
         """Send this process's new secrets, warnings and plan records to the worker."""
         secrets = list(self._templar.environment.secrets)[self._secrets_sent :]
-        news = secrets, self._templar.take_notices(), outside.view().take_records()
+        updates = secrets, self._templar.take_notices(), outside.view().take_records()
         self._secrets_sent += len(secrets)
-        if any(news):
-            self._parent.call("learn", *news)
+        if any(updates):
+            self._parent.call("learn", *updates)
 
     def _prompt(self, msg: Any, private: bool = False) -> str:  # noqa: FBT001, FBT002  # `Display.prompt`
         return self._call("ask", str(msg), private=bool(private))

@@ -1,4 +1,7 @@
-"""The file transfers and temporary directories of an action plugin. Plans and ledgers do not see these calls."""
+"""The file transfers and temporary directories of an action plugin.
+
+These module calls are not recorded in plans or in the ledger.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,9 @@ if TYPE_CHECKING:
     from pyplay.actions.files import Content
     from pyplay.workers.task.context import RemoteRequest, TaskContext
 
-_MAKE = 'for d in "$TMPDIR" /tmp /var/tmp ~; do test -d "$d" && mkdir -m 700 "$d/$0" && echo "$d" && exit; done; exit 1'
+_MAKE_DIRECTORY_SCRIPT = (
+    'for d in "$TMPDIR" /tmp /var/tmp ~; do test -d "$d" && mkdir -m 700 "$d/$0" && echo "$d" && exit; done; exit 1'
+)
 
 
 class HostFiles:
@@ -50,23 +55,23 @@ class HostFiles:
         return f"{posixpath.normpath(path)}/".startswith(tuple(self.directories))
 
     async def make_directory(self) -> str:
-        """Return a new directory, with a slash at its end."""
+        """Create a temporary directory on the host, and return its path with a trailing slash."""
         name = f"pyplay-tmp-{secrets.token_hex(12)}"
-        parent = str((await self._run(["/bin/sh", "-c", _MAKE, name])).get("stdout"))
+        parent = str((await self._run(["/bin/sh", "-c", _MAKE_DIRECTORY_SCRIPT, name])).get("stdout"))
         self.directories.append(posixpath.normpath(posixpath.join("/", parent, name)) + "/")
         return self.directories[-1]
 
     async def remove(self, paths: Sequence[str], after: int = 0) -> None:
         """Remove the temporary directories among `paths`. `after` is a delay in seconds, for a job that needs them."""
-        ours = [each for each in self.directories if each in paths or each[:-1] in paths]
-        if ours:
-            line = shlex.join(["rm", "-rf", *(each[:-1] for each in ours)])
-            later = f"trap '' HUP; (sleep {after}; {line}) </dev/null >/dev/null 2>&1 &"
-            await self._run(["/bin/sh", "-c", later if after else line])
-            self.directories = [each for each in self.directories if each not in ours]
+        selected = [directory for directory in self.directories if directory in paths or directory[:-1] in paths]
+        if selected:
+            line = shlex.join(["rm", "-rf", *(directory[:-1] for directory in selected)])
+            delayed_line = f"trap '' HUP; (sleep {after}; {line}) </dev/null >/dev/null 2>&1 &"
+            await self._run(["/bin/sh", "-c", delayed_line if after else line])
+            self.directories = [directory for directory in self.directories if directory not in selected]
 
     async def put(self, content: Content, path: str) -> None:
-        """Write a file."""
+        """Write `content` to `path` on the host."""
         args = {"dest": path, "checksum": content.checksum, "_size": content.size}
         await self.call("copy", args, become=self.is_temporary(path), blobs={"src": content.source})
 
@@ -80,7 +85,10 @@ class HostFiles:
 
 
 def private_file(data: bytes) -> tuple[str, Any]:
-    """Return the path of a local file with `data`, in memory if possible, and the object that removes it on close."""
+    """Write `data` to a private local file, in memory if possible. Return its path and the open file.
+
+    Closing the file removes it.
+    """
     memory = "/dev/shm"  # noqa: S108  # the name is random, the mode 0600
     file = tempfile.NamedTemporaryFile(prefix="pyplay-", dir=memory if os.access(memory, os.W_OK) else None)  # noqa: SIM115
     file.write(data)

@@ -1,4 +1,4 @@
-"""Threads for plugin code, and for waiting for a plugin's process."""
+"""Threads that run blocking plugin code, or wait for a plugin's process, outside the worker's event loop."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class Interrupted(BaseException):
 
 
 class ThreadError(Exception):
-    """Carries what plugin code raised out of its thread: SystemExit must never reach the event loop."""
+    """Wraps an exception from a plugin's thread, so that a SystemExit from plugin code cannot stop the event loop."""
 
     def __init__(self, raised: BaseException) -> None:
         super().__init__(str(raised))
@@ -65,7 +65,7 @@ class _Thread:
         self.jobs.put(_stop)
 
     def _work(self) -> None:
-        with suppress(Interrupted, RuntimeError):  # the latter if the loop is closed
+        with suppress(Interrupted, RuntimeError):  # RuntimeError means that the event loop is closed
             while True:
                 self.jobs.get()()
 
@@ -75,12 +75,15 @@ def _stop() -> None:
 
 
 class PluginThreads:
-    """Runs each call in a thread that does nothing else meanwhile. Creating it redirects the worker's output."""
+    """Runs each call in a thread of its own, reusing idle threads.
+
+    Creating this object redirects the worker's standard output, so that plugins cannot write into the run's output.
+    """
 
     def __init__(self) -> None:
         self._local = threading.local()
         self._idle: list[_Thread] = []  # starting a thread costs half as much as a small module
-        os.dup2(2, 1)  # programs that plugins start must not write into the report
+        os.dup2(2, 1)  # covers the programs that plugins start, too
         sys.stdout, sys.stderr = _Stream(sys.stdout, self._local), _Stream(sys.stderr, self._local)
 
     async def run(self, function: Callable[[], T], printed: io.StringIO | None = None) -> T:
@@ -99,10 +102,10 @@ class PluginThreads:
 
     def _work(self, function: Callable[[], Any], printed: io.StringIO | None, done: asyncio.Future[Any]) -> None:
         self._local.printed = printed
-        done.get_loop().call_soon_threadsafe(_settle, done, *attempt(function))
+        done.get_loop().call_soon_threadsafe(_resolve_future, done, *attempt(function))
 
 
-def _settle(done: asyncio.Future[Any], value: Any, error: BaseException | None) -> None:
+def _resolve_future(done: asyncio.Future[Any], value: Any, error: BaseException | None) -> None:
     if done.cancelled():
         return
     if error is None:

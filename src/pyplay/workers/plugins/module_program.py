@@ -1,4 +1,4 @@
-"""A module with its arguments as one program, for plugins that take it to the host themselves."""
+"""Package a module and its arguments as one program, for action plugins that send it to the host themselves."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from pyplay.shipping.build import BuiltModule
 
 _STYLES = {"binary": "binary", "key_value": "old", "want_json": "non_native_want_json", "json_args": "new"}
-_ARGUMENTS_HERE = b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"
+_ARGUMENTS_PLACEHOLDER = b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"
 _PROGRAM = """#!{python}
 import base64, sys, tempfile
 with tempfile.NamedTemporaryFile(suffix=".zip") as parts, tempfile.NamedTemporaryFile("w") as arguments:
@@ -29,15 +29,18 @@ with tempfile.NamedTemporaryFile(suffix=".zip") as parts, tempfile.NamedTemporar
 
 
 def module_program(module: BuiltModule, args: Mapping[str, Any], python: str) -> tuple[str, bytes]:
-    """Return Ansible's name for the module's style, and the program. Only the style `new` holds its arguments."""
+    """Return Ansible's name for the module's style, and the program.
+
+    Only a program of the style `new` contains `args`. For other styles, the plugin has to pass them.
+    """
     source = module.main.source
     if module.style == "json_args":
-        source = source.replace(_ARGUMENTS_HERE, json.dumps(args, default=str).encode())
+        source = source.replace(_ARGUMENTS_PLACEHOLDER, json.dumps(args, default=str).encode())
     if module.style in _STYLES:
         return _STYLES[module.style], source
-    words = module.package.split(".") if module.package else []
-    above = [empty_package(".".join(words[: count + 1])) for count in range(len(words))]
-    files = {part.path: part.source for part in (*above, *module.parts)}
+    names = module.package.split(".") if module.package else []
+    parent_packages = [empty_package(".".join(names[: count + 1])) for count in range(len(names))]
+    files = {part.path: part.source for part in (*parent_packages, *module.parts)}
     return "new", _PROGRAM.format(
         python=python,
         parts=base64.b64encode(make_zip(files.items())),

@@ -1,4 +1,8 @@
-"""The options of a become or connection plugin for one task. No host can set one."""
+"""Resolve the options of a become or connection plugin for one task.
+
+Plugins run on the controller and often put their options into shell commands. Facts are therefore ignored here, and a
+value that comes from a task result is refused unless it is harmless.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,7 @@ _PLAIN_WORD = re.compile(r"[\w:][\w.:@%+-]*")
 
 
 def read_options(plugin: PluginCode, sources: OptionSources, keywords: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the values of all documented options. Raises OptionsError, and what rendering raises.
+    """Return the values of all options that the plugin documents. Raises OptionsError and templating errors.
 
     `keywords` come from the task and the command line. They rank below variables and above settings.
     """
@@ -68,10 +72,10 @@ def _variable(sources: OptionSources, name: str, option: str) -> Any:
     return value
 
 
-def check_login_words(sources: OptionSources) -> None:
-    """Raise OptionsError if data makes the user or port more than a plain name.
+def check_user_and_port(sources: OptionSources) -> None:
+    """Raise OptionsError if the user or port comes from a task result and is not a plain name.
 
-    A connection plugin gets them as keywords and in its play context, even if it documents no variables.
+    A connection plugin gets both as keywords and in its play context, even if it documents no variables for them.
     """
     for name in ("ansible_user", "ansible_ssh_user"):
         if name in sources.defined:
@@ -89,7 +93,7 @@ def _check_plain(sources: OptionSources, name: str, value: Any) -> None:
 
 
 def _without_facts(sources: OptionSources, name: str) -> Any:
-    """Return the raw value of a variable, or MISSING. A fact does not even hide the inventory's value."""
+    """Return the unrendered value that the variable `name` would have if there were no facts, or MISSING."""
     scope: Any = sources.templar.scope
     facts = scope.get("ansible_facts")
     is_fact = is_map(facts) and (name in facts or name.removeprefix("ansible_") in facts)

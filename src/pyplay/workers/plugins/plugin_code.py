@@ -1,4 +1,7 @@
-"""The code of an action, become or connection plugin in a worker, and the libraries that it imports."""
+"""Compile and load an action, become or connection plugin, and import the libraries that it uses.
+
+Some methods run in a *trial process*: a short-lived fork in which the plugin's code cannot harm the worker.
+"""
 
 from __future__ import annotations
 
@@ -28,9 +31,9 @@ if TYPE_CHECKING:
 
 
 class PluginCode:
-    """A compiled plugin. Making it runs none of its code. Raises PlaybookError.
+    """A compiled plugin. Creating this object runs none of the plugin's code. Raises PlaybookError.
 
-    `definitions` are its documented options, once it has been loaded.
+    `definitions` holds the plugin's documented options once it has been loaded.
     """
 
     def __init__(self, file: PluginFile, plugin_env: PluginEnvironment) -> None:
@@ -42,9 +45,9 @@ class PluginCode:
         self.definitions: Mapping[str, Any] | None = None
 
     def fresh(self, code: CodeType | None = None, names: Mapping[str, Any] | None = None) -> LoadedPlugin:
-        """Return the plugin with a new module and class. Raises PlaybookError.
+        """Execute the plugin in a new module, so that it shares no state with earlier calls. Raises PlaybookError.
 
-        `code` runs in place of the file's own, with the further global `names`.
+        `code` replaces the file's own compiled code, and `names` are added to the module's globals.
         """
         file = self.file
         with report_load_errors(file):
@@ -54,7 +57,10 @@ class PluginCode:
             return LoadedPlugin(file, getattr(module, CLASS_NAMES[file.kind]), self.definitions, self.plugin_env)
 
     def import_libraries(self) -> bool:
-        """Run the imports at the top of the file, for all later calls. Return whether none failed, unless missing."""
+        """Run the file's top-level imports, so that later calls find the libraries loaded.
+
+        Returns False if an import raised anything other than ImportError.
+        """
         for node in top_imports(self._tree):
             try:
                 self._run(compile(ast.Module([node], []), self.file.path, "exec", dont_inherit=True))
@@ -65,7 +71,10 @@ class PluginCode:
         return True
 
     def imports_are_harmless(self, seconds: float) -> bool:
-        """Import the libraries, and return whether that left this process as it was. Runs in a trial process."""
+        """Import the libraries, and return whether that left the process-wide state unchanged.
+
+        Runs in a trial process.
+        """
         modules = [vars(module) for module in sys.modules.values() if type(module) is ModuleType]
         functions = [(names, name, value) for names in modules for name, value in names.items() if callable(value)]
         with contain_errors(self.file, "its setup", seconds):

@@ -1,4 +1,8 @@
-"""Finds and loads the plugins that the tasks of one worker name."""
+"""Find, load and cache the action, become and connection plugins that one worker's tasks use.
+
+A plugin's imports are first tried in a *trial process*, a short-lived fork. If they change no process-wide state, the
+worker imports them too, so that later calls need not.
+"""
 
 from __future__ import annotations
 
@@ -19,13 +23,13 @@ from pyplay.templating.plugins.process import PluginProcess
 from pyplay.templating.shims.display import redirect
 from pyplay.variables.trust import resolve_tracking_data
 from pyplay.workers.lookahead.guard import refuse_ahead
-from pyplay.workers.plugins.action_code import marked, needs_libraries
+from pyplay.workers.plugins.action_code import compile_with_marks, needs_libraries
 from pyplay.workers.plugins.action_run import ActionRun
 from pyplay.workers.plugins.become import with_become_plugin
 from pyplay.workers.plugins.connection import with_connection_plugin
 from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
 from pyplay.workers.plugins.plugin_code import PluginCode
-from pyplay.workers.task.evaluate import leave_the_loop
+from pyplay.workers.task.evaluate import require_thread
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
@@ -61,33 +65,40 @@ class PluginRuntime:
     async def run_action(
         self, plugin: ResolvedPlugin, call: ActionCall, context: TaskContext, remote: TaskRemote
     ) -> Any:
-        """Run an action plugin and return the task's result. Raises what pyplay's own actions raise."""
+        """Run an action plugin and return the task's result. Raises the same exceptions as built-in actions."""
         threads = self._threads
         async with self._preparing[plugin]:
             if plugin not in self._actions:
                 file, seconds = _action_file(plugin, call), call.settings.plugin_timeout
                 try:
-                    self._actions[plugin] = await threads.run(lambda: self._prepared(file, seconds), io.StringIO())
+                    self._actions[plugin] = await threads.run(
+                        lambda: self._prepare_action(file, seconds), io.StringIO()
+                    )
                 except ThreadError as error:
                     raise error.raised from None
         code, marked_code = self._actions[plugin]
         return await ActionRun(code, call, context, remote).result(marked_code, threads, self._forks)
 
-    def _prepared(self, file: PluginFile, seconds: float) -> tuple[PluginCode, CodeType]:
-        """Return an action plugin and its marked code. The worker imports its libraries if a trial did no harm."""
+    def _prepare_action(self, file: PluginFile, seconds: float) -> tuple[PluginCode, CodeType]:
+        """Return an action plugin and its instrumented code (see `action_code`).
+
+        Import its libraries if that is safe.
+        """
         code, has_libraries = PluginCode(file, self._plugin_env()), False
         if needs_libraries(code.source):
             for name in _ACTION_SHIMS:
                 code.plugin_env.importer.import_module(f"ansible.{name}")
-            with suppress(AuthorError), _trial(code) as trial:  # each call runs into the error again, and reports it
+            with suppress(AuthorError), _trial(code) as trial:  # each call hits the same error and reports it
                 has_libraries = trial("imports_are_harmless", seconds) and code.import_libraries()
-        return code, marked(code.source, file.path, has_libraries=has_libraries)
+        return code, compile_with_marks(code.source, file.path, has_libraries=has_libraries)
 
     def become(self, name: str, become: BecomeOptions, sources: OptionSources) -> BecomeOptions:
         """Return `become` with the plugin `name`, or unchanged if there is none. Raises AuthorError."""
         plugin = self._find("become", name, sources, "become_method")
-        if plugin is None and (fault := diagnose_unsupported("become", name, sources.task.origin, installed=False)):
-            raise OptionsError([fault])
+        if plugin is None and (
+            diagnostic := diagnose_unsupported("become", name, sources.task.origin, installed=False)
+        ):
+            raise OptionsError([diagnostic])
         return become if plugin is None else with_become_plugin(become, plugin, sources, self._threads)
 
     def connection(self, route: ConnectionOptions, sources: OptionSources) -> ConnectionOptions:
@@ -100,18 +111,18 @@ class PluginRuntime:
         file = self._classes.find(kind, name, sources.task.collections)
         if file is None:
             return None
-        if fault := diagnose_unsupported(kind, file.name, sources.task.origin):
-            raise OptionsError([fault])
+        if diagnostic := diagnose_unsupported(kind, file.name, sources.task.origin):
+            raise OptionsError([diagnostic])
         _check_choice(file, sources, keyword)
         if file not in self._loaded:
-            leave_the_loop()
+            require_thread()
             with self._loading.setdefault(file, threading.Lock()):
                 if file not in self._loaded:
-                    self._loaded[file] = self._described(file, sources.settings.plugin_timeout)
+                    self._loaded[file] = self._load_with_options(file, sources.settings.plugin_timeout)
         return self._loaded[file]
 
-    def _described(self, file: PluginFile, seconds: float) -> PluginCode:
-        """Return a plugin with its options, which a trial process reads. Raises AuthorError."""
+    def _load_with_options(self, file: PluginFile, seconds: float) -> PluginCode:
+        """Return a plugin with its documented options, which are read in a trial process. Raises AuthorError."""
         code = PluginCode(file, self._plugin_env())
         with _trial(code) as trial:
             is_harmless = trial("imports_are_harmless", seconds)
@@ -124,27 +135,27 @@ class PluginRuntime:
 
 @contextmanager
 def _trial(code: PluginCode) -> Generator[Callable[[str, float], Any]]:
-    """Yield a function that calls a method of `code` with a time limit, in a process that ends with the block."""
-    process = PluginProcess(code.file, code.plugin_env, lambda _: _silenced(code), session=True)
+    """Start a trial process, and yield a function that calls a method of `code` there with a time limit."""
+    process = PluginProcess(code.file, code.plugin_env, lambda _: _silence(code), session=True)
     try:
         yield lambda method, seconds: process.call("its setup", method, seconds, seconds=seconds)
     finally:
         process.kill()
 
 
-def _silenced(code: PluginCode) -> PluginCode:
-    """Discard the output of this process: the plugin prints and warns again when it really runs."""
-    nothing = os.open(os.devnull, os.O_WRONLY)
-    os.dup2(nothing, 1)
-    os.dup2(nothing, 2)
+def _silence(code: PluginCode) -> PluginCode:
+    """Discard the output of this process, because the plugin prints and warns again when it really runs."""
+    null = os.open(os.devnull, os.O_WRONLY)
+    os.dup2(null, 1)
+    os.dup2(null, 2)
     redirect(code.plugin_env.display, lambda _: None)
     return code
 
 
 def _action_file(plugin: ResolvedPlugin, call: ActionCall) -> PluginFile:
     """Return the file of an action plugin. Raises PlaybookError if it is refused or missing."""
-    if fault := diagnose_unsupported("action", plugin.name, call.task.origin):
-        raise PlaybookError([fault])
+    if diagnostic := diagnose_unsupported("action", plugin.name, call.task.origin):
+        raise PlaybookError([diagnostic])
     if not plugin.path:
         message = f"'{call.task.action}' needs the action plugin '{plugin.name}', which was not found"
         raise PlaybookError.of("unknown-module", message, call.task.origin, help=install_hint(plugin.name))

@@ -1,1 +1,1 @@
-"""Running one task on one host: loop, conditions, arguments, action, result."""
+"""Run one task on one host, in a worker: loop, conditions, arguments, action, result. Start with `task_run`."""

@@ -1,4 +1,4 @@
-"""Tasks that name their module by a template: `action: "{{ ansible_facts.pkg_mgr }} name=x"`."""
+"""Resolve a module name that is a template, as in `action: "{{ ansible_facts.pkg_mgr }} name=x"`."""
 
 from __future__ import annotations
 
@@ -17,28 +17,29 @@ if TYPE_CHECKING:
     from pyplay.workers.task.module_defaults import ModuleNames
 
 
-def resolved(task: Task, templar: Templar, names: ModuleNames) -> tuple[Task, bool]:
-    """Return `task` with the name of its module rendered for one host and item, and whether data went into it.
+def render_action_name(task: Task, templar: Templar, names: ModuleNames) -> tuple[Task, bool]:
+    """Render the module name of `task`. Return the updated task, and whether the name used a fact or task result.
 
-    Raises PlaybookError if the name is invalid or the action must be known at parse time. It does so too if a host may
-    have chosen the name and the action acts on the controller. Templating errors propagate.
+    Raises PlaybookError if the name is invalid, or is one that must be known at parse time, such as `include_tasks`. It
+    is also raised if a host may have chosen the name and the action runs on the controller. Templating errors
+    propagate.
     """
     value, untrusted = resolve_tracking_data(task.action, templar)
     origin = origin_of(task.action) or task.origin
     if not isinstance(value, str) or not value.strip():
         raise PlaybookError.of("action-name", f"action is not a module name: {value!r}", origin)
     name = value.strip()
-    full = resolve_action(name)
-    traits = traits_of(full)
+    full_name = resolve_action(name)
+    traits = traits_of(full_name)
     if traits.statement:
         raise PlaybookError.of(
             "action-name", f"'{name}' cannot be named by a template", origin,
             help=f"use '{name}:' as the task's key, and put templates in its arguments",
         )  # fmt: skip
-    named = replace(task, action=name, resolved_action=full)
-    if untrusted and ((traits.file and not traits.harmless) or names.action_plugin(named)):
+    rendered_task = replace(task, action=name, resolved_action=full_name)
+    if untrusted and ((traits.file and not traits.harmless) or names.action_plugin(rendered_task)):
         raise PlaybookError.of(
             "action-name", f"'{name}' runs on the controller, but its name came from a result", origin,
             help=f"use '{name}:' as the task's key, and 'when' to select the hosts that need it",
         )  # fmt: skip
-    return named, untrusted
+    return rendered_task, untrusted

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 RAW = "_raw_params"
 
-VARIABLE = "_variable_params"  # the text of `args: "{{ mapping }}"`
+_VARIABLE_PARAMS = "_variable_params"  # the text of `args: "{{ mapping }}"`
 
 
 def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[str, Any]:
@@ -32,19 +32,19 @@ def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[s
     module names in `module_defaults`. Raises PlaybookError and templating errors.
     """
     args: dict[str, Any] = defaults_of(task, templar, task.action, names, task.args)
-    if VARIABLE in task.args:
-        args.update(_mapping(task.args[VARIABLE], templar, task))
+    if _VARIABLE_PARAMS in task.args:
+        args.update(_render_mapping(task.args[_VARIABLE_PARAMS], templar, task))
     sets_variables = traits_of(task.resolved_action).args_are_variables
     for name, raw in task.args.items():
-        if name != VARIABLE:
+        if name != _VARIABLE_PARAMS:
             args[name] = rendered_with_trust(name, raw, templar) if sets_variables else templar.resolve(raw)
             if templar.environment.secrets.expects_short:
                 templar.environment.secrets.add_short(name, args[name], raw, encrypted=isinstance(raw, VaultText))
-    _spread_raw(args, task)
+    _expand_raw_params(args, task)
     return {name: value for name, value in args.items() if value is not OMIT}
 
 
-def rendered_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
+def render_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
     """Return an include's `apply` rendered for one host and item, or None if rendering changes nothing.
 
     As in ansible-core, `apply` is an argument, so it is evaluated when the include runs. Templating errors propagate.
@@ -56,7 +56,7 @@ def rendered_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
     pairs = ((keyword, value if value != written[keyword] else written[keyword]) for keyword, value in rendered.items())
     keywords = {keyword: value for keyword, value in pairs if value is not OMIT}
     tags: Any = keywords.get("tags")
-    if isinstance(tags, list):  # a template among them may give a list
+    if isinstance(tags, list):  # a templated tag may render to a list of tags
         parts = cast("list[Any]", tags)
         keywords["tags"] = [
             tag for part in parts for tag in (cast("list[Any]", part) if isinstance(part, list) else [part])
@@ -64,7 +64,7 @@ def rendered_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
     return keywords
 
 
-def _mapping(raw: Any, templar: Templar, task: Task) -> Mapping[str, Any]:
+def _render_mapping(raw: Any, templar: Templar, task: Task) -> Mapping[str, Any]:
     value = templar.resolve(raw)
     if value is OMIT:
         return {}
@@ -75,10 +75,10 @@ def _mapping(raw: Any, templar: Templar, task: Task) -> Mapping[str, Any]:
     )
 
 
-def _spread_raw(args: dict[str, Any], task: Task) -> None:
-    """Expand the raw text of a module without free-form support, as a mapping or as `key=value` words.
+def _expand_raw_params(args: dict[str, Any], task: Task) -> None:
+    """If the module takes no free-form text, expand `_raw_params` into options, in place.
 
-    Raises PlaybookError for other text.
+    The value must be a mapping or `key=value` words. For a built-in module, other text raises PlaybookError.
     """
     raw = args.get(RAW)
     if raw is None or takes_free_form(task.resolved_action):

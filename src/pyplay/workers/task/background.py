@@ -23,15 +23,15 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 
-ANSWER = 5.0  # seconds that the host has for its last answer
-START = 300.0  # seconds on top of a job's own limit, for logging in, sending its contents and starting it
+_GRACE_SECONDS = 5.0  # how long the host may take to answer the last poll
+JOB_START_SECONDS = 300.0  # time added to a job's own limit, for logging in, sending the module and starting it
 
 
 @dataclass(frozen=True, slots=True)
 class Background:
-    """The async settings of a task: its time limit, and the poll interval in seconds (0: no polling).
+    """The async settings of a task: its time limit, and the poll interval in seconds (0 for no polling).
 
-    `directory` is where status files are on the host, None for its default.
+    `directory` is the directory for status files on the host; None selects the default.
     """
 
     seconds: int
@@ -48,7 +48,7 @@ class Background:
 
 
 def background_of(templar: Templar, task: Task, settings: Settings) -> Background | None:
-    """Return how `task` runs in the background, or None if it does not."""
+    """Return the async settings of `task`, or None if it does not run in the background."""
     if task.async_seconds is None:
         return None
     rendered = resolve_keyword(templar, task.async_seconds, "async")
@@ -69,46 +69,47 @@ async def wait_for_job(
     started: dict[str, Any],
     background: Background,
     sleep: Callable[[float], Awaitable[Any]],
-    tell: Callable[[JobState, dict[str, Any]], None],
+    on_status: Callable[[JobState, dict[str, Any]], None],
     *,
-    patience: float = ANSWER,
+    grace: float = _GRACE_SECONDS,
 ) -> dict[str, Any]:
     """Poll a job until it finishes and return its result, reconnecting if necessary.
 
-    `tell` receives each status. The time limit is wall-clock time, however long each poll takes; the last poll gets
-    `patience` seconds. Raises HostUnreachable if the host is still unreachable when the time is up.
+    `started` is the result of the call that started the job, and `on_status` is called with each status. The time limit
+    is wall-clock time, however long each poll takes. The last poll may exceed it by `grace` seconds.
+    Raises HostUnreachable if the host is still unreachable when the time is up.
     """
     if "ansible_job_id" not in started:
         return {**started, "failed": True, "msg": "the host did not return an id for the async job"}
     args = {"jid": started["ansible_job_id"], "_async_dir": background.directory}
     clock = asyncio.get_running_loop().time
-    end, slept = clock() + background.seconds, 0.0
-    status, lost = started, None
-    while (left := min(end - clock(), background.seconds - slept)) > 0:
-        nap = min(background.poll, left)
-        await sleep(nap)
-        slept += nap
+    deadline, slept = clock() + background.seconds, 0.0
+    status, unreachable = started, None
+    while (remaining := min(deadline - clock(), background.seconds - slept)) > 0:
+        interval = min(background.poll, remaining)
+        await sleep(interval)
+        slept += interval
         try:
-            async with asyncio.timeout_at(max(end, clock() + patience)):
-                status, lost = await remote.module("async_status", args, check_mode=False), None
+            async with asyncio.timeout_at(max(deadline, clock() + grace)):
+                status, unreachable = await remote.module("async_status", args, check_mode=False), None
         except HostUnreachable as error:
-            lost = error
+            unreachable = error
             continue
         except TimeoutError:
-            lost = await _silent(remote, background.seconds)
+            unreachable = await _no_answer_error(remote, background.seconds)
             continue
         if status.get("finished") or status.get("failed"):
             break
         if slept < background.seconds:
-            tell(JobState.POLL, status)
-    if lost is not None:
-        raise lost
-    tell(JobState.OK if _went_well(status) else JobState.FAILED, {**started, **status})
+            on_status(JobState.POLL, status)
+    if unreachable is not None:
+        raise unreachable
+    on_status(JobState.OK if _has_succeeded(status) else JobState.FAILED, {**started, **status})
     if not status.get("finished"):
         msg = f"async task did not complete within the requested time - {background.seconds}s"
         return {"failed": True, "changed": False, "msg": msg, "async_result": status}
     with suppress(TimeoutError):  # the job's result is still valid; only its status file stays
-        async with asyncio.timeout(patience):
+        async with asyncio.timeout(grace):
             await remote.module("async_status", {**args, "mode": "cleanup"}, check_mode=False)
     return status
 
@@ -121,11 +122,11 @@ async def start_job(start: Awaitable[dict[str, Any]], seconds: float) -> dict[st
     return {"failed": True, "changed": False, "msg": f"the host did not start the async job within {seconds:g} s"}
 
 
-async def _silent(remote: Remote, seconds: int) -> HostUnreachable:
+async def _no_answer_error(remote: Remote, seconds: int) -> HostUnreachable:
     """Return the error for a host that did not answer before the job's time was over."""
-    where, _ = await remote.route()
-    return HostUnreachable(where.host, where.address, f"no answer after the job's time limit of {seconds} s")
+    connection, _ = await remote.route()
+    return HostUnreachable(connection.host, connection.address, f"no answer after the job's time limit of {seconds} s")
 
 
-def _went_well(status: Mapping[str, Any]) -> bool:
+def _has_succeeded(status: Mapping[str, Any]) -> bool:
     return bool(status.get("finished")) and not status.get("failed") and status.get("rc") in (None, 0, "0")

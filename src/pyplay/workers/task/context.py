@@ -1,4 +1,7 @@
-"""The context shared by a worker's components, created once per worker and passed down."""
+"""`TaskContext`, which holds what all tasks of a worker share, and `RemoteRequest`, which describes one call.
+
+A `Remote` (see `actions.base`) is the object through which an action runs modules on its host.
+"""
 
 from __future__ import annotations
 
@@ -38,7 +41,7 @@ class Variables(Protocol):
 
 
 class RemoteFactory(Protocol):
-    """Makes the Remote of one task call."""
+    """Creates the `Remote` for one attempt at a task or loop item."""
 
     def __call__(self, request: RemoteRequest) -> Remote:
         """Return a Remote; connections are made when it is first used."""
@@ -47,13 +50,18 @@ class RemoteFactory(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RemoteRequest:
-    """The parameters of the Remote for one call.
+    """The parameters of the `Remote` for one attempt at a task or loop item.
 
-    `owner` is the host that the task is for; its connections are closed when it has no play left. `target` is where the
-    task runs: the owner or the delegate. `templar` has the task's variables, and `overlay` adds loop variables and
-    registered results. Calls go through `gate`. `lost` is set if an earlier item found the target unreachable, so that
-    it is not tried again. `named_by_data` is set if a fact or a result went into the name of the module.
-    `unexpected_facts` collects the returned facts that are not named in the module's code or in the task.
+    Attributes:
+        owner: The host that the task is for. Connections opened for it are closed when it has no play left.
+        target: The host on which the task runs: the owner or its delegate.
+        templar: Renders with the task's variables.
+        overlay: The loop variables, and the values that earlier items registered or set.
+        private: Whether `no_log` is set.
+        gate: The hook through which module calls are sent.
+        lost: The error with which an earlier item found the target unreachable, so that it is not tried again.
+        named_by_data: Whether the module's name was rendered from a fact or a result.
+        unexpected_facts: Collects the returned facts that neither the module's code nor the task names.
     """
 
     owner: str
@@ -94,11 +102,11 @@ class TaskContext:
     destinations: Destinations = field(default_factory=Destinations)
     predictions: Predictions = field(default_factory=Predictions)
     witness: Any = None  # of a run with a ledger: `planning.ledger.witness.StackObserver`
-    unsure: dict[Task, bool] = field(default_factory=dict["Task", bool])  # cache for `needs_value_check`
+    value_check_cache: dict[Task, bool] = field(default_factory=dict["Task", bool])  # cache for `needs_value_check`
 
     def needs_value_check(self, task: Task) -> bool:
         """Whether the keyword values of `task` must be validated for each host. The answer is cached."""
-        unsure = self.unsure.get(task)
-        if unsure is None:
-            unsure = self.unsure[task] = needs_value_check(task)
-        return unsure
+        is_needed = self.value_check_cache.get(task)
+        if is_needed is None:
+            is_needed = self.value_check_cache[task] = needs_value_check(task)
+        return is_needed

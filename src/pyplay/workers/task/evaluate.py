@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 _MUST_NOT_BLOCK = ContextVar("must_not_block", default=False)
 
-# Lookups that only compute, or read one local file: they may run on the loop.
+# Lookups that only compute or read one local file, and so may run on the event loop.
 QUICK_LOOKUPS = frozenset({
     "config", "dict", "env", "file", "fileglob", "first_found", "indexed_items", "ini", "inventory_hostnames", "items",
     "list", "nested", "random_choice", "sequence", "subelements", "together", "varnames", "vars",
@@ -34,11 +34,14 @@ QUICK_LOOKUPS = frozenset({
 
 
 class BlockingLookup(BaseException):
-    """A lookup that may block was called on the loop. Not an Exception: `errors='ignore'` must not swallow it."""
+    """A lookup that may block was called on the event loop.
+
+    This is a BaseException so that a lookup's `errors='ignore'` does not swallow it.
+    """
 
 
 def without_blocking(function: Callable[..., T], *args: Any) -> T:
-    """Return `function(*args)`. Raises BlockingLookup if it meets a lookup that may block."""
+    """Return `function(*args)`. Raises BlockingLookup if the function calls a lookup that may block."""
     token = _MUST_NOT_BLOCK.set(True)
     try:
         return function(*args)
@@ -46,14 +49,14 @@ def without_blocking(function: Callable[..., T], *args: Any) -> T:
         _MUST_NOT_BLOCK.reset(token)
 
 
-def leave_the_loop() -> None:
+def require_thread() -> None:
     """Raise BlockingLookup within `without_blocking`, so that the caller is run again in a thread."""
     if _MUST_NOT_BLOCK.get():
         raise BlockingLookup
 
 
 class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
-    """Lookups by name. Those that may block refuse to run within `without_blocking`. `lookups` may load plugins."""
+    """Wraps each of `lookups` in a `GuardedLookup` on first use. `before_call` is called before every lookup."""
 
     def __init__(self, lookups: Mapping[str, Callable[..., Any]], before_call: Callable[[], None]) -> None:
         self._lookups, self._before_call = lookups, before_call
@@ -85,29 +88,30 @@ class GuardedLookup:
     def __call__(self, *args: Any, **options: Any) -> Any:
         """Run the lookup and return its results."""
         self._before_call()
-        self._refuse_here()
+        self._require_thread()
         return self._run(*args, **options)
 
     @property
     def pyplay_lazy(self) -> bool:
-        """Whether it takes undefined values. See `marks.lazy`."""
-        self._refuse_here()
+        """Whether the lookup accepts undefined values. See `marks.lazy`."""
+        self._require_thread()
         return is_lazy(self._run)
 
     @property
     def definitions(self) -> Any:
-        """The options that it documents, or None if it is built in."""
-        self._refuse_here()
+        """The options that the lookup documents, or None if it is built in."""
+        self._require_thread()
         return getattr(self._run, "definitions", None)
 
-    def _refuse_here(self) -> None:
+    def _require_thread(self) -> None:
         if not self._quick and _MUST_NOT_BLOCK.get():
-            self._before_call()  # the thread that renders again would not know that it is too early
+            # Check look-ahead now, because the thread that repeats the rendering does not inherit its context variable.
+            self._before_call()
             raise BlockingLookup
 
 
 class Evaluator:
-    """Runs rendering functions, in a thread where they may block. `threads` bounds how many block at once."""
+    """Runs rendering functions on the event loop, or in one of at most `threads` threads if they may block."""
 
     def __init__(self, threads: int = 32) -> None:
         self._threads = threads
@@ -123,7 +127,7 @@ class Evaluator:
     async def in_thread(self, function: Callable[..., T], *args: Any) -> T:
         """Return `function(*args)`, run in a thread. When cancelled, the thread is left to finish."""
         if self._executor is None:
-            from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # few runs ask for it
+            from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # rarely needed
 
             self._executor = ThreadPoolExecutor(self._threads, thread_name_prefix="render")
         return await asyncio.get_running_loop().run_in_executor(

@@ -1,4 +1,8 @@
-"""Route the facts and variables in results to their store layer, and expose them to later loop items."""
+"""Collect the facts and variables that a task sets, and make them visible to its later loop items.
+
+The controller adds them to the variable store only when the whole task has finished. The store has one *layer* for each
+source of variables, such as `facts`, `set_facts` and `include_vars`.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +50,7 @@ class FactStore:
         self._put("facts", host, {UNEXPECTED + name: True for name in names})
 
     def merge(self, layers: Mapping[str, Mapping[str, Mapping[str, Any]]]) -> None:
-        """Collect the values that an action assigned to layers itself."""
+        """Add `layers`, the variables that an action set directly, as {layer: {host: {name: value}}}."""
         for layer, hosts in layers.items():
             for host, values in hosts.items():
                 self._put(layer, host, values)
@@ -55,8 +59,11 @@ class FactStore:
         add_vars(self.layers.setdefault(layer, {}).setdefault(host, new_layer(layer)), values, merging=False)
 
 
-def overruled(unexpected: Iterable[str], scope: Scope, result: dict[str, Any]) -> set[str]:
-    """Return the `unexpected` facts that would replace a variable of the inventory or a role default, and warn."""
+def overruled_facts(unexpected: Iterable[str], scope: Scope, result: dict[str, Any]) -> set[str]:
+    """Return the `unexpected` facts that must not replace an inventory variable or role default of the same name.
+
+    A fact is unexpected if neither the module's code nor the task names it. A warning is added to `result`.
+    """
     if not isinstance(scope, VariableScope):
         return set()
     names = {name for name in unexpected if may_be_injected(name) and scope.find_without_facts(name) is not MISSING}
@@ -70,20 +77,20 @@ def overruled(unexpected: Iterable[str], scope: Scope, result: dict[str, Any]) -
     return names
 
 
-def visible(
+def facts_as_variables(
     facts: Mapping[str, Any], task: Task, templar: Templar, scope: Callable[[], Scope], *, injects: bool
 ) -> dict[str, Any]:
-    """Return the variables that expose the `facts` just set by `task`, until the store has them.
+    """Return the variables through which later loop items see the `facts` that `task` has just set.
 
-    With `injects`, facts also become top-level variables, under the same rules as in the store: a fact never hides a
-    variable from a higher layer of the task's `scope()`.
+    With `injects`, facts also become top-level variables. As in the store, a fact never hides a variable that has a
+    higher precedence in the task's `scope()`.
     """
     if traits_of(task.resolved_action).layer != "facts":
         return dict(facts)
     before: Mapping[str, Any] = variable(templar, "ansible_facts") or {}
-    own = {name: value for name, value in facts.items() if may_be_injected(name)} if injects else {}
+    injected = {name: value for name, value in facts.items() if may_be_injected(name)} if injects else {}
     layers = scope()
-    stronger = layers.above_facts(own.keys()) if isinstance(layers, VariableScope) else ()
-    for name in (*stronger, TASK, *projections(task)):
-        own.pop(name, None)
-    return {**own, "ansible_facts": {**before, **namespaced(facts)}}
+    overriding = layers.above_facts(injected.keys()) if isinstance(layers, VariableScope) else ()
+    for name in (*overriding, TASK, *projections(task)):
+        injected.pop(name, None)
+    return {**injected, "ansible_facts": {**before, **namespaced(facts)}}

@@ -1,4 +1,8 @@
-"""The gate that a task passes on its way to the host. By default it does nothing."""
+"""`Gate`, the hook through which a task reads variables and sends module calls.
+
+The base class changes nothing. Look-ahead subclasses it to send calls early, and to stop a task that reads a value too
+early. The code that runs tasks therefore needs no knowledge of look-ahead.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ if TYPE_CHECKING:
 
 
 class Gate:
-    """A hook that can see, delay or stop what a task reads and sends. The task does not know why."""
+    """A hook that can observe, delay or stop a task's variable reads and module calls."""
 
     def view(self, templar: Templar) -> Templar:
         """Return the templar through which the task reads variables."""
@@ -26,5 +30,5 @@ class Gate:
         """Inspect a call before any connection is made for it."""
 
     async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
-        """Send a call, and return its answer when the task may continue. Raises as `RunnerClient.run`."""
+        """Send a call, and return its answer when the task may continue. Errors of `RunnerClient.run` propagate."""
         return await runner.run(call)

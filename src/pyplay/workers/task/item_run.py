@@ -1,6 +1,8 @@
-"""Running one task on one host for one loop item: when → arguments → action → verdict → again, if `until` says so.
+"""Run one loop item of a task on one host. A task without a loop has exactly one item.
 
-The calls nest as `run` → `_run` (when) → `_attempts` (until) → `_once` (timeout) → `_call` (arguments) → `_act`.
+The steps are: evaluate `when`, render the arguments, run the action, evaluate `changed_when` and `failed_when`, and
+repeat while `until` is false. The methods nest as `run` → `_run` (when) → `_attempts` (until) → `_attempt` (timeout) →
+`_call` (arguments) → `_act`. The subclasses in `workers.planning` override several of them.
 """
 
 from __future__ import annotations
@@ -24,14 +26,14 @@ from pyplay.workers.contract.messages import IncludeCall, JobReport
 from pyplay.workers.contract.values import add_notices, author_failure, explain, variable
 from pyplay.workers.hosts.become_options import may_have_unknown_become
 from pyplay.workers.hosts.option_sources import defined_names
-from pyplay.workers.task.action_name import resolved
-from pyplay.workers.task.arguments import module_defaults, render_arguments, rendered_apply
-from pyplay.workers.task.background import START, background_of, start_job, wait_for_job
+from pyplay.workers.task.action_name import render_action_name
+from pyplay.workers.task.arguments import module_defaults, render_apply, render_arguments
+from pyplay.workers.task.background import JOB_START_SECONDS, background_of, start_job, wait_for_job
 from pyplay.workers.task.context import RemoteRequest
-from pyplay.workers.task.delegate_words import delegate_words, delegated_vars
-from pyplay.workers.task.facts import FactStore, overruled, visible
+from pyplay.workers.task.delegate_vars import delegate_connection_vars, delegated_vars
+from pyplay.workers.task.facts import FactStore, facts_as_variables, overruled_facts
 from pyplay.workers.task.keywords import (
-    Refused,
+    FalseCondition,
     address_of,
     attempts_of,
     check_values,
@@ -45,7 +47,7 @@ from pyplay.workers.task.keywords import (
     timeout_of,
     without_omitted,
 )
-from pyplay.workers.task.predictions import unsure
+from pyplay.workers.task.predictions import unpredictable_message
 from pyplay.workers.task.projections import TASK, task_variable
 
 if TYPE_CHECKING:
@@ -77,9 +79,9 @@ class ItemOutcome:
     action: str = ""  # full name of the module, for tasks that name it by a template
     ignore_errors: bool = False
     ignore_unreachable: bool = False
-    halts: bool = False  # as in TaskResult
+    halts: bool = False  # the failure stops the host, with no rescue, always or handlers
     steps: tuple[Step, ...] = ()
-    unjudged: dict[str, Any] | None = None  # the action's result, if an error in `until` has replaced it
+    replaced_result: dict[str, Any] | None = None  # the action's own result, if an error in `until` replaced it
 
     def fail_condition(self, keyword: str, reason: str) -> None:
         """Fail the item because the condition `keyword` cannot be evaluated. A failed item includes nothing."""
@@ -87,16 +89,16 @@ class ItemOutcome:
         self.include = None
 
 
-def joined(outcomes: Sequence[ItemOutcome]) -> ItemOutcome:
+def merge_outcomes(outcomes: Sequence[ItemOutcome]) -> ItemOutcome:
     """Merge the display and notification fields of `outcomes`. The last delegate is the one shown."""
-    delegated = next((each for each in reversed(outcomes) if each.delegate), None)
+    delegated = next((item_outcome for item_outcome in reversed(outcomes) if item_outcome.delegate), None)
     return ItemOutcome(
         {},
-        private=any(each.private for each in outcomes),
+        private=any(item_outcome.private for item_outcome in outcomes),
         delegate=delegated.delegate if delegated else None,
         delegate_address=delegated.delegate_address if delegated else None,
-        notify=tuple(name for each in outcomes for name in each.notify),
-        diff=any(each.diff for each in outcomes),
+        notify=tuple(name for item_outcome in outcomes for name in item_outcome.notify),
+        diff=any(item_outcome.diff for item_outcome in outcomes),
     )
 
 
@@ -106,8 +108,10 @@ class LoopState:
 
     overlay: dict[str, Any] = field(default_factory=dict[str, Any])
     store: FactStore = field(default_factory=FactStore)
-    lost: dict[str, HostUnreachable] = field(default_factory=dict[str, HostUnreachable])  # by unreachable host
-    item_results: list[dict[str, Any]] | None = None  # of a loop whose task reads `_task`
+    # the errors of the hosts that earlier items could not reach
+    lost: dict[str, HostUnreachable] = field(default_factory=dict[str, HostUnreachable])
+    # the results of earlier items; kept only if the task reads `_task`
+    item_results: list[dict[str, Any]] | None = None
 
     def keep_results(self) -> list[dict[str, Any]]:
         """Start keeping the results of items for `_task`, and return the list to append them to."""
@@ -141,7 +145,7 @@ class ItemRun:
         self._item_vars, self._loop_state, self._register, self._on_retry = item_vars, loop_state, register, on_retry
         self._gate, self._named_by_data = gate, False
         self._when_checked, self._outcome = private is not None, ItemOutcome({}, private=bool(private))
-        self._delegate_words: dict[str, Any] | None = None
+        self._delegate_variables: dict[str, Any] | None = None
         self._arguments: Mapping[str, Any] | None = None  # rendered for the first attempt, the same for all
 
     async def run(self) -> ItemOutcome:
@@ -153,7 +157,7 @@ class ItemRun:
                 f"Task failed: unexpected {type(error).__name__}: {error}", exception=traceback.format_exc()
             )
         add_notices(self._outcome.result, self._base.take_notices())
-        self._remember(self._outcome.result)
+        self._expose_result(self._outcome.result)
         task = self._task
         self._outcome.action = task.resolved_action
         if task.ignore_errors is not None:
@@ -170,12 +174,12 @@ class ItemRun:
             return author_failure(error)
 
     def templar(self) -> Templar:
-        """Return a templar with the item's variables and everything registered or set so far."""
+        """Return a templar with the item's variables and the values that the task has registered or set so far."""
         overlay = self._overlay()
         if self._outcome.delegate:
-            if self._delegate_words is None:
-                self._delegate_words = self._variables_of(self._outcome.delegate, overlay)
-            overlay = {**self._delegate_words, **overlay}
+            if self._delegate_variables is None:
+                self._delegate_variables = self._variables_of(self._outcome.delegate, overlay)
+            overlay = {**self._delegate_variables, **overlay}
         return self._base.with_vars(overlay) if overlay else self._base
 
     def _variables_of(self, delegate: str, overlay: Mapping[str, Any]) -> dict[str, Any]:
@@ -186,7 +190,7 @@ class ItemRun:
         if "ansible_connection" in names:
             check_user_written("ansible_connection", there.get("ansible_connection"))
         transport = str(context.options.connection or context.settings.transport)
-        return delegate_words(
+        return delegate_connection_vars(
             delegate,
             defined_names(self._base.scope, overlay),
             names,
@@ -203,7 +207,8 @@ class ItemRun:
     async def _run(self) -> dict[str, Any]:
         task, templar, evaluate = self._task, self.templar(), self._context.evaluator.run
         delegate_error: AuthorError | None = None
-        if task.delegate_to is not None:  # `when` sees it; an invalid delegate is no error if the item is skipped
+        # Resolve the delegate first, because `when` may read its variables. An error matters only if the item runs.
+        if task.delegate_to is not None:
             try:
                 self._outcome.delegate = await evaluate(delegate_of, templar, task)
             except AuthorError as error:
@@ -211,13 +216,13 @@ class ItemRun:
             templar = self.templar()
         if not self._when_checked:
             self._outcome.private = task.no_log is not None or self._context.settings.no_log
-            fault = await self._hide(templar) if task.no_log is not None else None
-            refused = await evaluate(self._refusal, templar) if task.when else None
-            if refused is not None:
+            no_log_error = await self._evaluate_no_log(templar) if task.no_log is not None else None
+            false_condition = await evaluate(self._false_condition, templar) if task.when else None
+            if false_condition is not None:
                 self._outcome.delegate = None
-                return outcome.skipped(refused.condition)
-            if fault is not None:
-                raise fault
+                return outcome.skipped(false_condition.condition)
+            if no_log_error is not None:
+                raise no_log_error
         if delegate_error is not None:
             raise delegate_error
         if task.outer:
@@ -227,7 +232,7 @@ class ItemRun:
         if task.kind in _INCLUDES:
             return await self._include(templar)
         if is_template(task.action):
-            task, self._named_by_data = await evaluate(resolved, task, templar, self._context.names)
+            task, self._named_by_data = await evaluate(render_action_name, task, templar, self._context.names)
             self._task = task
         if self._outcome.delegate is not None:
             self._outcome.delegate_address = await evaluate(address_of, templar, self._outcome.delegate, self._host)
@@ -239,11 +244,11 @@ class ItemRun:
             self._outcome.notify = notifications
         return result
 
-    def _refusal(self, templar: Templar) -> Refused | None:
+    def _false_condition(self, templar: Templar) -> FalseCondition | None:
         """Return the condition of `when` that skips the item, or None if it runs."""
         return first_false(templar, self._task.when, "when")
 
-    async def _hide(self, templar: Templar) -> AuthorError | None:
+    async def _evaluate_no_log(self, templar: Templar) -> AuthorError | None:
         """Evaluate no_log. If that fails, hide the result and return the error, which a skipped item ignores."""
         raw, default = self._task.no_log, self._context.settings.no_log
         try:
@@ -256,11 +261,11 @@ class ItemRun:
 
     async def _include(self, templar: Templar) -> dict[str, Any]:
         args = await self._context.evaluator.run(render_arguments, self._task, templar, self._context.names)
-        if _names_null(args):
-            asked = _asks_for_text(self._task.when)
-            if asked is not None:
-                return outcome.skipped(asked)
-        apply = await self._context.evaluator.run(rendered_apply, self._task, templar) if self._task.apply else None
+        if _has_null_file(args):
+            condition = _empty_string_condition(self._task.when)
+            if condition is not None:
+                return outcome.skipped(condition)
+        apply = await self._context.evaluator.run(render_apply, self._task, templar) if self._task.apply else None
         self._outcome.include = IncludeCall(
             args=args, item_vars=dict(self._item_vars), vars=dict(self._task.vars), apply=apply
         )
@@ -271,48 +276,49 @@ class ItemRun:
         attempt = 0
         while True:
             attempt += 1
-            result, final = await self._once()
+            result, final = await self._attempt()
             if final:
                 return result
             if attempts > 1:
                 result["attempts"] = attempt
             if attempt > 1 and REQUEST_KEY in result:  # add_host or group_by made its change in the first attempt
                 result["changed"] = False
-            done = await self._judge(result)
+            done = await self._evaluate_conditions(result)
             if done or attempts == 1:
                 return result
             if attempt == attempts:
-                if self._task.failed_when and not result.get("skipped"):  # takes precedence where it was evaluated
+                # failed_when has already decided whether it failed
+                if self._task.failed_when and not result.get("skipped"):
                     return {**result, "attempts": attempts - 1}
                 explained = result.get("msg") or "_ansible_verbose_always" in result  # debug shows only its output
-                message = {} if explained else {"msg": _unmet(self._task.until, attempts - 1)}
+                message = {} if explained else {"msg": _until_message(self._task.until, attempts - 1)}
                 return {**result, "failed": True, "attempts": attempts - 1, **message}
             retried = {**result, "retries": attempts - 1}
             self._on_retry(replace(self._outcome, result=retried))
             await self._context.sleep(await self._context.evaluator.run(delay_of, self.templar(), self._task))
 
-    async def _judge(self, result: dict[str, Any]) -> bool:
+    async def _evaluate_conditions(self, result: dict[str, Any]) -> bool:
         """Evaluate changed_when, failed_when and until, updating `result`; return whether the item is done."""
         task, evaluate = self._task, self._context.evaluator.run
         if not (task.changed_when or task.failed_when or task.until):
             return not result["failed"]
         if any(isinstance(condition, str) for condition in (*task.changed_when, *task.failed_when, *task.until)):
             self._loop_state.overlay.setdefault(TASK, {})  # a condition may read `_task` through another variable
-        self._remember(result)
+        self._expose_result(result)
         if not result.get("skipped"):
             for keyword, conditions in (("changed_when", task.changed_when), ("failed_when", task.failed_when)):
-                if conditions and not await evaluate(self._verdict, result, conditions, keyword):
+                if conditions and not await evaluate(self._apply_condition, result, conditions, keyword):
                     break
-            self._remember(result)
+            self._expose_result(result)
         if not task.until:
             return not result["failed"]
         try:
             return await evaluate(first_false, self.templar(), task.until, "until") is None
         except AuthorError:
-            self._outcome.unjudged = {**result, "failed": True}
+            self._outcome.replaced_result = {**result, "failed": True}
             raise
 
-    def _verdict(self, result: dict[str, Any], conditions: Sequence[Any], keyword: str) -> bool:
+    def _apply_condition(self, result: dict[str, Any], conditions: Sequence[Any], keyword: str) -> bool:
         """Set `changed` or `failed` of `result`; return whether the conditions could be evaluated."""
         try:
             holds = first_false(self.templar(), conditions, keyword) is None
@@ -326,7 +332,7 @@ class ItemRun:
             result["changed"] = holds
         return True
 
-    def _remember(self, result: dict[str, Any]) -> None:
+    def _expose_result(self, result: dict[str, Any]) -> None:
         """Make the result visible to until, changed_when, labels, and the items after this one."""
         if self._register:
             self._loop_state.overlay[self._register] = outcome.public(result)
@@ -334,9 +340,9 @@ class ItemRun:
             earlier = self._loop_state.item_results
             self._loop_state.overlay[TASK] = task_variable(result, None if earlier is None else [*earlier, result])
 
-    async def _once(self) -> tuple[dict[str, Any], bool]:
-        """Run the action once. Return a complete result, and whether it is final regardless of `until`."""
-        limit = await self._limit()
+    async def _attempt(self) -> tuple[dict[str, Any], bool]:
+        """Run the action once. Return its result, and whether that is final, so that `until` must not retry it."""
+        limit = await self._timeout()
         if limit is None:
             return await self._call_catching_errors()
         deadline = asyncio.timeout(limit)
@@ -350,14 +356,14 @@ class ItemRun:
                 f"Task failed: Timed out after {limit:g} second(s).", timedout={"period": limit}
             ), True
 
-    async def _limit(self) -> float | None:
-        """Return the seconds that the action may take, None for no bound."""
+    async def _timeout(self) -> float | None:
+        """Return the action's timeout in seconds, or None if it has none."""
         if self._task.timeout is None:
             return self._context.settings.task_timeout or None
         return await self._context.evaluator.run(timeout_of, self.templar(), self._task)
 
     async def _call_catching_errors(self) -> tuple[dict[str, Any], bool]:
-        """Run the action like `_once`, but without a timeout."""
+        """Run the action once without a timeout, turning errors into results. Returns the same pair as `_attempt`."""
         try:
             return await self._call(), False
         except ActionFailed as error:
@@ -366,7 +372,7 @@ class ItemRun:
             return result, isinstance(error, ActionRefused)
         except HostUnreachable as error:
             self._loop_state.lost[self._target] = error
-            return self._lost(error), True
+            return self._unreachable_result(error), True
         except (BecomeError, RunnerError) as error:
             return outcome.failure(f"Task failed: {error}"), True
 
@@ -375,14 +381,14 @@ class ItemRun:
         """The host on which the item runs."""
         return self._outcome.delegate or self._host
 
-    def _lost(self, error: HostUnreachable) -> dict[str, Any]:
+    def _unreachable_result(self, error: HostUnreachable) -> dict[str, Any]:
         """Return the result of a lost connection.
 
         An unreachable delegate fails the task instead of making its host unreachable. With `ignore_unreachable` it
         counts as unreachable, and with `failed_when: false` the task succeeds.
         """
-        elsewhere = self._outcome.delegate is not None and self._outcome.delegate != self._host
-        if elsewhere and not flag(self.templar(), self._task.ignore_unreachable, "ignore_unreachable"):
+        is_delegated = self._outcome.delegate is not None and self._outcome.delegate != self._host
+        if is_delegated and not flag(self.templar(), self._task.ignore_unreachable, "ignore_unreachable"):
             result = outcome.failure(f"Task failed: the delegate cannot be reached: {error}")
             if self._task.failed_when == (False,):  # other conditions would read output that the module never produced
                 outcome.set_failed(result, failed=False)
@@ -422,7 +428,7 @@ class ItemRun:
             task=task,
             host=self._host,
             delegate=self._outcome.delegate,
-            args=await self._rendered(templar),
+            args=await self._render_arguments(templar),
             templar=templar,
             remote=remote,
             check_mode=check_mode,
@@ -447,11 +453,11 @@ class ItemRun:
         return self._context.remote(request)
 
     async def _act(self, call: ActionCall, background: Background | None) -> dict[str, Any]:
-        """Run the action and return its answer; a job in the background is waited for if the task polls."""
+        """Run the action and return its raw result. For an async task with `poll`, wait for the job."""
         action = self._act_in_check_mode if call.check_mode else action_of(call.task.resolved_action)
         if background is None:
             return await action(call)
-        answer = await start_job(action(call), background.seconds + START)
+        answer = await start_job(action(call), background.seconds + JOB_START_SECONDS)
         if not answer.pop(NO_JOB_KEY, False) and background.poll and not answer.get("failed"):
             answer = await wait_for_job(call.remote, answer, background, self._context.sleep, self._report_job)
         return answer
@@ -462,12 +468,12 @@ class ItemRun:
         try:
             answer = await action_of(module)(call)
         except BecomeError as error:
-            if not (error.no_such_user and predictions.may_hold(self._target, "user", error.user)):
+            if not (error.no_such_user and predictions.may_exist(self._target, "user", error.user)):
                 raise
-            answer = {"skipped": True, "msg": unsure("user", error.user)}
-        return predictions.settle(self._target, module, call.args, answer)
+            answer = {"skipped": True, "msg": unpredictable_message("user", error.user)}
+        return predictions.adjust_result(self._target, module, call.args, answer)
 
-    async def _rendered(self, templar: Templar) -> dict[str, Any]:
+    async def _render_arguments(self, templar: Templar) -> dict[str, Any]:
         """Return the arguments. They are rendered once, so retries do not see earlier attempts' results."""
         if self._arguments is None:
             evaluate = self._context.evaluator.run
@@ -515,23 +521,23 @@ class ItemRun:
             store.mark_unexpected(unexpected, owner)
         if facts and not delegated:  # as in ansible-core, even if the delegate is the host itself
             injects = self._context.settings.inject_facts_as_vars
-            own = partial(self._context.variables.templar, self._host, self._play, task)
-            seen = visible(facts, task, call.templar, lambda: own().scope, injects=injects)
-            for name in overruled(unexpected, own().scope, result) if unexpected and injects else ():
-                seen.pop(name, None)
-            self._loop_state.overlay.update(seen)
+            host_templar = partial(self._context.variables.templar, self._host, self._play, task)
+            variables = facts_as_variables(facts, task, call.templar, lambda: host_templar().scope, injects=injects)
+            for name in overruled_facts(unexpected, host_templar().scope, result) if unexpected and injects else ():
+                variables.pop(name, None)
+            self._loop_state.overlay.update(variables)
 
 
-def _names_null(args: Mapping[str, Any]) -> bool:
+def _has_null_file(args: Mapping[str, Any]) -> bool:
     """Whether the arguments of an include name a file that is null."""
     return any(name in args and args[name] is None for name in ("_raw_params", "file"))
 
 
-def _asks_for_text(conditions: Sequence[Any]) -> Any:
+def _empty_string_condition(conditions: Sequence[Any]) -> Any:
     """Return the first condition that compares with the empty string, or None.
 
-    `when: file != ""` was the documented way to skip a file that first_found did not find. Up to 2.18, ansible-core
-    returned an empty string there; later versions return null, for which the condition is true.
+    `when: file != ""` was the documented way to skip an include whose file first_found did not find. Up to 2.18,
+    ansible-core returned an empty string there. Later versions return null, for which the condition is true.
     """
     for condition in conditions:
         if isinstance(condition, str) and ("''" in condition or '""' in condition):
@@ -540,12 +546,12 @@ def _asks_for_text(conditions: Sequence[Any]) -> Any:
 
 
 def _keeps_invocation(templar: Templar, settings: Settings) -> bool:
-    """Whether results are to hold the module's arguments: a setting, which a variable may override per host."""
-    named = variable(templar, "ansible_inject_invocation")
-    return settings.inject_invocation if named is None else flag(templar, named, "ansible_inject_invocation")
+    """Whether results keep the module's arguments in `invocation`. A variable can override the setting per host."""
+    override = variable(templar, "ansible_inject_invocation")
+    return settings.inject_invocation if override is None else flag(templar, override, "ansible_inject_invocation")
 
 
-def _unmet(until: Sequence[Any], attempts: int) -> str:
+def _until_message(until: Sequence[Any], attempts: int) -> str:
     """Return the message that `until` was never met, quoting its string conditions."""
     times = "1 attempt" if attempts == 1 else f"{attempts} attempts"
     return f"until was still false after {times}: {' and '.join(map(str, until))}"

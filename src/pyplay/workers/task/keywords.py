@@ -1,4 +1,4 @@
-"""Keywords of a task that are read on the worker, rendered for one host and item."""
+"""Render and validate the task keywords that a worker evaluates, such as `when`, `retries` and `delegate_to`."""
 
 from __future__ import annotations
 
@@ -25,25 +25,26 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
 
-DEBUGGER = ("always", "never", "on_failed", "on_unreachable", "on_skipped")
+_DEBUGGER_VALUES = ("always", "never", "on_failed", "on_unreachable", "on_skipped")
 _DEFAULT_RETRIES = 3
 _DEFAULT_DELAY = 5.0  # seconds
-_LONGEST_TIMEOUT = 100_000_000  # seconds; the bound that ansible-core 2.21 names
-_TEXTS = tuple(row.field for row in DESTINATION if row.takes is Takes.TEXT)
-_CHECKED = tuple(
+_MAX_TIMEOUT = 100_000_000  # seconds; the same limit as in ansible-core 2.21
+_TEXT_KEYWORDS = tuple(row.field for row in DESTINATION if row.takes is Takes.TEXT)
+_TYPED_KEYWORDS = tuple(
     row for row in keywords_of(TASK).values() if row.takes in (Takes.BOOL, Takes.INT, Takes.NUMBER)
 )  # fmt: skip
 
 
 @dataclass(frozen=True, slots=True)
-class Refused:
-    """A condition that did not hold, as written."""
+class FalseCondition:
+    """A condition that was false, as the user wrote it."""
 
     condition: Any
 
 
-def flag(templar: Templar, raw: Any, keyword: str, default: bool = False) -> bool:  # noqa: FBT001, FBT002  # goes through Evaluator.run
-    """Return a boolean keyword, `default` where it is not set or rendered to `omit`."""
+# Evaluator.run passes only positional arguments
+def flag(templar: Templar, raw: Any, keyword: str, default: bool = False) -> bool:  # noqa: FBT001, FBT002
+    """Return the value of a boolean keyword, or `default` if it is unset or renders to `omit`."""
     if raw is None:
         return default
     value = resolve_keyword(templar, raw, keyword)
@@ -52,11 +53,11 @@ def flag(templar: Templar, raw: Any, keyword: str, default: bool = False) -> boo
 
 def needs_value_check(task: Task) -> bool:
     """Whether `check_values` has anything to validate in `task`."""
-    values = (getattr(task, row.field) for row in _CHECKED)
+    values = (getattr(task, row.field) for row in _TYPED_KEYWORDS)
     if task.debugger is not None or any(not isinstance(value, (bool, int, float, NoneType)) for value in values):
         return True
     return _reads_environment(task) or any(
-        isinstance(text := getattr(task, name), str) and is_template(text) for name in _TEXTS
+        isinstance(text := getattr(task, name), str) and is_template(text) for name in _TEXT_KEYWORDS
     )
 
 
@@ -74,7 +75,7 @@ def check_values(templar: Templar, task: Task) -> None:
     An invalid keyword fails the task even if it is used only later, or never (observed with ansible-core 2.21).
     """
     check_debugger(task)
-    for row in _CHECKED:
+    for row in _TYPED_KEYWORDS:
         raw = getattr(task, row.field)
         if raw is None or isinstance(raw, (bool, int, float)):
             continue
@@ -91,17 +92,17 @@ def check_values(templar: Templar, task: Task) -> None:
             environment_of(templar, task)
         except AuthorError as error:
             raise error.with_prefix(KEYWORD_ERROR_PREFIX.format("environment")) from error
-    for name in _TEXTS:
+    for name in _TEXT_KEYWORDS:
         raw = getattr(task, name)
         if isinstance(raw, str) and is_template(raw):
             resolve_keyword(templar, raw, name)
 
 
 def check_debugger(task: Task) -> None:
-    """Raise PlaybookError for an invalid `debugger` value. As in core, templates are not checked."""
+    """Raise PlaybookError for an invalid `debugger` value. As in ansible-core, templates are not checked."""
     when = task.debugger
-    if when is not None and not is_template(when) and when not in DEBUGGER:
-        message = f"'debugger' takes {', '.join(DEBUGGER)}, not {when!r}"
+    if when is not None and not is_template(when) and when not in _DEBUGGER_VALUES:
+        message = f"'debugger' takes {', '.join(_DEBUGGER_VALUES)}, not {when!r}"
         raise PlaybookError.of("bad-value", message, origin_of(when) or task.origin)
 
 
@@ -115,7 +116,7 @@ def lenient_flag(templar: Templar, raw: Any, keyword: str) -> bool:
         return False
 
 
-def first_false(templar: Templar, conditions: Sequence[Any], keyword: str) -> Refused | None:
+def first_false(templar: Templar, conditions: Sequence[Any], keyword: str) -> FalseCondition | None:
     """Return the first of `conditions` that does not hold, or None if all do.
 
     Error messages are prefixed with `keyword`.
@@ -126,7 +127,7 @@ def first_false(templar: Templar, conditions: Sequence[Any], keyword: str) -> Re
         except AuthorError as error:
             raise error.with_prefix(f"{keyword}:") from error
         if not verdict.holds:
-            return Refused(verdict.condition)
+            return FalseCondition(verdict.condition)
     return None
 
 
@@ -152,9 +153,9 @@ def timeout_of(templar: Templar, task: Task) -> float | None:
     if value is None or value is OMIT:
         return None
     seconds = number(value, "timeout")
-    if not 0 <= seconds <= _LONGEST_TIMEOUT:
+    if not 0 <= seconds <= _MAX_TIMEOUT:
         raise PlaybookError.of(
-            "timeout", f"Timeout {seconds:.12g} is invalid: 'timeout' takes seconds from 0 to {_LONGEST_TIMEOUT}",
+            "timeout", f"Timeout {seconds:.12g} is invalid: 'timeout' takes seconds from 0 to {_MAX_TIMEOUT}",
             origin_of(task.timeout) or task.origin,
         )  # fmt: skip
     return (int(seconds) if seconds == int(seconds) else seconds) or None
@@ -185,16 +186,19 @@ def address_of(templar: Templar, delegate: str | None, host: str) -> str | None:
 def without_omitted(templar: Templar, task: Task) -> Task:
     """Return `task` with keywords that render to `omit` replaced by their inherited values."""
     changes: dict[str, Any] = {}
-    for name, around in task.outer.items():
-        raw = inherited_if_omitted(templar, getattr(task, name), around)
+    for name, inherited in task.outer.items():
+        raw = inherited_if_omitted(templar, getattr(task, name), inherited)
         if raw is not getattr(task, name):
             changes[name] = raw
     return replace(task, **changes) if changes else task
 
 
-def inherited_if_omitted(templar: Templar, raw: Any, around: Sequence[Any]) -> Any:
-    """Return `raw`, or if that renders to `omit`, the nearest of the values `around` that does not."""
-    for outer in around:
+def inherited_if_omitted(templar: Templar, raw: Any, inherited: Sequence[Any]) -> Any:
+    """Return `raw`, unless it renders to `omit`. In that case, return the first of `inherited` that does not.
+
+    `inherited` holds the keyword's values in the enclosing blocks, role and play, innermost first.
+    """
+    for outer in inherited:
         try:
             if templar.resolve(raw) is not OMIT:
                 break
@@ -216,10 +220,13 @@ def notifications_of(templar: Templar, task: Task) -> tuple[str, ...]:
 
 
 def environment_of(templar: Templar, task: Task) -> dict[str, str]:
-    """Return the environment of the task's module: outer levels first, inner ones win."""
+    """Return the environment variables for the task's module.
+
+    The task overrides its blocks, which override the play.
+    """
     variables: dict[str, str] = {}
     for level in task.environment:
-        value = _level(templar, level, task)
+        value = _render_level(templar, level, task)
         for entry in value if isinstance(value, (list, tuple)) else [value]:  # pyright: ignore[reportUnknownVariableType]  # checked below
             if entry is None or entry is OMIT:
                 continue
@@ -228,11 +235,11 @@ def environment_of(templar: Templar, task: Task) -> dict[str, str]:
                 origin = origin_of(level) or task.origin
                 templar.notices.append(Diagnostic("environment", message, origin, severity=Severity.WARNING))
                 continue
-            variables.update(_words(entry))  # pyright: ignore[reportUnknownArgumentType]  # checked there
+            variables.update(_string_pairs(entry))  # pyright: ignore[reportUnknownArgumentType]  # checked there
     return variables
 
 
-def _level(templar: Templar, level: Any, task: Task) -> Any:
+def _render_level(templar: Templar, level: Any, task: Task) -> Any:
     """Render one level of `environment`, dropping entries that read `ansible_env` before facts are gathered.
 
     Plays use `ansible_env` to extend their hosts' PATH, but the same `environment` also applies while facts are
@@ -243,13 +250,13 @@ def _level(templar: Templar, level: Any, task: Task) -> Any:
     except UndefinedError:
         if isinstance(level, Mapping):
             pairs = cast("Mapping[Any, Any]", level).items()
-            return {name: _member(templar, value, task) for name, value in pairs}
+            return {name: _render_entry(templar, value, task) for name, value in pairs}
         if isinstance(level, list):
-            return [_level(templar, entry, task) for entry in cast("list[Any]", level)]
+            return [_render_level(templar, entry, task) for entry in cast("list[Any]", level)]
         raise
 
 
-def _member(templar: Templar, value: Any, task: Task) -> Any:
+def _render_entry(templar: Templar, value: Any, task: Task) -> Any:
     """Render an `environment` value; return OMIT if it needs environment facts that are not gathered yet."""
     try:
         return templar.resolve(value)
@@ -262,5 +269,5 @@ def _member(templar: Templar, value: Any, task: Task) -> Any:
         raise
 
 
-def _words(entry: Mapping[Any, Any]) -> Iterable[tuple[str, str]]:
+def _string_pairs(entry: Mapping[Any, Any]) -> Iterable[tuple[str, str]]:
     return ((str(name), str(value)) for name, value in entry.items() if value is not OMIT and value is not None)

@@ -1,4 +1,4 @@
-"""The items of a task's loop, and the variables that each item sees."""
+"""Evaluate a task's `loop` or `with_X`, and build the variables that each item sees."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
 
-_SPELLED = (
+_STRING_AS_LIST_WARNING = (
     "{}: the template returns a string that looks like a list, and is treated as that list. Write a single "
     "expression that returns a list, without text around it"
 )
@@ -33,7 +33,7 @@ _SPELLED = (
 
 @dataclass(frozen=True, slots=True)
 class Loop:
-    """The items of one loop on one host, evaluated, and the rendered `loop_control`."""
+    """The evaluated items of one loop on one host, and its rendered `loop_control`."""
 
     items: list[Any]
     loop_var: str = "item"
@@ -85,17 +85,17 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
     items = [_with_rendered_keys(item, templar) for item in items_of(task, templar, warnings)]
     control = task.loop_control
     if control is None:
-        return Loop(items, warnings=warnings + _shadowing("item", templar))
+        return Loop(items, warnings=warnings + _shadowing_warnings("item", templar))
     control = _without_omitted(control, templar)
-    loop_var = _name(control, templar, control.loop_var, "loop_var")
+    loop_var = _variable_name(control, templar, control.loop_var, "loop_var")
     number(resolve_keyword(templar, control.pause, "pause"), "pause")
     return Loop(
         items,
         loop_var=loop_var,
-        index_var=_name(control, templar, control.index_var, "index_var") if control.index_var else None,
+        index_var=_variable_name(control, templar, control.index_var, "index_var") if control.index_var else None,
         extended=truth(resolve_keyword(templar, control.extended, "extended"), "extended"),
         allitems=truth(resolve_keyword(templar, control.extended_allitems, "extended_allitems"), "extended_allitems"),
-        warnings=warnings + _shadowing(loop_var, templar),
+        warnings=warnings + _shadowing_warnings(loop_var, templar),
     )
 
 
@@ -116,13 +116,13 @@ def _with_rendered_keys(item: Any, templar: Templar) -> Any:
 
 
 def _mapping_terms(raw: Any, templar: Templar) -> Any:
-    """Return the terms of `with_dict` rendered; keys that a user wrote stay trusted."""
+    """Render the terms of `with_dict`. Keys that the user wrote stay trusted, so that templates in them still work."""
     lazy = templar.render(raw)
     terms = templar.resolve(lazy)
     return {key: terms[key] for key in lazy if key in terms} if isinstance(lazy, LazyMap) else terms
 
 
-def _name(control: LoopControl, templar: Templar, raw: Any, keyword: str) -> str:
+def _variable_name(control: LoopControl, templar: Templar, raw: Any, keyword: str) -> str:
     name = resolve_keyword(templar, raw, keyword)
     if not is_variable_name(name):
         origin = origin_of(raw) or control.origin
@@ -130,7 +130,7 @@ def _name(control: LoopControl, templar: Templar, raw: Any, keyword: str) -> str
     return str(name)
 
 
-def _shadowing(loop_var: str, templar: Templar) -> list[str]:
+def _shadowing_warnings(loop_var: str, templar: Templar) -> list[str]:
     """Return a warning if `loop_var` shadows an outer loop's variable."""
     if templar.scope.get(loop_var) is not MISSING:
         return [f"the loop variable {loop_var!r} hides an existing variable; rename it with loop_control.loop_var"]
@@ -138,33 +138,36 @@ def _shadowing(loop_var: str, templar: Templar) -> list[str]:
 
 
 def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
-    raw_terms, resolve = task.loop, templar.resolve_defined if _passes_over(str(task.loop_with)) else templar.resolve
+    raw_terms, resolve = (
+        task.loop,
+        templar.resolve_defined if _skips_undefined(str(task.loop_with)) else templar.resolve,
+    )
     terms = _mapping_terms(raw_terms, templar) if task.loop_with == "dict" else resolve(raw_terms)
     if isinstance(raw_terms, list) and isinstance(terms, list):
         raws, values = cast("list[Any]", raw_terms), cast("list[Any]", terms)
         if len(raws) != len(values):
             return templar.lookup(str(task.loop_with), values)
-        read = [_read(raw, value) for raw, value in zip(raws, values, strict=False)]
-        texts = any(map(operator.is_not, read, values))
+        parsed_terms = [_parse_if_literal(raw, value) for raw, value in zip(raws, values, strict=False)]
+        was_parsed = any(map(operator.is_not, parsed_terms, values))
     else:
-        read = _read(raw_terms, terms)
-        texts = read is not terms
-    if texts:
-        warnings.append(_SPELLED.format(f"with_{task.loop_with}"))
-        terms = read
+        parsed_terms = _parse_if_literal(raw_terms, terms)
+        was_parsed = parsed_terms is not terms
+    if was_parsed:
+        warnings.append(_STRING_AS_LIST_WARNING.format(f"with_{task.loop_with}"))
+        terms = parsed_terms
     items = templar.lookup(str(task.loop_with), cast("list[Any]", terms) if isinstance(terms, list) else [terms])
     return [list(cast("tuple[Any, ...]", item)) if isinstance(item, tuple) else item for item in items]
 
 
-def _passes_over(lookup: str) -> bool:
-    """Whether `lookup`, in a loop, leaves out candidates that are undefined. Source: seen with ansible-core 2.21."""
+def _skips_undefined(lookup: str) -> bool:
+    """Whether `with_<lookup>` skips terms that are undefined. Source: observed with ansible-core 2.21."""
     return short_name(lookup) == "first_found"
 
 
-def _read(raw: Any, value: Any) -> Any:
+def _parse_if_literal(raw: Any, value: Any) -> Any:
     """Parse a template's string result as a literal, as ansible-core did up to 2.18; keep other values."""
     if isinstance(value, str) and isinstance(raw, str) and has_template(raw):
-        parsed = _spelled(value)
+        parsed = _parse_literal(value)
         return value if parsed is None else parsed
     return value
 
@@ -172,28 +175,28 @@ def _read(raw: Any, value: Any) -> Any:
 def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
     items = templar.resolve(task.loop)
     if isinstance(items, (list, tuple, Placeholder)):
-        return list(cast("Any", items))  # a stand-in refuses
-    spelled = _spelled(items) if isinstance(items, str) else None
-    if isinstance(spelled, list):
-        warnings.append(_SPELLED.format("loop"))
-        return spelled
-    listed = "write a list, or a single template that returns a list"
-    hint = "to loop over a mapping, use `… | dict2items`" if isinstance(items, dict) else listed
-    message = f"loop needs a list, not a {_kind(items)}"
+        return list(cast("Any", items))  # during planning, this raises for a list that is not known yet
+    parsed = _parse_literal(items) if isinstance(items, str) else None
+    if isinstance(parsed, list):
+        warnings.append(_STRING_AS_LIST_WARNING.format("loop"))
+        return parsed
+    list_hint = "write a list, or a single template that returns a list"
+    hint = "to loop over a mapping, use `… | dict2items`" if isinstance(items, dict) else list_hint
+    message = f"loop needs a list, not a {_type_name(items)}"
     raise PlaybookError.of("loop-not-list", message, origin_of(task.loop) or task.origin, help=hint)
 
 
-def _spelled(text: str) -> list[Any] | dict[Any, Any] | None:
+def _parse_literal(text: str) -> list[Any] | dict[Any, Any] | None:
     """Parse `text` as a Python or JSON list or mapping; return None if it is neither."""
     text = text.strip()
     if text[:1] not in ("[", "{"):
         return None
-    from pyplay.workers.task.spelled import literal  # noqa: PLC0415  # imports `ast`, which is rarely needed
+    from pyplay.workers.task.literals import literal  # noqa: PLC0415  # imports `ast`, which is rarely needed
 
     return literal(text)
 
 
-def _kind(value: Any) -> str:
+def _type_name(value: Any) -> str:
     names = {
         "dict": "mapping",
         "str": "text",

@@ -51,20 +51,20 @@ class _Named(NamedTuple):
 
 
 class BuiltinNames:
-    """Knows only the built-in modules."""
+    """A `ModuleNames` that resolves only the built-in modules."""
 
     def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> _Name:
-        """Return the full name of a built-in module; others as they are."""
+        """Return the full name of a built-in module, or any other name unchanged."""
         del roles, collections
         return _Named(resolve_action(name))
 
     def in_group(self, name: str, group: str) -> bool:
-        """There are no groups."""
+        """Return False, because action groups are defined by collections."""
         del name, group
         return False
 
     def action_plugin(self, task: Task) -> ResolvedPlugin | None:
-        """There are no plugins."""
+        """Return None, because built-in modules have no action plugins."""
         del task
 
 
@@ -74,38 +74,38 @@ def defaults_of(
     """Return the rendered defaults that `task` has for the module `action`; `overridden` options are not rendered."""
     if not task.module_defaults:
         return {}
-    wanted = _full(action, task, names)
+    full_name = _full_name(action, task, names)
     groups: dict[str, Any] = {}
-    own: Any = None
+    module_entry: Any = None
     for level in task.module_defaults:
-        entries = _mapping(
+        entries = _require_mapping(
             templar.resolve(level) if isinstance(level, str) else level, "modules to options", level, task
         )
         for key, raw in entries.items():
             written = str(key)
             if written.startswith(GROUP):
-                if _is_member(wanted, written.removeprefix(GROUP), names):
+                if _is_member(full_name, written.removeprefix(GROUP), names):
                     groups[written] = raw
-            elif _full(written, task, names) == wanted:
-                own = raw
+            elif _full_name(written, task, names) == full_name:
+                module_entry = raw
     defaults: dict[str, Any] = {}
-    for raw in (*groups.values(), own):
+    for raw in (*groups.values(), module_entry):
         needed: Any = raw
         if isinstance(raw, Mapping):
             needed = {name: value for name, value in cast("Mapping[str, Any]", raw).items() if name not in overridden}
-        defaults.update(_mapping(templar.resolve(needed) or {}, "options to values", raw, task))
+        defaults.update(_require_mapping(templar.resolve(needed) or {}, "options to values", raw, task))
     return defaults
 
 
-def _mapping(value: Any, what: str, raw: Any, task: Task) -> Mapping[str, Any]:
-    """Return `value`, which a level or entry rendered to. Raises PlaybookError if it is not a mapping."""
+def _require_mapping(value: Any, what: str, raw: Any, task: Task) -> Mapping[str, Any]:
+    """Return `value`, the rendered form of `raw`. Raises PlaybookError if it is not a mapping."""
     if isinstance(value, Mapping):
         return value  # pyright: ignore[reportUnknownVariableType]  # names and options
     message = f"module_defaults needs a mapping of {what}, not {value!r}"
     raise PlaybookError.of("bad-value", message, origin_of(raw) or task.origin)
 
 
-def _full(name: str, task: Task, names: ModuleNames) -> str:
+def _full_name(name: str, task: Task, names: ModuleNames) -> str:
     if name == task.action:
         return task.resolved_action
     roles = [task.role.path, *(parent.path for parent in task.role.parents)] if task.role else ()
@@ -118,5 +118,5 @@ def _full(name: str, task: Task, names: ModuleNames) -> str:
 def _is_member(action: str, group: str, names: ModuleNames) -> bool:
     try:
         return names.in_group(action, group)
-    except PlaybookError:  # as above
+    except PlaybookError:  # an unknown group was already reported at parse time
         return False

@@ -1,8 +1,8 @@
 """Track the objects that earlier tasks would have created if they were not in check mode.
 
-Check mode creates nothing, so a later task may miss a user, directory or program that would exist by then. A module
-reports such a missing object (`lacks`, see `module_utils.module`). If an earlier task on the host may have created it,
-the task reports a change or an unknown outcome instead of failing.
+Check mode creates nothing, so a later task may need a user, directory or program that would exist in a real run. The
+module then fails and names the missing object (`lacks`, see `module_utils.module`). If an earlier task on the host may
+have created that object, the task reports a change or is skipped instead of failing.
 """
 
 from __future__ import annotations
@@ -21,13 +21,19 @@ LACKS = "_lacks"
 """The key of a failed check-mode result that names the missing object: [kind, name]."""
 
 
-_SOURCES = ("/etc/apt/", "/etc/yum.repos.d/", "/etc/zypp/repos.d/", "/usr/share/keyrings/", "/etc/pki/rpm-gpg/")
+_REPOSITORY_PATHS = (
+    "/etc/apt/",
+    "/etc/yum.repos.d/",
+    "/etc/zypp/repos.d/",
+    "/usr/share/keyrings/",
+    "/etc/pki/rpm-gpg/",
+)
 """The locations of package repository definitions."""
 
 
 @dataclass(slots=True)
 class PossibleObjects:
-    """The objects that may exist on one host by now. With `unknown`, anything may exist."""
+    """The objects that a real run may have created on one host by now. If `unknown` is set, anything may exist."""
 
     users: set[str] = field(default_factory=set[str])
     groups: set[str] = field(default_factory=set[str])
@@ -48,12 +54,12 @@ class PossibleObjects:
         elif module.makes is not None:
             for path in [str(args[option]) for option in module.makes if args.get(option)]:
                 self.paths.add(posixpath.normpath(path))
-                if args.get("src"):  # into the directory, if it is one
+                if args.get("src"):  # if `path` is a directory, the file is copied into it
                     self.paths.add(posixpath.join(path, posixpath.basename(str(args["src"]))))
         else:
             self.unknown = True
 
-    def holds(self, kind: str, name: str) -> bool:
+    def may_contain(self, kind: str, name: str) -> bool:
         """Whether the object `name`, of the `kind` that a module reported, may exist."""
         if self.unknown:
             return True
@@ -69,7 +75,7 @@ class PossibleObjects:
             case "program":
                 return any(posixpath.basename(path) == posixpath.basename(name) for path in self.paths)
             case "package":
-                return any(path.startswith(_SOURCES) for path in self.paths)
+                return any(path.startswith(_REPOSITORY_PATHS) for path in self.paths)
             case _:
                 return False
 
@@ -80,36 +86,36 @@ class Predictions:
     def __init__(self) -> None:
         self._hosts: dict[str, PossibleObjects] = {}
 
-    def settle(self, host: str, module: str, args: Mapping[str, Any], result: dict[str, Any]) -> dict[str, Any]:
-        """Return a check-mode result. If it failed for a missing object that may exist by now, drop the failure.
+    def adjust_result(self, host: str, module: str, args: Mapping[str, Any], result: dict[str, Any]) -> dict[str, Any]:
+        """Return a check-mode result, without its failure if that was only due to an object that may exist by now.
 
         Also records the objects that the call would have created, and removes LACKS from `result`.
         """
         lacks = result.pop(LACKS, None)
         if result.get("failed") and _is_pair(lacks):
-            result = self._forgiven(host, module, result, lacks)
+            result = self._without_failure(host, module, result, lacks)
         if result.get("changed") or result.get("skipped"):
             self._hosts.setdefault(host, PossibleObjects()).note(traits_of(module), args)
         return result
 
-    def may_hold(self, host: str, kind: str, name: str) -> bool:
+    def may_exist(self, host: str, kind: str, name: str) -> bool:
         """Whether `name` may be on `host` by now."""
-        made = self._hosts.get(host)
-        return made is not None and made.holds(kind, name)
+        objects = self._hosts.get(host)
+        return objects is not None and objects.may_contain(kind, name)
 
-    def _forgiven(self, host: str, module: str, result: dict[str, Any], lacks: list[str]) -> dict[str, Any]:
+    def _without_failure(self, host: str, module: str, result: dict[str, Any], lacks: list[str]) -> dict[str, Any]:
         kind, name = lacks
-        if not self.may_hold(host, kind, name):
+        if not self.may_exist(host, kind, name):
             return result
-        kept = {key: value for key, value in result.items() if key not in ("failed", "msg", "exception", "rc")}
+        cleaned = {key: value for key, value in result.items() if key not in ("failed", "msg", "exception", "rc")}
         if traits_of(module).reads:
-            return {**kept, "changed": False, "skipped": True, "msg": unsure(kind, name)}
-        warnings = [*(result.get("warnings") or ()), unsure(kind, name)]
-        return {**kept, "changed": True, "warnings": warnings}
+            return {**cleaned, "changed": False, "skipped": True, "msg": unpredictable_message(kind, name)}
+        warnings = [*(result.get("warnings") or ()), unpredictable_message(kind, name)]
+        return {**cleaned, "changed": True, "warnings": warnings}
 
 
-def unsure(kind: str, name: str) -> str:
-    """Explain why check mode could not predict a task's outcome."""
+def unpredictable_message(kind: str, name: str) -> str:
+    """Return the message for a task whose outcome check mode cannot predict."""
     return f"The {kind} {name} does not exist yet, but earlier tasks may create it; check mode cannot tell."
 
 
@@ -117,9 +123,9 @@ def _is_pair(lacks: Any) -> bool:
     return isinstance(lacks, list) and len(lacks) == 2 and all(isinstance(part, str) for part in lacks)  # pyright: ignore[reportUnknownArgumentType, reportUnknownVariableType]  # JSON
 
 
-def _leads_to(made: str, path: str) -> bool:
-    """Whether creating `made` may also create `path`, because one contains the other."""
-    return f"{path}/".startswith(f"{made.rstrip('/')}/") or made.startswith(f"{path.rstrip('/')}/")
+def _leads_to(created: str, path: str) -> bool:
+    """Whether creating `created` may also create `path`, because one contains the other."""
+    return f"{path}/".startswith(f"{created.rstrip('/')}/") or created.startswith(f"{path.rstrip('/')}/")
 
 
 def _is_unit(path: str, unit: str) -> bool:

@@ -1,8 +1,9 @@
-"""`register` as a mapping: variables computed from a task's result by expressions that read `_task`.
+"""Support `register` as a mapping, whose values are expressions over the task's result. These are *projections*.
 
-`_task.result` is the current result, or in a loop the last item's, and is also available in conditions.
-`_task.loop_result` is the loop's result so far. `_task.polymorphic_result` is the value that a plain `register` would
-hold at that moment. Source: the Ansible documentation (2.21), and observed with ansible-core 2.21.
+For example, `register: {out: _task.result.stdout}` sets the variable `out`. `_task.result` is the current result, or in
+a loop the last item's, and is also available in conditions. `_task.loop_result` is the loop's result so far.
+`_task.polymorphic_result` is the value that a plain `register` would hold at that moment.
+Source: the Ansible documentation (2.21), and observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -26,20 +27,20 @@ _TASK_WORD = late_pattern(r"\b_task\b")
 
 
 def reads_own_result(task: Task) -> bool:
-    """Whether a condition of `task`, or in a loop one of its arguments or variables, asks for `_task`."""
+    """Whether `_task` occurs in a condition of `task` or, if it has a loop, in its arguments or variables."""
     conditions = (*task.when, *task.until, *task.changed_when, *task.failed_when)
     control = task.loop_control
     if control is not None:
         conditions = (*conditions, *control.break_when, control.label)
     if task.loop is not None:
         conditions = (*conditions, task.args, task.vars)
-    return any(map(_names_task, conditions))
+    return any(map(_mentions_task, conditions))
 
 
-def _names_task(raw: Any) -> bool:
+def _mentions_task(raw: Any) -> bool:
     if isinstance(raw, str):
         return TASK in raw and _TASK_WORD.search(raw) is not None
-    return any(map(_names_task, raw.values() if is_map(raw) else raw if is_list(raw) else ()))
+    return any(map(_mentions_task, raw.values() if is_map(raw) else raw if is_list(raw) else ()))
 
 
 def task_variable(result: dict[str, Any] | None, items: Sequence[dict[str, Any]] | None) -> dict[str, Any]:
@@ -53,7 +54,7 @@ def task_variable(result: dict[str, Any] | None, items: Sequence[dict[str, Any]]
 
 
 def projections(task: Task) -> dict[str, Any]:
-    """Return the variables that `register` of `task` makes, as templates: each is rendered when it is read."""
+    """Return the variables that a `register` mapping defines, as unrendered templates."""
     if task.register is None or not isinstance(task.register, Mapping):
         return {}
     written = cast("Mapping[str, Any]", task.register)  # pyright: ignore[reportUnknownMemberType]  # checked by the parser
@@ -67,13 +68,13 @@ def _template(expression: Any) -> Any:
 def project(templar: Templar, templates: Mapping[str, Any]) -> tuple[dict[str, Any], list[str]]:
     """Render the variables in `templates`; return their values, and the errors of those that failed."""
     values: dict[str, Any] = {}
-    faults: list[str] = []
+    errors: list[str] = []
     for name, template in templates.items():
         try:
             values[name] = templar.resolve(template)
         except AuthorError as error:
-            faults.append(f"register of '{name}' failed: {explain(error)}")
+            errors.append(f"register of '{name}' failed: {explain(error)}")
             values[name] = Trusted(
                 f"{{{{ undef('the variable {name} is undefined: its register expression failed') }}}}"
             )
-    return values, faults
+    return values, errors

@@ -1,6 +1,7 @@
-"""The host (or delegate) that one call of a task talks to. Implements `actions.base.Remote`.
+"""`TaskRemote`, through which an action runs modules and commands on its host. Implements `actions.base.Remote`.
 
-Every call gets one, but many never contact a host (`debug`), so host access is imported on first use.
+Every attempt at a task or loop item gets its own. Many never contact a host (`debug`, for example), so the code for
+connections is imported on first use.
 """
 
 from __future__ import annotations
@@ -59,8 +60,8 @@ if TYPE_CHECKING:
     from pyplay.workers.task.context import RemoteRequest, TaskContext
 
 _CHUNK = 1 << 16
-_QUICK = 1 << 16  # bytes of a result that are read within a millisecond
-_ON_ERROR = "E-"  # before the marker on standard error
+_MAX_INLINE_PARSE_BYTES = 1 << 16  # larger results are parsed in a thread; this many bytes take about a millisecond
+_STDERR_PREFIX = "E-"  # prefixes the marker that is written to standard error
 _NO_SUCH_PROGRAM = (126, 127)  # a shell's exit codes for a program that it cannot run
 
 
@@ -84,20 +85,20 @@ class HostServices(Protocol):
 
 
 class Examiner(Protocol):
-    """Prepares a call that reports its resources (`planning.examine`)."""
+    """Extends a module so that it also reports the resources that it manages (see `planning.examine`)."""
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
-        """Return the module plus the parts needed to report, and the terms for the host (None for a plain call)."""
+        """Return the extended module, and the extra instructions for the host (None for a plain call)."""
         ...
 
 
 class TaskPlugins(RoutePlugins, Protocol):
-    """Runs the plugins of users and collections; made when the first one is needed (`plugins.runtime`)."""
+    """Runs the plugins of users and collections. It is created when the first plugin is needed (`plugins.runtime`)."""
 
     async def run_action(
         self, plugin: ResolvedPlugin, call: ActionCall, context: TaskContext, remote: TaskRemote
     ) -> Any:
-        """Run an action plugin and return the task's result. Raises what pyplay's own actions raise."""
+        """Run an action plugin and return the task's result. Raises the same exceptions as built-in actions."""
         ...
 
 
@@ -116,7 +117,7 @@ class TaskRemote:
         self._destination: Destination | None = None
         self._environment: dict[str, str] = {}
         self._lost = request.lost
-        self._connect_timeout: float | None = None  # None: as the options say
+        self._connect_timeout: float | None = None  # overrides the connection's timeout after `reset`
 
     async def module(
         self,
@@ -138,7 +139,7 @@ class TaskRemote:
         gate.before_call(module, destination, args)
         runner = await self._access.connections.runner(destination, self._request.owner)
         await self._close_blocking_runners(module.name, args, destination)
-        module_args = {**_for_json(args), **self._internal(module, destination, check_mode=check_mode)}
+        module_args = {**_for_json(args), **self._internal_arguments(module, destination, check_mode=check_mode)}
         interpreters = (
             await self._context.evaluator.run(self._interpreters, module, destination.connection.kind)
             if module.shebang_program
@@ -161,8 +162,8 @@ class TaskRemote:
         try:
             answer = await gate.call(runner, call)
         except RunnerEnded as error:
-            raise await self._diagnosed(error, destination) from error
-        if len(answer.stdout) > _QUICK:
+            raise await self._diagnose_ended_runner(error, destination) from error
+        if len(answer.stdout) > _MAX_INLINE_PARSE_BYTES:
             result = await self._context.evaluator.in_thread(parse_result, answer)
         else:
             result = parse_result(answer)
@@ -176,11 +177,15 @@ class TaskRemote:
         return result
 
     def _fact_rule(self, called_as: str, module: BuiltModule, args: Mapping[str, Any]) -> FactRule:
-        """Return the facts that a call may return. A host cannot widen them by choosing the module."""
+        """Return the rule for which facts a call may return.
+
+        If data from the host chose the module, the rule is strict, so that a host cannot gain more facts that way.
+        """
         name = module.name.rpartition(".")[2]
         detects = traits_of(self._request.task.resolved_action).detects
         if self._request.named_by_data or (detects and not may_be_evaluated(called_as)):  # no user wrote the name
-            return FactRule(traits_of(name).facts) if name == "setup" else FactRule()  # setup detects the manager
+            # `package` and `service` call setup to detect the host's manager
+            return FactRule(traits_of(name).facts) if name == "setup" else FactRule()
         if not module.builtin:
             return third_party_rule(module, self._request.task.args, args)
         if name == "async_status":
@@ -194,7 +199,10 @@ class TaskRemote:
 
     @property
     def environment(self) -> Mapping[str, str]:
-        """The task's `environment`; known once `route` was asked for."""
+        """The task's rendered `environment`.
+
+        It is empty until `route` or another method has resolved the destination.
+        """
         return self._environment
 
     def build(self, name: str) -> BuiltModule:
@@ -203,7 +211,7 @@ class TaskRemote:
         return self._access.builder.build(name, roles=_role_paths(task), collections=task.collections)
 
     def declares_resources(self, name: str) -> bool:
-        """Whether the module `name`, or a `resources.yml`, says what it manages. Raises PlaybookError."""
+        """Whether the module `name` declares its resources, itself or in a `resources.yml`. Raises PlaybookError."""
         module = self.build(name)
         declared = not module.builtin and self._access.builder.declarations.get(module.name) is not None
         return declared or "resource" in (module.options or {})
@@ -217,19 +225,23 @@ class TaskRemote:
         return lambda call: plugins.run_action(plugin, call, self._context, self)
 
     def adjust(self, environment: dict[str, str], *, check_mode: bool, background: Background | None) -> None:
-        """Make the next calls as an action plugin asks, which may have changed its task."""
+        """Change the settings of later calls. This is for action plugins, which may modify their task."""
         self._environment = environment
         if (check_mode, background) != (self._request.check_mode, self._request.background):
             self._request = replace(self._request, check_mode=check_mode, background=background)
 
     async def _close_blocking_runners(self, module: str, args: Mapping[str, Any], destination: Destination) -> None:
         """Close the Runners that would block a call of `module`."""
-        departs = None if self._request.check_mode else blocking_users(module, args)
-        if departs is not None:
-            await self._access.connections.clear(destination, departs)
+        is_blocking_user = None if self._request.check_mode else blocking_users(module, args)
+        if is_blocking_user is not None:
+            await self._access.connections.clear(destination, is_blocking_user)
 
-    async def _diagnosed(self, error: RunnerEnded, destination: Destination) -> PyplayError:
-        """Distinguish a killed Runner from a lost host: if a new Runner starts, only the module failed."""
+    async def _diagnose_ended_runner(self, error: RunnerEnded, destination: Destination) -> PyplayError:
+        """Return the error to raise after a Runner ended during a call.
+
+        If a new Runner can be started, the old one was killed and only the task fails. Otherwise the host is
+        unreachable.
+        """
         try:
             await self._access.connections.runner(destination, self._request.owner)
         except (PyplayError, OSError):
@@ -237,9 +249,10 @@ class TaskRemote:
         return RunnerError(f"{error.reason}; it was killed on the host while the module was running")
 
     async def raw(self, command: str, *, executable: str | None = None, stdin: bytes = b"") -> dict[str, Any]:
-        """Run a shell line without Python on the host; return rc, stdout, stderr.
+        """Run a shell command line on the host, without needing Python there. Return `rc`, `stdout` and `stderr`.
 
-        Over SSH the login shell reads the line, as with `ssh host 'line'`, unless a shell is named or become adds one.
+        Over SSH, the user's login shell runs the line, as with `ssh host 'line'`. That does not apply if another shell
+        is configured or become is used.
         """
         destination = await self._prepare()
         self._check_lost()
@@ -250,12 +263,13 @@ class TaskRemote:
         family = destination.connection.shell_type if shell is None else "sh"
         command = shells.exports(self._environment, family) + command
         if destination.connection.plugin is not None:
-            words = [shell or PLAIN_SHELL, "-c", command]
-            done = await cast("CommandConnection", connection).execute(words, destination.become, stdin)
+            shell_argv = [shell or PLAIN_SHELL, "-c", command]
+            done = await cast("CommandConnection", connection).execute(shell_argv, destination.become, stdin)
             return _raw_result(done.status, done.out, done.errors, destination)
         line = f"echo; echo {marker}; {command}"
-        if destination.become is not None and executable is None:  # a POSIX shell, unlike what may be a login shell
-            line = f"echo {_ON_ERROR}{marker} >&2; {line}"
+        # become runs a POSIX shell, so `>&2` works; a login shell might not support it
+        if destination.become is not None and executable is None:
+            line = f"echo {_STDERR_PREFIX}{marker} >&2; {line}"
         argv = ["eval", line] if shell is None else [shell, "-c", line]
         try:
             started = await become.start_program(connection, destination.become, argv, marker=marker)
@@ -268,25 +282,25 @@ class TaskRemote:
             process.write(stdin)
             process.write_eof()
             out, error, status = await asyncio.gather(
-                _all(process.read, started.rest),
-                _all(process.read_error, started.errors),
+                _read_all(process.read, started.rest),
+                _read_all(process.read_error, started.errors),
                 process.wait(),
             )
         finally:
             process.close()
-        return _raw_result(status, out, _since(error, marker), destination)
+        return _raw_result(status, out, _after_marker(error, marker), destination)
 
     async def reset(self, connect_timeout: float | None = None) -> None:
-        """Close the connection and its Runners; the next call makes them again, within `connect_timeout` seconds."""
+        """Close the connection and its Runners. The next call reconnects, with `connect_timeout` if that is given."""
         self._lost = None
         self._connect_timeout = connect_timeout
         await self._access.connections.drop((await self._prepare()).connection)
         self._destination = None
 
     async def route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
-        """Return how the host is reached, and as whom the task runs there (None for the login user)."""
-        where = await self._prepare()
-        return where.connection, where.become
+        """Return the task's connection options, and its become options (None if it runs as the login user)."""
+        destination = await self._prepare()
+        return destination.connection, destination.become
 
     async def is_local(self) -> bool:
         """Whether the task runs on the controller's own host."""
@@ -298,9 +312,9 @@ class TaskRemote:
             raise self._lost
 
     async def _prepare(self) -> Destination:
-        """Read where the task runs and with which environment, once."""
+        """Return the task's destination. The first call resolves it, together with the task's environment."""
         if self._destination is None:
-            destination, self._environment = await self._context.evaluator.run(self._read)
+            destination, self._environment = await self._context.evaluator.run(self._read_destination)
             if self._connect_timeout is not None:
                 destination = replace(
                     destination, connection=replace(destination.connection, timeout=self._connect_timeout)
@@ -312,13 +326,13 @@ class TaskRemote:
         """Return the overrides for the module's interpreter, from `ansible_ruby_interpreter` and the like."""
         request = self._request
         there = self._context.variables.templar(request.target, request.play, request.task)
-        name, seen = f"ansible_{module.shebang_program}_interpreter", there.with_vars(request.overlay)
-        value = variable(seen, name)
+        name, templar = f"ansible_{module.shebang_program}_interpreter", there.with_vars(request.overlay)
+        value = variable(templar, name)
         if value is not None:
-            option_sources.check_program(name, seen.scope.get(name), value, kind, request.target)
+            option_sources.check_program(name, templar.scope.get(name), value, kind, request.target)
         return None if value is None else {module.shebang_program: str(value)}
 
-    def _read(self) -> tuple[Destination, dict[str, str]]:
+    def _read_destination(self) -> tuple[Destination, dict[str, str]]:
         request, context = self._request, self._context
         there = request.gate.view(context.variables.templar(request.target, request.play, request.task))
         reader = connection_options.OptionReader(
@@ -334,13 +348,16 @@ class TaskRemote:
         )
         return context.destinations.read(reader), environment_of(request.templar, request.task)
 
-    def _internal(self, module: BuiltModule, destination: Destination, *, check_mode: bool | None) -> dict[str, Any]:
-        """Return the arguments that every module gets beside its own; foreign modules need all of them."""
+    def _internal_arguments(
+        self, module: BuiltModule, destination: Destination, *, check_mode: bool | None
+    ) -> dict[str, Any]:
+        """Return the `_ansible_*` arguments that every module gets. Third-party modules expect all of them."""
         request, settings = self._request, self._context.settings
         return {
             "_ansible_check_mode": request.check_mode if check_mode is None else check_mode,
             "_ansible_diff": request.diff,
-            "_ansible_no_log": request.private or settings.no_target_syslog,  # modules ask it before they log
+            # modules check this before they write to syslog
+            "_ansible_no_log": request.private or settings.no_target_syslog,
             "_ansible_verbosity": self._context.options.verbosity,
             "_ansible_debug": False,
             "_ansible_module_name": module.name,
@@ -362,7 +379,7 @@ class TaskRemote:
         if not interpreter.discovered or request.target != request.owner:
             return
         if not self._access.connections.should_report_interpreter(
-            request.owner, request.task.id, self._interpreter_known
+            request.owner, request.task.id, self._has_interpreter_fact
         ):
             return
         if not isinstance(result.get("ansible_facts"), dict):  # a host may send anything
@@ -376,7 +393,7 @@ class TaskRemote:
             )
             result["warnings"] = [*(result.get("warnings") or ()), warning]
 
-    def _interpreter_known(self) -> bool:
+    def _has_interpreter_fact(self) -> bool:
         facts = self._request.templar.scope.get("ansible_facts")
         return isinstance(facts, Mapping) and "discovered_interpreter_python" in facts
 
@@ -411,13 +428,13 @@ def _raw_result(status: int, out: bytes, errors: bytes, destination: Destination
     return result
 
 
-def _since(errors: bytes, marker: str) -> bytes:
+def _after_marker(errors: bytes, marker: str) -> bytes:
     """Return the standard error output after the marker, or all of it if there is no marker."""
-    before, separator, after = errors.partition(f"{_ON_ERROR}{marker}\n".encode())
+    before, separator, after = errors.partition(f"{_STDERR_PREFIX}{marker}\n".encode())
     return after if separator else before
 
 
-async def _all(read: Callable[[int], Awaitable[bytes]], first: bytes) -> bytes:
+async def _read_all(read: Callable[[int], Awaitable[bytes]], first: bytes) -> bytes:
     """Read a stream to its end. Raises RunnerError if it exceeds the limit on module output."""
     pieces, size = [first], len(first)
     while data := await read(_CHUNK):

@@ -1,7 +1,8 @@
-"""The keys that a task's result can have on an honest host.
+"""Decide which keys a task's result can legitimately have, by searching the source code of its module.
 
-In ansible-core, a key of a result takes precedence over a loop variable of the same name, and playbooks rely on it
-(`loop_var: stat` with the module `stat`). A host must not use that to replace any other loop variable.
+In ansible-core, a result key takes precedence over a loop variable of the same name, and playbooks rely on that
+(`loop_var: stat` with the module `stat`). A hostile host could abuse this to replace any loop variable. The rule
+therefore applies only to keys that the module's code mentions.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ _COMMON = frozenset({
 
 
 def may_return(task: Task, key: str, names: ModuleNames) -> bool:
-    """Whether `key` is a common one, or the code that runs `task` names it."""
+    """Whether `key` is one that any result may have, or occurs in the code of the task's module or action."""
     if key in _COMMON or not traits_of(task.resolved_action).talks:
         return True
     return any(_mentions(path, key) for path in _sources(task, names))

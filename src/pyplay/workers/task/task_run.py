@@ -1,4 +1,8 @@
-"""Run one task on one host, including its loop, and combine the item outcomes into one result."""
+"""Run one task on one host, including its loop, and combine the item outcomes into one result.
+
+The worker creates a `TaskRun` through its `RunMode`, and `item_run` runs each item. Plans, applies and the ledger use
+other modes, which substitute subclasses from `workers.planning`.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,7 @@ from pyplay.workers.contract.messages import ItemResult, Round, TaskResult
 from pyplay.workers.contract.values import add_notices, author_failure, explain, number
 from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
 from pyplay.workers.task.gate import Gate
-from pyplay.workers.task.item_run import ItemOutcome, ItemRun, LoopState, joined
+from pyplay.workers.task.item_run import ItemOutcome, ItemRun, LoopState, merge_outcomes
 from pyplay.workers.task.keywords import delegate_of, first_false, flag, lenient_flag
 from pyplay.workers.task.loops import Loop, evaluate_loop, has_loop
 from pyplay.workers.task.projections import TASK, project, projections, reads_own_result, task_variable
@@ -65,8 +69,8 @@ class TaskRun:
             self._loop_state.overlay.update({TASK: {}, **self._templates})
         self._outcomes: list[ItemOutcome] = []
         self._register: str | None = None
-        self._delegate: str | None = None  # of a task whose loop cannot be evaluated
-        self._private: bool | None = None  # no_log, if it and `when` were evaluated in advance
+        self._delegate: str | None = None  # the delegate to report if the loop cannot be evaluated
+        self._private: bool | None = None  # the value of no_log, once `skipped` has found that `when` is true
 
     @property
     def task(self) -> Task:
@@ -84,9 +88,9 @@ class TaskRun:
         return self._loop_state
 
     def skipped(self) -> TaskResult | None:
-        """Return the result of a loopless task that `when` skips; None if it runs or `run` has to decide.
+        """Return the result of a task without a loop that `when` skips. Return None if it runs, or `run` must decide.
 
-        This fast path avoids awaiting and setting up execution, which would be most of a skipped task's cost.
+        This fast path avoids creating an `ItemRun` and awaiting it, which would be most of a skipped task's cost.
         """
         task = self._task
         if (
@@ -94,21 +98,21 @@ class TaskRun:
             or self._loop_state.overlay
             or not task.when
             or "no_log" in task.outer
-            or not _is_plain(task)
+            or not _can_skip_quickly(task)
         ):
             return None
         try:
             private = self._context.settings.no_log
             if task.no_log is not None:
                 private = without_blocking(flag, self._base, task.no_log, "no_log", private)
-            refused = without_blocking(first_false, self._base, task.when, "when")
+            false_condition = without_blocking(first_false, self._base, task.when, "when")
         except (AuthorError, BlockingLookup):
             return None
-        if refused is None:
+        if false_condition is None:
             self._private = private
             return None
-        result = outcome.skipped(refused.condition)
-        shown = TaskResult(
+        result = outcome.skipped(false_condition.condition)
+        task_result = TaskResult(
             host=self._host,
             task_id=task.id,
             result=result,
@@ -121,7 +125,7 @@ class TaskRun:
             action=task.resolved_action,
         )
         add_notices(result, self._base.take_notices())
-        return shown
+        return task_result
 
     async def run(self) -> TaskResult:
         """Run the task. Errors are returned in the result; only cancellation is raised."""
@@ -151,22 +155,22 @@ class TaskRun:
         try:
             return await evaluate(evaluate_loop, self._task, self._base)
         except AuthorError as error:
-            refused = await self._refused(error)
-            if refused is None:
-                with suppress(AuthorError):  # it may name the item
+            false_condition = await self._skip_without_items(error)
+            if false_condition is None:
+                with suppress(AuthorError):  # delegate_to may use the loop item, which does not exist here
                     self._delegate = await evaluate(delegate_of, self._base, self._task)
                 raise
-            self._outcomes.append(ItemOutcome(refused, private=self._private_anyway()))
+            self._outcomes.append(ItemOutcome(false_condition, private=self._is_private_without_items()))
             return None
 
-    async def _refused(self, error: AuthorError) -> dict[str, Any] | None:
+    async def _skip_without_items(self, error: AuthorError) -> dict[str, Any] | None:
         """Return the skipped result if `when` is false without reading an item; otherwise None."""
-        del error  # only a plan needs the reason that there are no items
+        del error  # only the subclass for plans uses it
         try:
-            refused = await self._context.evaluator.run(first_false, self._base, self._task.when, "when")
+            false_condition = await self._context.evaluator.run(first_false, self._base, self._task.when, "when")
         except AuthorError:
             return None
-        return None if refused is None else outcome.skipped(refused.condition)
+        return None if false_condition is None else outcome.skipped(false_condition.condition)
 
     async def _items(self, loop: Loop) -> dict[str, Any]:
         if not loop.items:
@@ -177,13 +181,15 @@ class TaskRun:
             self._loop_state.overlay[TASK] = task_variable(None, results)
         earlier = dict(self._loop_state.overlay)
         async with aclosing(self._gate.items(self, loop)) as outcomes:
-            async for item_vars, bare in outcomes:
-                ended = replace(bare, result=_with_item(bare.result, item_vars, loop, self._is_result_key))
+            async for item_vars, item_outcome in outcomes:
+                ended = replace(
+                    item_outcome, result=_with_item(item_outcome.result, item_vars, loop, self._is_result_key)
+                )
                 self._outcomes.append(ended)
                 if loop.warnings and not results:  # the loop's warnings are shown with the first item
                     ended.result["warnings"] = [*loop.warnings, *ended.result.get("warnings", ())]
                 label = await self._label(ended, item_vars, item_vars[loop.loop_var], earlier)
-                stop = ended.halts or await self._breaks(ended, item_vars)
+                stop = ended.halts or await self._should_break(ended, item_vars)
                 results.append(ended.result)
                 if reads_results:
                     self._loop_state.overlay[TASK] = task_variable(ended.result, results)
@@ -197,7 +203,7 @@ class TaskRun:
         """Whether the result key `name` takes precedence over a loop variable of that name."""
         if name in _LOOP_RESERVED:
             return False
-        from pyplay.workers.task.result_keys import may_return  # noqa: PLC0415  # few loops have such a variable
+        from pyplay.workers.task.result_keys import may_return  # noqa: PLC0415  # rarely needed
 
         return may_return(self._task, name, self._context.names)
 
@@ -216,7 +222,10 @@ class TaskRun:
         base: Templar | None = None,
         loop_state: LoopState | None = None,
     ) -> ItemRun:
-        """Return the run of one item. By default it has the task's `base` and shares `loop_state` with the others."""
+        """Return the `ItemRun` for one item.
+
+        By default, it uses the task's templar and shares the task's `loop_state`. Look-ahead passes its own.
+        """
 
         def on_retry(attempt: ItemOutcome) -> None:
             self._emit(attempt, item_vars.get(str(item_vars.get("ansible_loop_var"))), retry=True)
@@ -287,29 +296,29 @@ class TaskRun:
             return item
         return item if label is OMIT else label
 
-    async def _breaks(self, ended: ItemOutcome, item_vars: Mapping[str, Any]) -> bool:
+    async def _should_break(self, ended: ItemOutcome, item_vars: Mapping[str, Any]) -> bool:
         """Whether `break_when` ends the loop after this item."""
         control = self._task.loop_control
         if control is None or not control.break_when:
             return False
         try:
-            refused = await self._context.evaluator.run(
+            false_condition = await self._context.evaluator.run(
                 first_false, self._item_templar(item_vars), control.break_when, "break_when"
             )
         except AuthorError as error:
             ended.fail_condition("break_when", explain(error))
             return True
-        ended.result["break_when_result"] = refused is None
-        return refused is None
+        ended.result["break_when_result"] = false_condition is None
+        return false_condition is None
 
     def _item_templar(self, item_vars: Mapping[str, Any]) -> Templar:
         return self._base.with_vars({**self._loop_state.overlay, **item_vars})
 
     async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
-        """Return the task's result; a subclass may give further `fields` of it."""
+        """Build the `TaskResult`. Subclasses pass additional `fields` for it."""
         task = self._task
         failed, unreachable = bool(result.get("failed")), bool(result.get("unreachable"))
-        whole = self._outcomes[0] if len(self._outcomes) == 1 else joined(self._outcomes)
+        merged = self._outcomes[0] if len(self._outcomes) == 1 else merge_outcomes(self._outcomes)
         finished = TaskResult(
             host=self._host,
             task_id=task.id,
@@ -318,20 +327,20 @@ class TaskRun:
             changed=bool(result.get("changed")),
             skipped=bool(result.get("skipped")),
             unreachable=unreachable,
-            ignored=(failed or unreachable) and self._ignored(unreachable=unreachable),
-            private=whole.private or self._private_anyway(),
+            ignored=(failed or unreachable) and self._is_ignored(unreachable=unreachable),
+            private=merged.private or self._is_private_without_items(),
             name=self._shown_name(),
             register=self._register,
-            delegate=whole.delegate or self._delegate,
-            delegate_address=whole.delegate_address,
+            delegate=merged.delegate or self._delegate,
+            delegate_address=merged.delegate_address,
             store={} if failed else self._loop_state.store.layers,  # a task that failed sets nothing
-            notify=tuple(dict.fromkeys(whole.notify)),
+            notify=tuple(dict.fromkeys(merged.notify)),
             includes=tuple([ended.include for ended in self._outcomes if ended.include is not None]),
-            any_errors_fatal=self._read(task.any_errors_fatal, "any_errors_fatal"),
+            any_errors_fatal=self._lenient_flag(task.any_errors_fatal, "any_errors_fatal"),
             debugger=task.debugger,
             looped=has_loop(task),
             label=label,
-            diff=whole.diff,
+            diff=merged.diff,
             action=self._action(),
             **fields,
         )
@@ -342,48 +351,53 @@ class TaskRun:
         return finished
 
     async def _with_projections(self, finished: TaskResult, result: dict[str, Any]) -> TaskResult:
-        """Return the result with the variables of `register`; one that cannot be computed fails the task."""
-        own = self._outcomes[-1].result if self._outcomes else result
-        read: dict[str, Any] = {"result": outcome.public(own), "polymorphic_result": outcome.public(result)}
+        """Add the variables of a `register` mapping to the result. If one cannot be rendered, the task fails."""
+        last_result = self._outcomes[-1].result if self._outcomes else result
+        task_value: dict[str, Any] = {
+            "result": outcome.public(last_result),
+            "polymorphic_result": outcome.public(result),
+        }
         if finished.looped:
-            read["loop_result"] = outcome.public(result)
-        templar = self._base.with_vars({**self._loop_state.overlay, TASK: read})
-        projected, faults = await self._context.evaluator.run(project, templar, self._templates)
-        if faults:
+            task_value["loop_result"] = outcome.public(result)
+        templar = self._base.with_vars({**self._loop_state.overlay, TASK: task_value})
+        projected, errors = await self._context.evaluator.run(project, templar, self._templates)
+        if errors:
             result.pop("skipped", None)
-            result.update(failed=True, msg="; ".join(faults))
-            finished = replace(finished, failed=True, skipped=False, ignored=self._ignored(unreachable=False))
+            result.update(failed=True, msg="; ".join(errors))
+            finished = replace(finished, failed=True, skipped=False, ignored=self._is_ignored(unreachable=False))
         return replace(finished, projected=projected)
 
     def _with_requests(self, finished: TaskResult) -> TaskResult:
         """Return the result with the requests of add_host, group_by and set_stats attached."""
-        asked = [(item.result[REQUEST_KEY], item.result) for item in self._outcomes if REQUEST_KEY in item.result]
+        requests = [(item.result[REQUEST_KEY], item.result) for item in self._outcomes if REQUEST_KEY in item.result]
         # These come last, because the controller pairs the requests above with the items' results.
-        asked += [
-            (lost[REQUEST_KEY], lost) for item in self._outcomes if (lost := item.unjudged) and REQUEST_KEY in lost
+        requests += [
+            (replaced[REQUEST_KEY], replaced)
+            for item in self._outcomes
+            if (replaced := item.replaced_result) and REQUEST_KEY in replaced
         ]
-        if not asked:
+        if not requests:
             return finished
         keys = ("add_group", "parent_groups")
-        stats = tuple(result["ansible_stats"] for kind, result in asked if kind == "stats" and not result["failed"])
-        hosts = tuple(result["add_host"] for kind, result in asked if kind == "add_host")
-        groups = tuple({key: result[key] for key in keys} for kind, result in asked if kind == "add_group")
+        stats = tuple(result["ansible_stats"] for kind, result in requests if kind == "stats" and not result["failed"])
+        hosts = tuple(result["add_host"] for kind, result in requests if kind == "add_host")
+        groups = tuple({key: result[key] for key in keys} for kind, result in requests if kind == "add_group")
         may_fail = hosts or groups  # the controller may find that the change cannot be made
-        ignored = self._ignored(unreachable=False) if may_fail else finished.ignored
+        ignored = self._is_ignored(unreachable=False) if may_fail else finished.ignored
         return replace(finished, stats=stats, add_hosts=hosts, add_groups=groups, ignored=ignored)
 
     def _action(self) -> str:
-        """Return the full name of the module that ran, which a task may name by a template."""
+        """Return the full name of the module that ran. It differs from the task's action if that is a template."""
         return self._outcomes[-1].action if self._outcomes else self._task.resolved_action
 
-    def _ignored(self, *, unreachable: bool) -> bool:
+    def _is_ignored(self, *, unreachable: bool) -> bool:
         """Whether the failure is ignored. As in ansible-core, one item that ignores it covers the whole loop."""
         keyword = "ignore_unreachable" if unreachable else "ignore_errors"
         if self._outcomes:
             return any(getattr(ended, keyword) for ended in self._outcomes)
-        return self._read(getattr(self._task, keyword), keyword)
+        return self._lenient_flag(getattr(self._task, keyword), keyword)
 
-    def _private_anyway(self) -> bool:
+    def _is_private_without_items(self) -> bool:
         """Whether `no_log` hides the result although no item has evaluated it.
 
         A `no_log` that cannot be rendered hides the result. In a loop, so does any templated `no_log`, as in
@@ -398,7 +412,7 @@ class TaskRun:
         except AuthorError:
             return True
 
-    def _read(self, raw: Any, keyword: str) -> bool:
+    def _lenient_flag(self, raw: Any, keyword: str) -> bool:
         return raw is not None and lenient_flag(self._base.with_vars(self._loop_state.overlay), raw, keyword)
 
     def _rendered_name(self, raw: Any) -> str | None:
@@ -415,7 +429,10 @@ class TaskRun:
 
 
 class RunMode:
-    """How a worker runs tasks. This class is for plain runs; subclasses plan or apply. Every worker gets a copy."""
+    """Decides how a worker runs tasks. This class is for plain runs; subclasses make or apply a plan.
+
+    Each worker has its own copy.
+    """
 
     def lookups(self, lookups: Mapping[str, Callable[..., Any]]) -> Mapping[str, Callable[..., Any]]:
         """Return the lookups that templates call."""
@@ -425,14 +442,14 @@ class RunMode:
         """Observe a round before its task runs."""
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
-        """Return the run of `task` on `host`. It may be dropped unfinished, and be asked for again."""
+        """Return a `TaskRun` for `task` on `host`. Look-ahead may discard it unfinished and request another."""
         return TaskRun(context, task, host, gate)
 
 
 PLAIN = RunMode()
 
 
-def _is_plain(task: Task) -> bool:
+def _can_skip_quickly(task: Task) -> bool:
     """Whether skipping `task` requires evaluating only `when`, no_log and its name."""
     name = task.register
     if (
@@ -442,7 +459,7 @@ def _is_plain(task: Task) -> bool:
     ):
         return False
     flags = (task.ignore_errors, task.ignore_unreachable, task.any_errors_fatal)
-    return all(word is None or isinstance(word, bool) for word in flags)
+    return all(value is None or isinstance(value, bool) for value in flags)
 
 
 def _with_item(
@@ -455,8 +472,10 @@ def _with_item(
     result_keys = result.keys() - _LOOP_OVERRIDES
     shown = {name: value for name, value in item_vars.items() if name not in hidden and name not in result_keys}
     restored = {name: item_vars[name] for name in item_vars if name in result_keys and not is_result_key(name)}
-    own = loop.loop_var
-    asked = (
-        {"_ansible_item_asked": True} if own in result_keys and restored.get(own, result[own]) == result[own] else {}
+    loop_var = loop.loop_var
+    marker = (
+        {"_ansible_item_asked": True}
+        if loop_var in result_keys and restored.get(loop_var, result[loop_var]) == result[loop_var]
+        else {}
     )
-    return {**result, **shown, **restored, **asked}
+    return {**result, **shown, **restored, **marker}

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from pyplay.workers.task.delegate_words import delegate_words, delegated_vars
+from pyplay.workers.task.delegate_vars import delegate_connection_vars, delegated_vars
 
 
 @pytest.mark.parametrize(
@@ -19,7 +19,7 @@ from pyplay.workers.task.delegate_words import delegate_words, delegated_vars
     ],
 )
 def test_variables_known_without_reading_the_delegate(here: Any, there: Any, plain: dict[str, str]) -> None:
-    found = delegate_words("d", here, there, "ssh")
+    found = delegate_connection_vars("d", here, there, "ssh")
     assert {name: text for name, text in found.items() if "{{" not in text} == plain
 
 
@@ -37,7 +37,7 @@ def test_variables_known_without_reading_the_delegate(here: Any, there: Any, pla
     ],
 )
 def test_variables_from_the_delegate(here: Any, there: Any, templates: set[str]) -> None:
-    found = delegate_words("d", here, there, "ssh")
+    found = delegate_connection_vars("d", here, there, "ssh")
     assert {name for name, text in found.items() if "{{" in text} == templates
 
 

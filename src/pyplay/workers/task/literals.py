@@ -5,14 +5,14 @@ from __future__ import annotations
 import ast
 from typing import Any
 
-_WORDS = {"true": True, "false": False, "null": None}
+_JSON_CONSTANTS = {"true": True, "false": False, "null": None}
 
 
 class _JsonConstants(ast.NodeTransformer):
     """Accepts JSON's constants in addition to Python's."""
 
-    def visit_Name(self, node: ast.Name) -> ast.expr:  # the name that ast calls
-        return ast.Constant(_WORDS[node.id]) if node.id in _WORDS else node
+    def visit_Name(self, node: ast.Name) -> ast.expr:  # the name is fixed by ast.NodeTransformer
+        return ast.Constant(_JSON_CONSTANTS[node.id]) if node.id in _JSON_CONSTANTS else node
 
 
 def literal(text: str) -> list[Any] | dict[Any, Any] | None:
