@@ -1,1 +1,6 @@
-"""The ledger: what was applied, by whom, and to which resources. A run without a ledger loads none of it."""
+"""The ledger: a database of the resources that pyplay has applied, and of the tasks that manage them.
+
+It plays the role of Terraform's state. With it, pyplay can detect drift, and remove resources whose tasks were deleted.
+Runs without a ledger do not load this package. `model.py` defines the terms, `base.py` the interface, and `store/` the
+SQL implementation.
+"""

@@ -1,4 +1,7 @@
-"""The ledger interface. `tests/ledger/test_store.py` checks each implementation against it."""
+"""The ledger interface. See `model.py` for the terms entry, claim, scope, stack and sealed.
+
+`tests/ledger/test_store.py` checks each implementation against this interface.
+"""
 
 from __future__ import annotations
 
@@ -16,10 +19,14 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True, kw_only=True)
 class Batch:
-    """What one transaction writes. Entries and documents carry the version that was read; removals go first.
+    """The writes of one transaction.
 
-    `blobs` come from `Codec.arguments` and `Codec.content`. `changes` are added to the run that their entry names.
-    A `durable` batch survives a power cut; any other survives the end of the process.
+    Attributes:
+        put: The entries and documents to store. Each carries the version that was read, to detect conflicts.
+        remove: The entries and documents to delete. They are deleted before `put` is stored.
+        changes: The records to append to the history of the run that each record's entry names.
+        blobs: The results of `Codec.arguments` and `Codec.content`, by digest.
+        durable: Whether the write must survive a power cut. Otherwise it only survives a crash of the process.
     """
 
     put: list[Entry | Document] = field(default_factory=list["Entry | Document"])
@@ -30,33 +37,36 @@ class Batch:
 
 
 class Ledger(Protocol):
-    """One workspace of a ledger. It may be pickled and used after a fork. Every method raises LedgerError."""
+    """One workspace, which is an independent namespace within a ledger database.
+
+    The object can be pickled, and can be used after a fork. Any method may raise LedgerError.
+    """
 
     workspace: str
     codec: Codec
 
     def lineage(self) -> str:
-        """Return the identifier that the workspace got at its first write, empty before that."""
+        """Return the random id that the workspace got at its first write, or "" if it was never written to."""
         ...
 
     def scopes(self, stack: str | None = None) -> list[str]:
-        """Return the scopes that have entries; with `stack`, those in which it has ever had a claim."""
+        """Return the scopes that have entries. With `stack`, return only those in which it has ever had a claim."""
         ...
 
     def entries(self, scope: str) -> dict[Key, Entry]:
-        """Return all entries of a scope, by one query."""
+        """Return all entries of a scope, using a single query."""
         ...
 
     def marked(self, scope: str) -> dict[Key, Entry]:
-        """Return at least those entries of a scope that are tainted or under `prevent_destroy`."""
+        """Return the entries of a scope that are tainted or have `prevent_destroy`. Others may be included too."""
         ...
 
     def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
-        """Return the entries of these keys, except those whose identity is sealed."""
+        """Return the entries for `keys`. Entries whose identity is encrypted cannot be found this way."""
         ...
 
     def recorded_calls(self, scope: str, stack: str) -> set[str]:
-        """Return the digests of the calls of `stack` that the entries of a scope hold; see `receipts`."""
+        """Return the digests of the module calls of `stack` that are already recorded in `scope` (see `receipts`)."""
         ...
 
     def stacks(self) -> list[str]:
@@ -64,11 +74,11 @@ class Ledger(Protocol):
         ...
 
     def arguments(self, digest: str) -> dict[str, Any] | None:
-        """Return the arguments of a claim unencrypted, or None if some are sealed under another key."""
+        """Return the module arguments with this `digest`, or None if they are missing or cannot be decrypted."""
         ...
 
     def content(self, digest: str) -> bytes | None:
-        """Return a kept content, or None if there is none or it is sealed under another key."""
+        """Return the saved undo data with this `digest`, or None if it is missing or cannot be decrypted."""
         ...
 
     def changes(self, run: str) -> list[ChangeRecord]:
@@ -84,11 +94,11 @@ class Ledger(Protocol):
         ...
 
     def write(self, batch: Batch) -> None:
-        """Write all of `batch` or nothing. Raises ConflictError if a version is not the stored one."""
+        """Write all of `batch` or nothing. Raises ConflictError if a row has changed since it was read."""
         ...
 
     def lock(self, names: Collection[str], holder: Holder, lease: float) -> Mapping[str, Holder]:
-        """Take all these locks for `lease` seconds, or none; return the conflicting locks."""
+        """Take all the locks `names` for `lease` seconds, or none. Return the conflicting locks, if any."""
         ...
 
     def renew(self, holder_id: str, lease: float) -> bool:

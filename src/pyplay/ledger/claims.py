@@ -1,4 +1,4 @@
-"""Pure functions that update an entry when a task reports on its resource."""
+"""Pure functions that update a ledger entry when a task reports what it did to the resource."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Report:
-    """What one call found or did to one resource. `blob` holds the claim's arguments, sealed."""
+    """What one module call found or did to one resource. `blob` holds the call's arguments, encoded by `Codec`."""
 
     key: Key
     claim: Claim
@@ -24,23 +24,27 @@ class Report:
 
 
 def own_attributes(attributes: Mapping[str, Any] | None) -> dict[str, Any] | None:
-    """Return the attributes that belong to the resource itself."""
+    """Return `attributes` without the digest of the whole file, which a part of a file also reports."""
     return None if attributes is None else {name: value for name, value in attributes.items() if name != FILE_CONTENT}
 
 
 def recorded(entry: Entry | None, report: Report, run: str, order: int) -> Entry:
-    """Return `entry` updated by `report`; it is equal if nothing is new. A new claim gets `order`."""
+    """Return `entry` updated with `report`. The result equals `entry` if the report contains nothing new.
+
+    `order` becomes the `Claim.order` of a new claim.
+    """
     resource = report.resource
     entry = entry or Entry(key=report.key, attributes=own_attributes(resource.before))
     if entry.ownership is Ownership.OWNED and entry.attributes is None and resource.before is not None:
-        entry = replace(entry, ownership=Ownership.OBSERVED, kept="")  # ours was gone: pyplay did not create this one
+        # The resource that pyplay created had disappeared, so someone else created the present one.
+        entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
     if entry.ownership is Ownership.OBSERVED and resource.changes:
-        entry = _first_changed(entry, resource, run)
+        entry = _after_first_change(entry, resource, run)
     return replace(
         entry,
-        attributes=_attributes(entry, report),
+        attributes=_updated_attributes(entry, report),
         needs=tuple(dict.fromkeys((*entry.needs, *resource.needs))),
-        claims=_claims(entry, report, run, order),
+        claims=_updated_claims(entry, report, run, order),
         tainted=report.tainted or (entry.tainted and not resource.changes),
         pending=False,
         accepted=False,
@@ -49,45 +53,52 @@ def recorded(entry: Entry | None, report: Report, run: str, order: int) -> Entry
     )
 
 
-def _first_changed(entry: Entry, resource: Resource, run: str) -> Entry:
+def _after_first_change(entry: Entry, resource: Resource, run: str) -> Entry:
     if resource.change is not Change.CREATE:
         return replace(entry, ownership=Ownership.ADOPTED, original=own_attributes(resource.before))
-    # Hosts that share a delegate may report that it exists before its creator reports.
+    # Of several hosts that share a delegate, one may report the resource as existing before its creator reports.
     if entry.attributes is None or all(claim.run == run for claim in entry.claims):
         return replace(entry, ownership=Ownership.OWNED)
-    return replace(entry, ownership=Ownership.ADOPTED, original=entry.attributes)  # it is only put back
+    # it existed earlier, and was recreated
+    return replace(entry, ownership=Ownership.ADOPTED, original=entry.attributes)
 
 
-def _attributes(entry: Entry, report: Report) -> Mapping[str, Any] | None:
+def _updated_attributes(entry: Entry, report: Report) -> Mapping[str, Any] | None:
     resource, after = report.resource, own_attributes(report.resource.after)
     if after is None or entry.attributes is None or resource.change not in (Change.NONE, Change.UPDATE):
         return after
     if after.get("type") != entry.attributes.get("type"):
         return after
     before = resource.before or {}
-    # An outside change to an attribute that this claim does not manage is still drift for the other claims.
-    ours = {name: value for name, value in after.items() if name in report.claim.watched or value != before.get(name)}
-    return {**after, **entry.attributes, **ours}
+    # Update only the attributes that this claim manages or changed. A change to any other attribute must remain visible
+    # as drift.
+    managed = {
+        name: value for name, value in after.items() if name in report.claim.watched or value != before.get(name)
+    }
+    return {**after, **entry.attributes, **managed}
 
 
-def _claims(entry: Entry, report: Report, run: str, order: int) -> tuple[Claim, ...]:
-    """Return the claims including the reported one. The claim that last determined the state comes last."""
+def _updated_claims(entry: Entry, report: Report, run: str, order: int) -> tuple[Claim, ...]:
+    """Return the entry's claims with the reported claim added or updated. The most recent claim comes last."""
     claimant = report.claim.claimant
     old = next((claim for claim in entry.claims if claim.claimant == claimant), None)
-    new = _still_protected(report.claim, old)
+    new = _keep_protection(report.claim, old)
     if old and not report.resource.changes and old == replace(new, order=old.order, run=old.run):
         return entry.claims
     others = (claim for claim in entry.claims if claim is not old)
     return (*others, replace(new, order=old.order if old else order, run=run))
 
 
-def _still_protected(claim: Claim, old: Claim | None) -> Claim:
-    """Return `claim` with the `prevent_destroy` of `old`, unless it sets the rule: leaving it out does not lift it."""
+def _keep_protection(claim: Claim, old: Claim | None) -> Claim:
+    """Return `claim` with the `prevent_destroy` of the `old` claim, unless `claim` sets that rule itself.
+
+    Deleting the rule from a task must not lift the protection. Only `prevent_destroy: false` does.
+    """
     if old is None or not old.lifecycle.get("prevent_destroy"):
         return claim
     return replace(claim, lifecycle={"prevent_destroy": True, "place": old.lifecycle.get("place"), **claim.lifecycle})
 
 
 def only_claimant(entry: Entry, claim: Claim) -> Entry:
-    """Return `entry` without the claims of other claimants."""
-    return replace(entry, claims=tuple(each for each in entry.claims if each.claimant == claim.claimant))
+    """Return `entry` with only the claim from the same task, host and loop item as `claim`."""
+    return replace(entry, claims=tuple(other for other in entry.claims if other.claimant == claim.claimant))

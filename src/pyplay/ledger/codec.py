@@ -1,4 +1,8 @@
-"""Entries, arguments and contents as the database holds them: JSON, with every secret sealed."""
+"""Convert entries, module arguments and undo data to and from the JSON that the database stores.
+
+Secret values are *sealed*: encrypted and authenticated with the user's key. A value that was sealed with a different
+key is read as `Unreadable`, and is written back unchanged.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +22,7 @@ if TYPE_CHECKING:
 dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 """Return the canonical JSON text of a value."""
 
-_CLAIM = (
+_CLAIM_FIELDS = (
     "item",
     "name",
     "order",
@@ -35,14 +39,14 @@ _CLAIM = (
     "handler",
     "receipt",
 )
-_OWNERSHIPS = {each.value: each for each in Ownership}
+_OWNERSHIPS = {item.value: item for item in Ownership}
 _IN_CLEAR = b"in clear: "
-_SENSITIVE = ("address", "item", "name", "route", "lifecycle", "along")  # these may hold a secret
-_ENTRY = ("kept", "tainted", "pending", "accepted", "secret", "run")
+_SENSITIVE_FIELDS = ("address", "item", "name", "route", "lifecycle", "along")  # these may hold a secret
+_ENTRY_FIELDS = ("kept", "tainted", "pending", "accepted", "secret", "run")
 
 
 class Sealer(Protocol):
-    """The ledger's key."""
+    """Encrypts and signs data with the ledger's key."""
 
     def digest(self, data: bytes) -> str:
         """Return the HMAC of `data`."""
@@ -53,19 +57,19 @@ class Sealer(Protocol):
         ...
 
     def unseal(self, sealed: bytes) -> bytes | None:
-        """Return what was sealed, or None if it was under another key."""
+        """Return the decrypted data, or None if it was sealed with another key."""
         ...
 
 
 class Codec:
-    """Encodes and decodes under `key`, which is not used while nothing is secret."""
+    """Encodes and decodes rows. `key` is not used until a secret value or a keyed digest is needed."""
 
     def __init__(self, key: Sealer) -> None:
         self._key = key
         self._short_key = b""
 
     def digest(self, value: Any, *, secret: bool) -> str:
-        """Return the digest of a JSON value; an HMAC if it is secret, so that guesses cannot be checked against it."""
+        """Return the digest of a JSON value. For a `secret` value it is an HMAC, so that guesses cannot be tested."""
         data = dumps(value).encode()
         return (self._key.digest(data) if secret else hashlib.sha256(data).hexdigest())[:32]
 
@@ -75,21 +79,24 @@ class Codec:
         return hashlib.blake2b(data, digest_size=10, key=self._short_key).hexdigest()
 
     def arguments(self, arguments: Mapping[str, Any], secret: Collection[str]) -> tuple[str, bytes]:
-        """Return digest and blob of a call's arguments, of which those named in `secret` are sealed."""
-        blob = dumps([self._sealed_members(arguments, secret), sorted(secret)]).encode()
+        """Return the digest and the blob for a call's arguments. The arguments named in `secret` are sealed."""
+        blob = dumps([self._seal_members(arguments, secret), sorted(secret)]).encode()
         return self.arguments_digest(arguments, secret), blob
 
     def arguments_digest(self, arguments: Mapping[str, Any], secret: Collection[str]) -> str:
-        """Return the digest that `arguments` returns, without sealing anything."""
+        """Return the same digest as `arguments`, without building the blob."""
         return self.digest([arguments, sorted(secret)], secret=bool(secret))
 
     def read_arguments(self, blob: bytes) -> tuple[dict[str, Any], list[str]]:
         """Return the arguments of a blob, and the names of the secret ones."""
         stored, secret = json.loads(blob)
-        return self._opened_members(stored, secret), secret
+        return self._unseal_members(stored, secret), secret
 
     def content(self, data: bytes, in_clear: bytes = b"") -> tuple[str, bytes]:
-        """Return digest and blob of kept `data`, which is sealed. The line `in_clear` stands in if the key is lost."""
+        """Seal the undo data `data`, and return its digest and blob.
+
+        `in_clear` is a single line that is stored unencrypted, as a fallback in case the key is lost.
+        """
         head = in_clear and _IN_CLEAR + in_clear + b"\n"
         return self._key.digest(b"content\0" + head + data)[:32], head + self._key.seal(zlib.compress(data))
 
@@ -103,11 +110,11 @@ class Codec:
 
     def entry(self, entry: Entry) -> tuple[str, dict[str, Any]]:
         """Return the name under which `entry` is stored within its scope and kind, and its body."""
-        body = {name: value for name in _ENTRY if (value := getattr(entry, name))}
+        body = {name: value for name in _ENTRY_FIELDS if (value := getattr(entry, name))}
         body["ownership"] = entry.ownership
-        body["attributes"] = self._sealed_members(entry.attributes, entry.secret)
-        body["original"] = self._sealed_members(entry.original, entry.secret)
-        body["claims"] = [self._claim(claim) for claim in entry.claims]
+        body["attributes"] = self._seal_members(entry.attributes, entry.secret)
+        body["original"] = self._seal_members(entry.original, entry.secret)
+        body["claims"] = [self._write_claim(claim) for claim in entry.claims]
         identity = entry.key.identity
         if not entry.is_hidden:
             return identity, {**body, "needs": entry.needs}
@@ -115,16 +122,16 @@ class Codec:
             return entry.alias, {**body, "identity": identity.removeprefix(entry.alias)}
         start = "" if IDENTITY in entry.secret else identity.partition("#")[0] + "#"
         alias = f"{start}(secret-{self.digest(identity, secret=True)[:16]})"
-        return alias, {**body, "identity": self._sealed([identity, entry.needs])}
+        return alias, {**body, "identity": self._seal([identity, entry.needs])}
 
-    def _claim(self, claim: Claim) -> dict[str, Any]:
-        body = {name: value for name in _CLAIM if (value := getattr(claim, name))}
+    def _write_claim(self, claim: Claim) -> dict[str, Any]:
+        body = {name: value for name in _CLAIM_FIELDS if (value := getattr(claim, name))}
         body |= {"stack": claim.stack, "host": claim.host, "address": claim.address, "present": claim.present}
         if ON_DESTROY in claim.lifecycle:
-            body["lifecycle"] = self._sealed_members(claim.lifecycle, (ON_DESTROY,))
+            body["lifecycle"] = self._seal_members(claim.lifecycle, (ON_DESTROY,))
         if claim.secret:
-            sensitive = {name: body.pop(name) for name in _SENSITIVE if name in body}
-            body["secret"] = claim.unreadable or self._sealed(sensitive)
+            sensitive = {name: body.pop(name) for name in _SENSITIVE_FIELDS if name in body}
+            body["secret"] = claim.unreadable or self._seal(sensitive)
         return body
 
     def _read_claim(self, body: dict[str, Any]) -> Claim:
@@ -132,27 +139,27 @@ class Codec:
         fields: dict[str, Any] = dict(zip(map(sys.intern, body), body.values(), strict=True))
         fields["watched"] = tuple(body.get("watched", ()))
         if "secret" in body:
-            opened = self._opened(body["secret"])
-            lost = {"address": "(secret)", "unreadable": body["secret"]}
-            fields |= {**(lost if isinstance(opened, Unreadable) else opened), "secret": True}
+            unsealed = self._unseal(body["secret"])
+            placeholders = {"address": "(secret)", "unreadable": body["secret"]}
+            fields |= {**(placeholders if isinstance(unsealed, Unreadable) else unsealed), "secret": True}
         if "lifecycle" in fields:
-            fields["lifecycle"] = self._opened_members(fields["lifecycle"], (ON_DESTROY,))
+            fields["lifecycle"] = self._unseal_members(fields["lifecycle"], (ON_DESTROY,))
         if "along" in fields:
-            fields["along"] = tuple(ResourceId(*each) for each in fields["along"])
+            fields["along"] = tuple(ResourceId(*item) for item in fields["along"])
         return Claim(**fields)
 
     def read_entry(self, key: Key, body: Mapping[str, Any], version: int = 0) -> Entry:
         """Return the entry that is stored under `key`."""
         secret, needs, alias = tuple(body.get("secret", ())), body.get("needs", ()), ""
         if "identity" in body:
-            alias, opened = key.identity, self._opened(body["identity"])
-            identity, needs = (alias + opened.sealed, ()) if isinstance(opened, Unreadable) else opened
+            alias, unsealed = key.identity, self._unseal(body["identity"])
+            identity, needs = (alias + unsealed.sealed, ()) if isinstance(unsealed, Unreadable) else unsealed
             key = key._replace(identity=identity)
         return Entry(
             key=key,
             ownership=_OWNERSHIPS[body["ownership"]],
-            attributes=self._opened_members(body["attributes"], secret),
-            original=self._opened_members(body["original"], secret),
+            attributes=self._unseal_members(body["attributes"], secret),
+            original=self._unseal_members(body["original"], secret),
             kept=body.get("kept", ""),
             needs=tuple(map(ResourceId._make, needs)),
             claims=tuple(map(self._read_claim, body["claims"])),
@@ -173,7 +180,7 @@ class Codec:
             "change": record.change,
             "entry": entry,
             "previous": record.previous and self.entry(record.previous)[1],
-            "before": self._sealed_members(record.before, record.entry.secret),
+            "before": self._seal_members(record.before, record.entry.secret),
             "kept": record.kept,
         }
 
@@ -185,25 +192,25 @@ class Codec:
             change=Change(body["change"]),
             entry=entry,
             previous=body["previous"] and self.read_entry(key, body["previous"]),
-            before=self._opened_members(body["before"], entry.secret),
+            before=self._unseal_members(body["before"], entry.secret),
             kept=body["kept"],
         )
 
-    def _sealed_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
+    def _seal_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
         if values is None or not secret:
             return values
-        return {name: self._sealed(value) if name in secret else value for name, value in values.items()}
+        return {name: self._seal(value) if name in secret else value for name, value in values.items()}
 
-    def _opened_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
+    def _unseal_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
         if values is None or not secret:
             return values
-        return {name: self._opened(value) if name in secret else value for name, value in values.items()}
+        return {name: self._unseal(value) if name in secret else value for name, value in values.items()}
 
-    def _sealed(self, value: Any) -> str:
+    def _seal(self, value: Any) -> str:
         if isinstance(value, Unreadable):
             return value.sealed
         return base64.b64encode(self._key.seal(dumps(value).encode())).decode()
 
-    def _opened(self, sealed: str) -> Any:
+    def _unseal(self, sealed: str) -> Any:
         data = self._key.unseal(base64.b64decode(sealed))
         return Unreadable(sealed) if data is None else json.loads(data)

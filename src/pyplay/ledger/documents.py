@@ -1,4 +1,7 @@
-"""The kinds of documents that pyplay stores, and retrying a write after a conflict."""
+"""The kinds of document in the ledger, and `update`, which retries a write after a conflict.
+
+A document is a small piece of JSON, identified by a kind and a name.
+"""
 
 from __future__ import annotations
 
@@ -17,25 +20,31 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Batch, Ledger
 
 RUN = "run"
-"""By run: `stack`, `operation`, `who`, `began`; once it has ended, `ended` and how much it has `seen` and `changed`."""
+"""One document per run, with `stack`, `operation`, `who` and `began`.
+
+When the run ends, it also gets `ended` and the counts `seen` and `changed`.
+"""
 
 MACHINE = "machine"
-"""By scope: its `id` and `host_key`, and the `words` that reach it (connection variables, never a password)."""
+"""One document per scope, with the machine's `id` and `host_key`.
+
+Its `words` are the connection variables that reach the machine. They never include a password.
+"""
 
 VOID = "void"
-"""By scope and machine id: the entries of a machine that was replaced by another with the same name."""
+"""One document per scope and machine id, with the entries of a machine whose name now refers to another."""
 
 INTENT = "intent"
-"""By scope: the changes that an apply was about to make and has not confirmed."""
+"""One document per scope, with the changes that an apply was about to make and has not yet confirmed."""
 
 PROJECTS = "projects"
-"""By stack: the names of the projects that use it. See `pyplay.ledger.projects`."""
+"""One document per stack, with the names of the projects that use it. See `pyplay.ledger.projects`."""
 
 _ATTEMPTS = 20
 
 
 def new_run(stack: str, operation: str) -> Document:
-    """Return the document of a run that begins now. Names of runs sort by time."""
+    """Return the document for a run that begins now. The names of runs sort by their start time."""
     seconds, fraction = divmod(time.time(), 1)
     moment = time.strftime("%Y%m%d-%H%M%S", time.gmtime(seconds))
     name = f"{moment}-{int(fraction * 0x1000):03x}{os.urandom(2).hex()}"
@@ -43,7 +52,7 @@ def new_run(stack: str, operation: str) -> Document:
 
 
 def update(ledger: Ledger, read_and_change: Callable[[], Batch]) -> None:
-    """Write the batch that `read_and_change` makes; it is called again after a conflict. Raises LedgerError."""
+    """Write the batch that `read_and_change` returns. After a conflict, call it again. Raises LedgerError."""
     for attempt in range(_ATTEMPTS):
         with suppress(ConflictError):
             ledger.write(read_and_change())

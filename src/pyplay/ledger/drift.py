@@ -1,4 +1,4 @@
-"""Compare a host's state with the applied state."""
+"""Detect drift: differences between a resource's actual state and the state that the ledger recorded."""
 
 from __future__ import annotations
 
@@ -25,30 +25,34 @@ ON_REQUEST = {
 
 
 def watched(resource: Resource, module: str, args: Mapping[str, Any], *, edits: bool) -> tuple[str, ...]:
-    """Return the attributes of `resource` that a call manages. A call that `edits` a file manages only its part."""
+    """Return the attributes of `resource` that a call of `module` manages. Only these can drift.
+
+    `edits` means that the call changes only part of a file, and so does not manage the file's content as a whole.
+    """
     if resource.implied or resource.after is None:
         return ()
     kind = resource.id.kind
-    unasked = {FILE_CONTENT, *(name for name in ON_REQUEST.get(kind, ()) if args.get(name) is None)}
-    keeps = module == "copy" and str(args.get("force")).lower() in ("false", "no")
-    if kind == "path" and (edits or keeps or module == "file"):
-        unasked.add("content")
+    unmanaged = {FILE_CONTENT, *(name for name in ON_REQUEST.get(kind, ()) if args.get(name) is None)}
+    keeps_content = module == "copy" and str(args.get("force")).lower() in ("false", "no")
+    if kind == "path" and (edits or keeps_content or module == "file"):
+        unmanaged.add("content")
     if kind == "part" and resource.id.identity.partition("#")[2].startswith("edit:"):
-        unasked.add("content")  # the whole file's digest: only a probe shows whether the edit is still there
+        # This is the digest of the whole file. Only running the module can show whether the edit is still in place.
+        unmanaged.add("content")
     names = {*resource.after, *resource.unknown}
     if "version" in names and not _is_pinned(args):
-        unasked.add("version")
+        unmanaged.add("version")
     if args.get("update_password") == "on_create":
-        unasked.add("password")
-    return tuple(sorted(names - unasked))
+        unmanaged.add("password")
+    return tuple(sorted(names - unmanaged))
 
 
 def _is_pinned(args: Mapping[str, Any]) -> bool:
-    return args.get("state") == "latest" or "version" in args or any("=" in str(each) for each in args.values())
+    return args.get("state") == "latest" or "version" in args or any("=" in str(value) for value in args.values())
 
 
 def drifted(entry: Entry, actual: Mapping[str, Any] | None) -> list[str]:
-    """Return the attributes that claims ask for and whose `actual` values are not the applied ones."""
+    """Return the managed attributes whose `actual` values differ from those that were applied."""
     if entry.attributes is None or actual is None:
         return [] if entry.attributes is actual else [EXISTS]
     applied = {name: value for name, value in entry.attributes.items() if not isinstance(value, Unreadable)}
@@ -57,13 +61,17 @@ def drifted(entry: Entry, actual: Mapping[str, Any] | None) -> list[str]:
 
 
 def cause_of(entry: Entry | None, resource: Resource, *, same_arguments: bool) -> str:
-    """Return why a plan changes `resource`: `drift`, `wanted` or `both`; empty if the ledger cannot tell."""
+    """Return why a plan changes `resource`, or "" if the ledger has too little information.
+
+    The cause is `drift` if the host has changed, `wanted` if the playbook has changed, or `both`. `same_arguments` says
+    whether the call's arguments are the ones that were last applied.
+    """
     if entry is None or not entry.is_readable:
         return "wanted" if entry is None and resource.before is not None else ""
     before, after = resource.before or {}, resource.after or {}
     changing = {EXISTS, *resource.unknown, *(name for name in after if before.get(name) != after[name])}
     if changing.intersection(drifted(entry, resource.before)):
         return "drift" if same_arguments else "both"
-    # With no watched attribute, a call that was satisfied when applied and now makes a change indicates drift.
+    # There are no attributes to compare. If the same arguments now cause a change, the host must have changed.
     unwatched = not any(claim.watched for claim in entry.claims) and len(entry.claims) == 1
     return "drift" if unwatched and same_arguments and not (entry.accepted or resource.moving) else "wanted"

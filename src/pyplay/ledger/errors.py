@@ -22,8 +22,8 @@ class ConflictError(LedgerError):
 class StaleError(LedgerError):
     """The ledger has changed since a plan was made."""
 
-    exit_code = 6  # as for a host that is not as planned
+    exit_code = 6  # the same as when a host no longer matches the plan
 
 
 class LockedError(LedgerError):
-    """Somebody else holds a lock."""
+    """Another process holds a lock."""

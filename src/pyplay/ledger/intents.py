@@ -1,4 +1,8 @@
-"""Intents: the changes that an apply is about to make. They outlive a crash, and the next command settles them."""
+"""Intents: a write-ahead record of the changes that an apply is about to make.
+
+If the apply crashes, its intents remain in the ledger. The next command then *settles* them: it looks at the hosts,
+records the changes that did happen, and drops the rest.
+"""
 
 from __future__ import annotations
 
@@ -22,11 +26,11 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Ledger
 
 
-_EMPTY = hashlib.sha1(usedforsecurity=False).hexdigest()
+_EMPTY_DIGEST = hashlib.sha1(usedforsecurity=False).hexdigest()
 
 
 def intent_of(ledger: Ledger, report: Report, run: str, batch: Batch) -> ChangeRecord:
-    """Return the intent for a planned change; its arguments and what it will overwrite go into `batch`."""
+    """Return the intent for a planned change. The call's arguments and undo data are added to `batch`."""
     resource = report.resource
     batch.blobs[report.claim.arguments] = report.blob
     entry = Entry(
@@ -55,53 +59,57 @@ def store(ledger: Ledger, document: Document, intents: Iterable[ChangeRecord], b
 
 
 def add(ledger: Ledger, reports: Iterable[Report], run: str) -> None:
-    """Write intents for the changes among `reports`, besides those that are open. Raises LedgerError."""
+    """Write an intent for each change among `reports`, keeping any existing intents. Raises LedgerError."""
     changing = [report for report in reports if report.resource.changes]
 
-    def extended() -> Batch:
+    def build_batch() -> Batch:
         batch = Batch(durable=True)
         for scope in {report.key.scope for report in changing}:
             document = ledger.document(INTENT, scope)
-            new = (intent_of(ledger, each, run, batch) for each in changing if each.key.scope == scope)
+            new = (intent_of(ledger, report, run, batch) for report in changing if report.key.scope == scope)
             batch.put.append(replace(document, body=[*(document.body or ()), *map(ledger.codec.change, new)]))
         return batch
 
-    update(ledger, extended)
+    update(ledger, build_batch)
 
 
 def settle(ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, Any] | None], runs: Iterable[str]) -> None:
     """Record the intents of `runs` that were carried out, as `observed` shows, and drop those that were not."""
     for run in sorted(runs):
-        update(ledger, lambda run=run: _settled(ledger, scope, observed, run))
+        update(ledger, lambda run=run: _settle_run(ledger, scope, observed, run))
 
 
-def _settled(ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, Any] | None], run: str) -> Batch:
+def _settle_run(ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, Any] | None], run: str) -> Batch:
     document, entries = ledger.document(INTENT, scope), ledger.entries(scope)
     intents = read(ledger, document)
-    ours = [each for each in intents if each.entry.run == run and each.entry.key in observed]
-    reports = list(_carried_out(ledger, ours, entries, observed))
+    run_intents = [record for record in intents if record.entry.run == run and record.entry.key in observed]
+    reports = list(_completed_changes(ledger, run_intents, entries, observed))
     batch, done = Writer(ledger, run).batch(reports), {report.key for report in reports}
-    closed = {id(each) for each in ours if each.entry.key in done or not each.entry.pending}
-    store(ledger, document, [each for each in intents if id(each) not in closed], batch)
+    closed = {id(record) for record in run_intents if record.entry.key in done or not record.entry.pending}
+    store(ledger, document, [record for record in intents if id(record) not in closed], batch)
     return batch
 
 
-def _carried_out(
+def _completed_changes(
     ledger: Ledger,
     intents: Sequence[ChangeRecord],
     entries: Mapping[Key, Entry],
     observed: Mapping[Key, Mapping[str, Any] | None],
 ) -> Iterator[Report]:
-    """Yield a report for each resource that is no longer as the run found or last recorded it."""
-    first = {key: position for position, key in enumerate(dict.fromkeys(each.entry.key for each in intents))}
-    edited = {need for each in intents if observed[each.entry.key] != each.before for need in each.entry.needs}
-    for key, group in groupby(sorted(intents, key=lambda each: first[each.entry.key]), lambda each: each.entry.key):
+    """Yield a report for each resource that has changed since the run last saw it, in line with an intent."""
+    first = {key: position for position, key in enumerate(dict.fromkeys(record.entry.key for record in intents))}
+    edited = {need for record in intents if observed[record.entry.key] != record.before for need in record.entry.needs}
+    for key, group in groupby(
+        sorted(intents, key=lambda record: first[record.entry.key]), lambda record: record.entry.key
+    ):
         planned, entry, after = list(group), entries.get(key), observed[key]
         intent = planned[0]
         if entry is not None and entry.run > intent.entry.run:
             continue
         before = entry.attributes if entry is not None and entry.run == intent.entry.run else intent.before
-        matching = [each for each in planned if _fits(each.entry.attributes, after, edited=key.id in edited)]
+        matching = [
+            record for record in planned if _matches_intent(record.entry.attributes, after, edited=key.id in edited)
+        ]
         if matching and _differs(before, after):
             change = Change.CREATE if before is None else Change.REMOVE if after is None else Change.UPDATE
             resource = Resource(
@@ -110,20 +118,25 @@ def _carried_out(
                 before=before,
                 after=after,
                 needs=intent.entry.needs,
-                secret=tuple({name for each in planned for name in each.entry.secret}),
-                kept=_kept(ledger, intent, matching, after),
+                secret=tuple({name for record in planned for name in record.entry.secret}),
+                kept=_undo_data(ledger, intent, matching, after),
             )
-            tainted = any(each.entry.tainted for each in planned)
+            tainted = any(record.entry.tainted for record in planned)
             yield Report(key=key, claim=matching[0].entry.claims[0], resource=resource, tainted=tainted)
 
 
-def _kept(
+def _undo_data(
     ledger: Ledger, first: ChangeRecord, matching: Sequence[ChangeRecord], after: Mapping[str, Any] | None
 ) -> dict[str, Any]:
-    """Return the undo data of a recovered change. The content of a file that was only touched is not ours."""
+    """Return the undo data of a recovered change.
+
+    If `file` only touched a new file, pyplay wrote it empty. Any content in it came from somewhere else.
+    """
     kept = json.loads(ledger.content(first.kept) or "{}")
-    touched = all(short_name(each.entry.claims[0].module) == "file" for each in matching)
-    return {"written": _EMPTY, **kept} if touched and first.before is None and "content" in (after or ()) else kept
+    touched = all(short_name(record.entry.claims[0].module) == "file" for record in matching)
+    return (
+        {"written": _EMPTY_DIGEST, **kept} if touched and first.before is None and "content" in (after or ()) else kept
+    )
 
 
 def _differs(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> bool:
@@ -132,8 +145,12 @@ def _differs(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) 
     return any(after.get(name, value) != value for name, value in before.items())
 
 
-def _fits(planned: Mapping[str, Any] | None, actual: Mapping[str, Any] | None, *, edited: bool) -> bool:
-    """Whether pyplay may have caused the `actual` state. Files are written whole; modes and owners may be half set."""
+def _matches_intent(planned: Mapping[str, Any] | None, actual: Mapping[str, Any] | None, *, edited: bool) -> bool:
+    """Whether the `planned` change may have produced the `actual` state.
+
+    Files are written atomically, so type, target and content must match. A crash may have left the mode or owner unset,
+    so those are ignored. So is the content of a file that later intents have `edited`.
+    """
     if planned is None or actual is None:
         return planned is actual
     decisive = ("type", "target") if edited else ("type", "target", "content")

@@ -1,4 +1,4 @@
-"""The key that seals the ledger's secrets. It is never in the database."""
+"""The key that encrypts the ledger's secrets. It is never stored in the database."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class LedgerKey:
         return self._key.seal(data)
 
     def unseal(self, sealed: bytes) -> bytes | None:
-        """Return what was sealed, or None if it was under another key."""
+        """Return the decrypted data, or None if it was sealed with another key."""
         try:
             return self._key.unseal(sealed)
         except BrokenSealError:

@@ -1,4 +1,8 @@
-"""Holding named locks: waiting for them, renewing them, and taking over those of a dead process."""
+"""Named locks in the ledger, which keep two commands from changing the same machine at once.
+
+A lock is a lease, which a background thread keeps renewing. The locks of a dead process on this machine are taken over
+at once. Those of other machines expire.
+"""
 
 from __future__ import annotations
 
@@ -19,13 +23,13 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Ledger
 
 WORKSPACE = "*"
-"""The lock that excludes all others of its workspace."""
+"""The name of the lock on the whole workspace. It conflicts with every other lock."""
 
 LEASE = 120.0
 """The seconds after which an unresponsive controller's locks expire."""
 
-_POLL = 0.2
-_NAMED = 3  # locks that a message names
+_POLL_SECONDS = 0.2
+_MAX_LISTED = 3  # lock names in a message
 
 
 def scope_lock(scope: str) -> str:
@@ -43,14 +47,15 @@ def who_am_i() -> str:
 
 
 def now() -> str:
-    """Return the time as the ledger writes it."""
+    """Return the current time in the ledger's format."""
     return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime())
 
 
 class Locks:
-    """The locks of one operation, renewed until its `with` block ends.
+    """The locks of one operation. They are renewed until the `with` block ends.
 
-    `take` waits up to `timeout` seconds, and reports the holder to `on_wait`. `lost` means that they were taken away.
+    `take` waits up to `timeout` seconds, and passes a message about the current holder to `on_wait`. `lost` becomes
+    true if the locks expire or another command removes them.
     """
 
     def __init__(
@@ -64,7 +69,12 @@ class Locks:
     ) -> None:
         self._ledger, self._timeout, self._on_wait, self._lease = ledger, timeout, on_wait, lease
         self.holder = Holder(
-            id=os.urandom(6).hex(), who=who_am_i(), space=_space(), pid=os.getpid(), operation=operation, since=now()
+            id=os.urandom(6).hex(),
+            who=who_am_i(),
+            space=_pid_namespace(),
+            pid=os.getpid(),
+            operation=operation,
+            since=now(),
         )
         self.lost = False
         self._held: set[str] = set()
@@ -78,16 +88,16 @@ class Locks:
         if self._held:
             self._ended.set()
             self._renewer.join()
-            with contextlib.suppress(LedgerError):  # then the lease runs out
+            with contextlib.suppress(LedgerError):  # if this fails, the locks simply expire
                 self._ledger.unlock(self.holder.id)
 
     def take(self, names: Collection[str]) -> None:
-        """Take these locks, too: all or none. Raises LockedError."""
+        """Take the locks `names` in addition to those already held, all or none. Raises LockedError."""
         wanted = set(names) - self._held
         if not wanted:
             return
         deadline, announced = time.monotonic() + self._timeout, False
-        while others := self._try(wanted):
+        while others := self._try_lock(wanted):
             if time.monotonic() >= deadline:
                 holder = others[min(others)]
                 hint = (
@@ -98,12 +108,12 @@ class Locks:
             if not announced:
                 self._on_wait(f"Waiting up to {self._timeout:g} s: {describe(others)}")
                 announced = True
-            time.sleep(_POLL)
+            time.sleep(_POLL_SECONDS)
         if not self._held:
             self._renewer.start()
         self._held |= wanted
 
-    def _try(self, names: Collection[str]) -> Mapping[str, Holder]:
+    def _try_lock(self, names: Collection[str]) -> Mapping[str, Holder]:
         others = self._ledger.lock(names, self.holder, self._lease)
         dead = [holder for holder in set(others.values()) if is_dead(holder)]
         for holder in dead:
@@ -119,19 +129,21 @@ class Locks:
 def describe(locks: Mapping[str, Holder]) -> str:
     """Describe the holder of the first of `locks`, and the other locks that it holds."""
     holder = locks[min(locks)]
-    names = sorted("the workspace" if name == WORKSPACE else name for name, each in locks.items() if each == holder)
-    listed = ", ".join(names[:_NAMED]) + (f" and {len(names) - _NAMED} more" if len(names) > _NAMED else "")
+    names = sorted("the workspace" if name == WORKSPACE else name for name, other in locks.items() if other == holder)
+    listed = ", ".join(names[:_MAX_LISTED]) + (
+        f" and {len(names) - _MAX_LISTED} more" if len(names) > _MAX_LISTED else ""
+    )
     return f"{holder.who} (process {holder.pid}) has locked {listed} for `{holder.operation}` since {holder.since}"
 
 
 def is_this_process(holder: Holder) -> bool:
     """Whether `holder` is this process."""
-    return holder.pid == os.getpid() and holder.space == _space()
+    return holder.pid == os.getpid() and holder.space == _pid_namespace()
 
 
 def is_dead(holder: Holder) -> bool:
     """Whether `holder` was a process of this machine and has ended."""
-    if holder.space != _space():
+    if holder.space != _pid_namespace():
         return False
     try:
         os.kill(holder.pid, 0)
@@ -140,8 +152,8 @@ def is_dead(holder: Holder) -> bool:
     return False
 
 
-def _space() -> str:
-    """Return an identifier of this pid namespace: containers may share a host name but not their pids."""
+def _pid_namespace() -> str:
+    """Return an id for this pid namespace. The host name is not enough, since containers may share it."""
     try:
         return f"{Path('/proc/sys/kernel/random/boot_id').read_text().strip()} {Path('/proc/self/ns/pid').readlink()}"
     except OSError:

@@ -1,4 +1,8 @@
-"""Track which machine a name refers to, and set its entries aside when it is replaced."""
+"""Track which machine each host name refers to.
+
+A machine is recognized by its machine id and its SSH host key. When a name starts to refer to another machine, for
+example after a rebuild, the ledger's entries for that name no longer apply and are set aside.
+"""
 
 from __future__ import annotations
 
@@ -16,23 +20,26 @@ if TYPE_CHECKING:
 
     Machine = Mapping[str, Any]  # the body of a `documents.MACHINE`
 
-_NAMED = 3
+_MAX_LISTED = 3
 
 
-def is_another(known: Machine | None, met: Machine | None) -> bool:
-    """Whether the machine that was `met` is not the `known` one. Host keys decide only where an id is missing."""
-    if not known or not met:
+def is_another(known: Machine | None, seen: Machine | None) -> bool:
+    """Whether the machine that was just `seen` differs from the `known` one.
+
+    Machine ids are compared if both are available, and host keys otherwise.
+    """
+    if not known or not seen:
         return False
-    return next((known[name] != met[name] for name in ("id", "host_key") if known.get(name) and met.get(name)), False)
+    return next((known[name] != seen[name] for name in ("id", "host_key") if known.get(name) and seen.get(name)), False)
 
 
-def is_unproven(known: Machine | None, marks: Machine) -> bool:
-    """Whether a machine's `marks` differ from the `known` ones, or are withheld."""
-    return is_another(known, {name: marks.get(name) or "withheld" for name in ("id", "host_key")})
+def is_unproven(known: Machine | None, identifiers: Machine) -> bool:
+    """Whether a machine's `identifiers` differ from the `known` ones. A missing identifier counts as different."""
+    return is_another(known, {name: identifiers.get(name) or "withheld" for name in ("id", "host_key")})
 
 
 def aliases(machines: Mapping[str, Machine]) -> set[frozenset[str]]:
-    """Return the groups of names that may be one machine: they share its id, and its host key or its address."""
+    """Return the groups of names that may be the same machine: same id, and same host key or address."""
     by_address: defaultdict[object, list[str]] = defaultdict(list)
     for name, machine in machines.items():
         words = machine.get("words", {})
@@ -43,54 +50,55 @@ def aliases(machines: Mapping[str, Machine]) -> set[frozenset[str]]:
 def recorded(ledger: Ledger, machines: Mapping[str, Machine]) -> Batch:
     """Return a batch that records these machines. A replaced machine's entries are set aside until it returns."""
     batch = Batch()
-    for scope, met in machines.items():
+    for scope, seen in machines.items():
         document = ledger.document(MACHINE, scope)
-        if is_another(document.body, met):
-            _exchange(ledger, scope, document.body, met, batch)
-        body: dict[str, Any] = {**(document.body or {}), **met}
+        if is_another(document.body, seen):
+            _swap_entries(ledger, scope, document.body, seen, batch)
+        body: dict[str, Any] = {**(document.body or {}), **seen}
         if body != document.body:
             batch.put.append(replace(document, body=body))
     return batch
 
 
-def _exchange(ledger: Ledger, scope: str, known: Machine, met: Machine, batch: Batch) -> None:
-    old, new = (ledger.document(VOID, f"{scope} {each.get('id') or each.get('host_key')}") for each in (known, met))
+def _swap_entries(ledger: Ledger, scope: str, known: Machine, seen: Machine, batch: Batch) -> None:
+    old, new = (ledger.document(VOID, f"{scope} {item.get('id') or item.get('host_key')}") for item in (known, seen))
     entries = ledger.entries(scope).values()
     batch.remove.extend([*entries, new, ledger.document(INTENT, scope)])
     if entries:
-        batch.put.append(replace(old, body=[(each.key.kind, *ledger.codec.entry(each)) for each in entries]))
+        batch.put.append(replace(old, body=[(item.key.kind, *ledger.codec.entry(item)) for item in entries]))
     batch.put.extend([ledger.codec.read_entry(Key(scope, kind, name), body) for kind, name, body in new.body or ()])
 
 
 def review(
-    known: Mapping[str, Machine], met: Mapping[str, Machine], inventory: Collection[str]
+    known: Mapping[str, Machine], seen: Mapping[str, Machine], inventory: Collection[str]
 ) -> Iterator[tuple[Sequence[str], Diagnostic]]:
-    """Yield a warning for each unexpected machine in `met`, with the scopes that must therefore not be pruned."""
-    replaced = [name for name in met if is_another(known.get(name), met[name])]
+    """Yield a warning for each machine in `seen` that was replaced, renamed, or listed under several names.
+
+    Each warning comes with the scopes in which nothing may be pruned because of it.
+    """
+    replaced = [name for name in seen if is_another(known.get(name), seen[name])]
     if replaced:
         message = (
-            f"{_listed(replaced)}: this name now belongs to another machine, so its ledger entries no longer apply"
+            f"{_join_names(replaced)}: this name now belongs to another machine, so its ledger entries no longer apply"
         )
         yield replaced, _warning("machine-replaced", message, "use a separate --workspace for each set of machines")
-    rekeyed = [name for name in met.keys() - replaced if is_another({**known.get(name, {}), "id": ""}, met[name])]
+    rekeyed = [name for name in seen.keys() - replaced if is_another({**known.get(name, {}), "id": ""}, seen[name])]
     if rekeyed:
         message = (
-            f"{_listed(rekeyed)}: the machine id is the same, but the host key is new; nothing is pruned this time"
+            f"{_join_names(rekeyed)}: the machine id is the same, but the host key is new; nothing is pruned this time"
         )
         yield rekeyed, _warning("machine-rekeyed", message, "if it was rebuilt, run: pyplay ledger forget 'HOST:*'")
-    for names in _names_by_machine({**known, **met}):
-        former = [name for name in names if name not in inventory and name not in met]
-        current = [name for name in names if name in met]
+    for names in _names_by_machine({**known, **seen}):
+        former = [name for name in names if name not in inventory and name not in seen]
+        current = [name for name in names if name in seen]
         if former and current:
             hint = f"add `moved: [{{from: 'host:{former[0]}', to: 'host:{current[0]}'}}]` to a play"
             hint += ", but only if you renamed it: a host can fake this to obtain the other host's saved file contents"
-            message = (
-                f"{current[0]} appears to be the machine that the ledger knows as {_listed(former)}; was it renamed?"
-            )
+            message = f"{current[0]} appears to be the machine that the ledger knows as {_join_names(former)}; was it renamed?"
             yield former, _warning("machine-renamed", message, hint)
         elif current:
             message = (
-                f"{_listed(names)} are the same machine, but the ledger tracks their resources and locks separately"
+                f"{_join_names(names)} are the same machine, but the ledger tracks their resources and locks separately"
             )
             yield (), _warning("machine-twice", message, "manage it under one name, or give clones their own host keys")
 
@@ -99,11 +107,13 @@ def _names_by_machine(machines: Mapping[str, Machine]) -> Iterator[list[str]]:
     names: defaultdict[tuple[Any, Any], list[str]] = defaultdict(list)
     for name, machine in machines.items():
         names[machine.get("id"), machine.get("host_key")].append(name)
-    return (each for marks, each in names.items() if any(marks) and len(each) > 1)
+    return (group for identifiers, group in names.items() if any(identifiers) and len(group) > 1)
 
 
-def _listed(names: Sequence[str]) -> str:
-    return ", ".join(sorted(names)[:_NAMED]) + (f" and {len(names) - _NAMED} more" if len(names) > _NAMED else "")
+def _join_names(names: Sequence[str]) -> str:
+    return ", ".join(sorted(names)[:_MAX_LISTED]) + (
+        f" and {len(names) - _MAX_LISTED} more" if len(names) > _MAX_LISTED else ""
+    )
 
 
 def _warning(code: str, message: str, hint: str) -> Diagnostic:

@@ -1,4 +1,12 @@
-"""What the ledger holds. Values are unencrypted here; `codec` seals the secret ones on their way to the database."""
+"""The data in the ledger.
+
+- An *entry* describes one resource, such as a file or a package.
+- A *claim* says that a task manages that resource. An entry can have several claims.
+- A *scope* is where the resource is: a machine, or an endpoint such as a database server.
+- A *stack* is the set of claims of one playbook.
+
+Values are unencrypted here. `codec.py` *seals* (encrypts) the secret ones before they are stored.
+"""
 
 from __future__ import annotations
 
@@ -18,18 +26,18 @@ IDENTITY = "(identity)"
 """The marker in `Entry.secret` for a resource whose name is secret."""
 
 SELECTOR = "(selector)"
-"""The marker for a name in which only the part after `#`, the digest of a line, is secret."""
+"""The marker in `Entry.secret` for a name of which only the part after `#` (a line's digest) is secret."""
 
 
 ENVIRONMENT = "_environment"
-"""The recorded argument that holds the task's `environment`: it may tell a third-party module which server to use."""
+"""The pseudo-argument that records the task's `environment`, which may tell a module which server to use."""
 
 ON_DESTROY = "on_destroy"
-"""The key of `Claim.lifecycle` that holds the rendered actions around its removal. They are always sealed."""
+"""The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions. Always sealed."""
 
 
 class Key(NamedTuple):
-    """A resource. Its scope is the machine on which calls run, or an endpoint."""
+    """Identifies a resource. `scope` is the machine on which its module calls run, or else an endpoint."""
 
     scope: str
     kind: str
@@ -48,8 +56,8 @@ class Ownership(StrEnum):
     """What pyplay has done to a resource."""
 
     OWNED = "owned"  # pyplay created it
-    ADOPTED = "adopted"  # it was there, and pyplay changed it
-    OBSERVED = "observed"  # it was asked for, and never changed
+    ADOPTED = "adopted"  # it already existed, and pyplay changed it
+    OBSERVED = "observed"  # a task manages it, but has never had to change it
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,27 +69,32 @@ class Unreadable:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Claim:
-    """One task's claim on a resource.
+    """The record that one task manages a resource.
 
     Attributes:
-        stack: The stack of the task.
+        stack: The stack that the task belongs to.
         host: The inventory host that the task ran for.
-        address: The task's address; `item` is the key that its loop item adds, and `name` its name.
-        order: Grows with the time at which claims were first recorded.
-        action: The task's module. `module` is the one that the host ran: `copy` for `template`.
-        arguments: The digest under which `Ledger.arguments` finds what `module` was sent.
-        present: Whether it wants the resource to exist.
+        address: The task's address, which is a name that stays the same between runs.
+        item: The `[key]` suffix of the loop item, if any.
+        name: The task's name.
+        order: A number that sorts claims by the time at which they were first recorded.
+        action: The module that the task names.
+        module: The module that the host ran. For example, a `template` task runs `copy`.
+        arguments: The digest under which `Ledger.arguments` finds the arguments of `module`.
+        present: Whether the task requires the resource to exist.
         machine: Where the call ran: `host`, a delegate, or `localhost`.
-        route: The user that it ran as, as variables: `ansible_become`, `ansible_become_user` … Never a password.
+        route: The variables that determine the user that the call ran as, such as `ansible_become_user`. They never
+            include a password.
         lifecycle: The task's lifecycle rules.
-        run: The run that last altered the claim.
-        watched: The attributes that it asks for; a change of any other is not drift.
-        implied: Whether the resource only came along with another. Later runs do not report it again.
+        run: The run that last changed the claim.
+        watched: The attributes that the task manages. A change to any other attribute is not drift.
+        implied: Whether the task affected the resource without naming it, like a package's dependency. Later runs
+            do not report such a resource again.
         handler: Whether the task is a handler.
-        along: The resources that it came along with.
-        secret: Whether its address, name, route or rules hold a secret, and are sealed.
-        receipt: The digest of its call; see `receipts`.
-        unreadable: Those fields as they are stored, if they were sealed under another key.
+        along: For an implied resource, the named resources that brought it with them.
+        secret: Whether the address, name, route or rules contain a secret. If so, they are stored sealed.
+        unreadable: The sealed form of those fields, if they could not be decrypted.
+        receipt: A digest of the module call; see `receipts.py`.
     """
 
     stack: str
@@ -108,7 +121,7 @@ class Claim:
 
     @property
     def shown(self) -> str:
-        """The address with the loop's item, as it may be shown."""
+        """The address and loop item for display, or a placeholder if they are secret."""
         return "(secret)" if self.secret else self.address + self.item
 
     @property
@@ -119,23 +132,23 @@ class Claim:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Entry:
-    """One resource with all its claims.
+    """One resource, with all its claims.
 
     Attributes:
-        key: Which resource it is.
-        ownership: What pyplay has done to it.
-        attributes: Its state after its last claim, None if it did not exist then.
-        original: Its state before pyplay first changed it, None if it did not exist or was never changed.
-        kept: The digest under which `Ledger.content` finds its original content, if that was kept.
-        needs: The resources that it depends on, in the same scope.
-        claims: The tasks that manage it.
-        tainted: Whether a change to it failed or was interrupted.
-        pending: Whether a job in the background may still be changing it.
-        accepted: Whether `attributes` are drift that was accepted, so that its claims may not hold.
-        secret: The attributes that are sealed and must not be shown; also `IDENTITY` or `SELECTOR`.
+        key: Identifies the resource.
+        ownership: Whether pyplay created the resource, changed it, or only observed it.
+        attributes: The state after the last task that managed it. None if the resource did not exist then.
+        original: The state before pyplay first changed it. None if it did not exist, or was never changed.
+        kept: The digest under which `Ledger.content` finds the undo data, such as a file's original content.
+        needs: The resources in the same scope that this one depends on.
+        claims: The tasks that manage the resource.
+        tainted: Whether a change to the resource failed or was interrupted.
+        pending: Whether a background (`async`) job may still be changing the resource.
+        accepted: Whether the user accepted drift into `attributes`, which may therefore contradict the claims.
+        secret: The attributes that are sealed and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.
         run: The run that last changed the resource.
-        version: The version that was read, 0 for a new entry. Each write adds one.
-        alias: The name under which an entry with a secret identity was stored.
+        version: The version that was read, or 0 for a new entry. Each write adds one.
+        alias: If the identity is secret, the placeholder name under which the entry is stored.
     """
 
     key: Key
@@ -155,22 +168,22 @@ class Entry:
 
     @property
     def shown(self) -> Key:
-        """The key as it may be shown."""
+        """The key for display, with a secret identity replaced by its alias."""
         return self.key._replace(identity=self.alias or "(secret)") if self.is_hidden else self.key
 
     @property
     def is_hidden(self) -> bool:
-        """Whether its identity is sealed."""
+        """Whether the resource's identity is secret."""
         return IDENTITY in self.secret or SELECTOR in self.secret
 
     @property
     def is_named(self) -> bool:
-        """Whether its identity is known; it is not if that is sealed under another key."""
+        """Whether the resource's identity is known. It is unknown if it was sealed with another key."""
         return not (self.alias and self.key.identity.startswith(self.alias))
 
     @property
     def is_readable(self) -> bool:
-        """Whether its identity and all its attributes are known; they are not if their key was lost."""
+        """Whether the identity and all attributes are known, which means that none failed to decrypt."""
         lost = any(isinstance(value, Unreadable) for value in (self.attributes or {}).values())
         return self.is_named and not lost
 
@@ -181,10 +194,10 @@ class ChangeRecord:
 
     Attributes:
         change: What happened.
-        entry: The entry after it, with only the claim that made it.
-        previous: The entry before it, with only that claimant's claim; None if there was no entry.
-        before: The attributes that were found on the host, None if the resource did not exist.
-        kept: The digest under which `Ledger.content` finds the content before it, if that was kept.
+        entry: The entry after the change, with only the claim of the task that made it.
+        previous: The entry before the change, with only that task's claim. None if there was no entry.
+        before: The attributes that were found on the host. None if the resource did not exist.
+        kept: The digest under which `Ledger.content` finds the undo data of this change, if any.
     """
 
     change: Change
@@ -206,9 +219,10 @@ class Document:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Holder:
-    """Who holds a lock: `user@machine`, which process, what it does, and since when (UTC).
+    """The process that holds a lock.
 
-    `space` identifies the namespace of `pid`.
+    `who` is `user@machine`, and `space` identifies the namespace of `pid`. `operation` is the command that it runs, and
+    `since` is when that began (UTC).
     """
 
     id: str

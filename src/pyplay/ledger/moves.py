@@ -1,4 +1,7 @@
-"""Pure functions that rename hosts, stacks, addresses and keys in entries."""
+"""Moves: renaming a host, stack, task address or resource in the ledger.
+
+Users request moves with a play's `moved` keyword or with `pyplay ledger mv`. Everything here is a pure function.
+"""
 
 from __future__ import annotations
 
@@ -15,11 +18,11 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Origin
 
-_FORMS = "write host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY, with the same prefix on both sides"
+_SYNTAX_HINT = "write host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY, with the same prefix on both sides"
 
 
 class Move(NamedTuple):
-    """A `host`, `stack`, `address` or `key` that has a new name."""
+    """A rename from `old` to `new`. `sort` is what is renamed: "host", "stack", "address" or "key"."""
 
     sort: str
     old: str
@@ -27,11 +30,11 @@ class Move(NamedTuple):
 
 
 def move_of(old: Any, new: Any, origin: Origin | None = None) -> Move:
-    """Return the move between two names as users write them. Raises PlaybookError."""
-    (sort, _, source), (other, _, target) = (str.__str__(str(each)).partition(":") for each in (old, new))
-    whole = all(name and "{{" not in name[:2] and (sort != "key" or ":" in name) for name in (source, target))
-    if sort != other or sort not in ("host", "stack", "address", "key") or not whole:
-        raise PlaybookError.of("bad-move", f"cannot move '{old}' to '{new}'", origin, help=_FORMS)
+    """Parse a move from two names such as `host:web1` and `host:web2`. Raises PlaybookError."""
+    (sort, _, source), (other, _, target) = (str.__str__(str(item)).partition(":") for item in (old, new))
+    is_complete = all(name and "{{" not in name[:2] and (sort != "key" or ":" in name) for name in (source, target))
+    if sort != other or sort not in ("host", "stack", "address", "key") or not is_complete:
+        raise PlaybookError.of("bad-move", f"cannot move '{old}' to '{new}'", origin, help=_SYNTAX_HINT)
     move = Move(sort, source, target)
     if source == target or renamed(target, sort, [move]) != target:
         raise PlaybookError.of("bad-move", f"cannot move '{old}' into itself", origin, help="move its contents instead")
@@ -40,14 +43,14 @@ def move_of(old: Any, new: Any, origin: Origin | None = None) -> Move:
 
 def moves_of(written: Any, origin: Origin | None) -> list[Move]:
     """Return the moves of a play's `moved`. Raises PlaybookError."""
-    if not is_list(written) or not all(is_map(each) and set(each) == {"from", "to"} for each in written):
+    if not is_list(written) or not all(is_map(item) and set(item) == {"from", "to"} for item in written):
         hint = "write `moved: [{from: 'host:old', to: 'host:new'}]`"
         raise PlaybookError.of("bad-move", "`moved` takes a list of mappings with `from` and `to`", origin, help=hint)
-    return [move_of(each["from"], each["to"], getattr(each["from"], "origin", origin)) for each in written]
+    return [move_of(item["from"], item["to"], getattr(item["from"], "origin", origin)) for item in written]
 
 
 def check_order(moves: Sequence[Move], origin: Origin | None) -> None:
-    """Raise PlaybookError unless `moves` are idempotent."""
+    """Raise PlaybookError if applying `moves` a second time would rename something again."""
     for position, move in enumerate(moves):
         if renamed(move.new, move.sort, moves[:position]) != move.new:
             message = f"'{move.sort}:{move.new}' is moved away, and then '{move.old}' is moved to it"
@@ -56,20 +59,24 @@ def check_order(moves: Sequence[Move], origin: Origin | None) -> None:
 
 
 def renamed(name: str, sort: str, moves: Iterable[Move]) -> str:
-    """Return a name after `moves`. What is inside an address, a directory or a file moves with it."""
-    inside = {"address": (" > ",), "key": ("/", "#")}.get(sort, ())
+    """Return `name` after applying `moves`.
+
+    Names inside a moved address, directory or file move with it. For example, moving `path:/a` to `path:/b` also turns
+    `path:/a/x` into `path:/b/x`.
+    """
+    separators = {"address": (" > ",), "key": ("/", "#")}.get(sort, ())
     for move in moves:
         if move.sort == sort and name.startswith(move.old):
             rest = name.removeprefix(move.old)
-            name = move.new + rest if not rest or rest.startswith(inside) else name
+            name = move.new + rest if not rest or rest.startswith(separators) else name
     return name
 
 
 def moved(entry: Entry, moves: Sequence[Move]) -> Entry:
     """Return `entry` with the new names. Its version is unchanged."""
-    key = Key(renamed(entry.key.scope, "host", moves), *_id(entry.key.id, moves))
-    claims = _distinct(_claim(claim, moves) for claim in entry.claims)
-    return replace(entry, key=key, needs=tuple(_id(need, moves) for need in entry.needs), claims=claims)
+    key = Key(renamed(entry.key.scope, "host", moves), *_move_id(entry.key.id, moves))
+    claims = _distinct(_move_claim(claim, moves) for claim in entry.claims)
+    return replace(entry, key=key, needs=tuple(_move_id(need, moves) for need in entry.needs), claims=claims)
 
 
 def joined(older: Entry, newer: Entry) -> Entry:
@@ -85,20 +92,20 @@ def joined(older: Entry, newer: Entry) -> Entry:
     )
 
 
-def _id(resource: ResourceId, moves: Sequence[Move]) -> ResourceId:
+def _move_id(resource: ResourceId, moves: Sequence[Move]) -> ResourceId:
     if resource.kind == "part":
-        resource = ResourceId("part", _id(ResourceId("path", resource.identity), moves).identity)
+        resource = ResourceId("part", _move_id(ResourceId("path", resource.identity), moves).identity)
     return ResourceId(*renamed(":".join(resource), "key", moves).split(":", 1))
 
 
-def _claim(claim: Claim, moves: Sequence[Move]) -> Claim:
+def _move_claim(claim: Claim, moves: Sequence[Move]) -> Claim:
     return replace(
         claim,
         stack=renamed(claim.stack, "stack", moves),
         host=renamed(claim.host, "host", moves),
         machine=renamed(claim.machine, "host", moves),
         address=renamed(claim.address, "address", moves),
-        along=tuple(_id(each, moves) for each in claim.along),
+        along=tuple(_move_id(item, moves) for item in claim.along),
     )
 
 

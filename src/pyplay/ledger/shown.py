@@ -1,4 +1,4 @@
-"""Entries in their public form: JSON data without secrets."""
+"""Convert ledger entries to the JSON that `pyplay ledger` shows. Secrets are left out."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SEALED = "(sealed)"
 
 
 def attributes_of(entry: Entry, attributes: Mapping[str, Any] | None) -> dict[str, Any] | None:
-    """Return `attributes` of `entry` without the sealed ones, and without digests: short secrets could be guessed."""
+    """Return `attributes` with the secret values hidden. Digests are hidden too, since they may reveal secrets."""
     hidden = {*entry.secret, *DIGESTS}
     if attributes is None:
         return None
@@ -30,13 +30,13 @@ def summary_of(entry: Entry) -> dict[str, Any]:
     return {
         "key": str(entry.shown),
         "status": entry.ownership.value,
-        "flags": [name for name, holds in flags.items() if holds],
+        "flags": [name for name, is_set in flags.items() if is_set],
         "stacks": sorted({claim.stack for claim in entry.claims}),
     }
 
 
 def details_of(ledger: SqlLedger, entry: Entry) -> dict[str, Any]:
-    """Return all that may be shown of an entry."""
+    """Return everything about an entry that may be shown."""
     return {
         **summary_of(entry),
         "version": entry.version,
@@ -57,7 +57,9 @@ def _claim(ledger: SqlLedger, claim: Claim) -> dict[str, Any]:
         "module": claim.action,
         "wants": "implied" if claim.implied else "present" if claim.present else "absent",
         "watches": list(claim.watched),
-        "arguments": {name: SEALED if name in secret else each for name, each in arguments.items() if name[:1] != "_"},
+        "arguments": {
+            name: SEALED if name in secret else value for name, value in arguments.items() if name[:1] != "_"
+        },
         "route": SEALED if claim.secret else dict(claim.route),
         "lifecycle": SEALED
         if claim.secret

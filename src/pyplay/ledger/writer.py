@@ -1,4 +1,7 @@
-"""Write the resource reports of a run's tasks, in batches and without locks."""
+"""Record in the ledger what a run's tasks report about their resources.
+
+The controller writes the reports in batches. It needs no lock for that, because a batch is retried after a conflict.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ if TYPE_CHECKING:
 
 
 def keep(codec: Codec, kept: Mapping[str, Any], secret: Sequence[str], batch: Batch) -> str:
-    """Add a `Resource.kept` to `batch`, and return its digest; empty if nothing is kept."""
+    """Add the undo data `kept` to `batch`, and return its digest. Return "" if there is no undo data."""
     if not kept:
         return ""
     digest, batch.blobs[digest] = codec.content(dumps(kept).encode(), dumps(without_secrets(kept, secret)).encode())
@@ -29,19 +32,24 @@ def keep(codec: Codec, kept: Mapping[str, Any], secret: Sequence[str], batch: Ba
 
 
 def file_of(report: Report) -> Key | None:
-    """Return the key of the file that a reported part was changed in, None for any other report."""
+    """If `report` is about a changed part of a file, such as a line, return the file's key. Otherwise None."""
     resource = report.resource
     is_part = resource.changes and resource.writes and resource.edit
     return Key(report.key.scope, "path", resource.writes[0]) if is_part else None
 
 
 class Writer:
-    """Records the reports of `run`. With `untaints`, a resource found in its wanted state loses its taint."""
+    """Records the reports of the run `run`.
+
+    A resource is *tainted* if a change to it failed. With `untaints`, the taint from an earlier run is cleared when a
+    task finds the resource in its desired state.
+    """
 
     def __init__(self, ledger: Ledger, run: str, *, untaints: bool = False) -> None:
         self._ledger, self._run, self._untaints = ledger, run, untaints
         self._tainters: dict[Key, tuple[str, ...]] = {}  # the claimant that tainted each resource in this run
-        self._hidden: dict[str, set[Key]] = {}  # by scope: the keys that `find` cannot find
+        # by scope: the keys with a secret identity, which `Ledger.find` cannot look up
+        self._hidden: dict[str, set[Key]] = {}
         self._edits: defaultdict[Key, dict[str, str]] = defaultdict(dict)  # by file: digests before and after
         self._order = 0
 
@@ -55,8 +63,8 @@ class Writer:
         stored, batch = self._read(reports), Batch()
         entries = dict(stored)
         for report in reports:
-            entries[report.key] = self._recorded(entries.get(report.key), report, batch)
-            self._follow_file(entries, report)
+            entries[report.key] = self._apply_report(entries.get(report.key), report, batch)
+            self._update_file_content(entries, report)
             if _removes_tree(report.resource):
                 entries |= {key: replace(entries[key], attributes=None) for key in entries if _is_in(key, report.key)}
         changed: list[Entry | Document] = [entry for key, entry in entries.items() if entry != stored.get(key)]
@@ -64,13 +72,15 @@ class Writer:
         return batch
 
     def _read(self, reports: Sequence[Report]) -> dict[Key, Entry]:
-        """Return at least the entries that `reports` may alter."""
+        """Read the entries that `reports` may change. The result may include other entries, too."""
         keys = {key for report in reports for key in (report.key, file_of(report)) if key}
-        sealed = {each.key for each in reports if IDENTITY in each.resource.secret or SELECTOR in each.resource.secret}
-        whole = {key.scope for key in keys if key in sealed or key in self._hidden.get(key.scope, keys)}
+        sealed = {
+            report.key for report in reports if IDENTITY in report.resource.secret or SELECTOR in report.resource.secret
+        }
+        scopes_to_scan = {key.scope for key in keys if key in sealed or key in self._hidden.get(key.scope, keys)}
         trees = {report.key.scope for report in reports if _removes_tree(report.resource)}
-        stored = self._ledger.find([key for key in keys if key.scope not in whole])
-        for scope in whole | trees:
+        stored = self._ledger.find([key for key in keys if key.scope not in scopes_to_scan])
+        for scope in scopes_to_scan | trees:
             entries = self._ledger.entries(scope)
             self._hidden[scope] = {key for key, entry in entries.items() if entry.alias}
             stored |= {key: entry for key, entry in entries.items() if key in keys or scope in trees}
@@ -78,7 +88,7 @@ class Writer:
             self._hidden[key.scope].add(key)
         return stored
 
-    def _recorded(self, previous: Entry | None, report: Report, batch: Batch) -> Entry:
+    def _apply_report(self, previous: Entry | None, report: Report, batch: Batch) -> Entry:
         self._order = max(self._order + 1, time.time_ns() // 1000)
         entry, resource = recorded(previous, report, self._run, self._order), report.resource
         if previous is not None and previous.tainted and not report.tainted:
@@ -88,8 +98,8 @@ class Writer:
         if report.blob and entry != previous:
             batch.blobs[report.claim.arguments] = report.blob
         if resource.changes:
-            older = self._kept(entry.kept, batch)
-            # An original that is sealed under another key is kept, since that key may be restored.
+            older = self._read_undo_data(entry.kept, batch)
+            # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
             if resource.kept and not has_lost_original(older) and (older or not entry.kept):
                 entry = replace(entry, kept=keep(self._ledger.codec, merged(older, resource.kept), entry.secret, batch))
             record = ChangeRecord(
@@ -103,18 +113,21 @@ class Writer:
         return entry
 
     def _stays_tainted(self, entry: Entry, report: Report) -> bool:
-        """Whether a taint outlasts a good `report`. A later task that only adjusts the resource does not repair it."""
+        """Whether a tainted entry stays tainted after a successful `report`.
+
+        Another task that merely adjusts the resource, for example its mode, does not repair it.
+        """
         claimant, adjusts = report.claim.claimant, report.resource.change in (Change.NONE, Change.UPDATE)
         if adjusts and self._tainters.get(report.key, claimant) != claimant:
             return True
         return entry.tainted and not (self._untaints and entry.run != self._run)
 
-    def _kept(self, digest: str, batch: Batch) -> dict[str, Any]:
+    def _read_undo_data(self, digest: str, batch: Batch) -> dict[str, Any]:
         if digest in batch.blobs:
             return json.loads(self._ledger.codec.read_content(batch.blobs[digest]) or "{}")
         return json.loads((digest and self._ledger.content(digest)) or "{}")
 
-    def _follow_file(self, entries: dict[Key, Entry], report: Report) -> None:
+    def _update_file_content(self, entries: dict[Key, Entry], report: Report) -> None:
         """Update a file's recorded content from the edits of its parts, which may be reported in any order."""
         file, resource = file_of(report), report.resource
         if file is None and report.key.kind == "path" and resource.changes and report.claim.watched:
@@ -126,7 +139,7 @@ class Writer:
             return
         edits, content = dict(self._edits[entry.key]), entry.attributes.get("content")
         if resource.edit and content == resource.edit[0]:
-            edits = {old: new for old, new in edits.items() if new != content}  # those that led here are done
+            edits = {old: new for old, new in edits.items() if new != content}  # drop edits that are already applied
         while isinstance(content, str) and content in edits:
             content = edits.pop(content)
         if content != entry.attributes.get("content"):

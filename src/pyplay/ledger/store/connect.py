@@ -9,7 +9,7 @@ from pyplay.ledger.store.sqlite import Sqlite
 
 
 def connect(location: str, workspace: str, key: Sealer) -> SqlLedger:
-    """Return a workspace of the ledger at a path or a PostgreSQL URL. It is opened at its first use."""
+    """Return a workspace of the ledger at `location`, a path or PostgreSQL URL. It connects on first use."""
     scheme, is_url, _ = location.partition("://")
     if not is_url:
         return SqlLedger(Sqlite(location), workspace, Codec(key))
@@ -17,7 +17,7 @@ def connect(location: str, workspace: str, key: Sealer) -> SqlLedger:
         hint = "set `ledger_url` to a file path, or to postgresql://USER@HOST/DATABASE"
         raise LedgerError.of("ledger", f"unsupported ledger URL scheme {scheme}://", help=hint)
     try:
-        from pyplay.ledger.store.postgres import Postgres  # noqa: PLC0415  # an extra
+        from pyplay.ledger.store.postgres import Postgres  # noqa: PLC0415  # an optional dependency
     except ImportError as error:
         hint = "pip install 'pyplay[postgres]'"
         raise LedgerError.of("ledger", "a PostgreSQL ledger needs the psycopg package", help=hint) from error

@@ -16,11 +16,11 @@ if TYPE_CHECKING:
 
 
 class Database(ABC):
-    """The database at `location`. Statements mark their parameters with `?`. Every method raises LedgerError."""
+    """The database at `location`. Statements use `?` for parameters. Any method may raise LedgerError."""
 
     NOW: str  # seconds since 1970, by the database's clock
     BYTES: str  # the type of a binary column
-    CLUSTERED: str  # ends the definition of a table whose rows are stored in key order
+    CLUSTERED: str  # the suffix of CREATE TABLE that stores rows in key order
     HAS_SCHEMA: str  # returns a row if the ledger's tables exist
     ERRORS: tuple[type[Exception], ...]
 
@@ -40,7 +40,7 @@ class Database(ABC):
         return self.location
 
     def exists(self) -> bool:
-        """Whether there may be something to read. Reading creates no file."""
+        """Whether the database may exist. Queries check this first, so that reading never creates a file."""
         return True
 
     def query(self, statement: str, *parameters: Any) -> list[tuple[Any, ...]]:
@@ -48,12 +48,12 @@ class Database(ABC):
         if self._connection is None and not self.exists():
             return []
         with self._connected() as connection:
-            return connection.execute(self._marked(statement), parameters).fetchall()
+            return connection.execute(self._adapt_placeholders(statement), parameters).fetchall()
 
     def execute(self, statement: str, *parameters: Any) -> int:
         """Run a statement; return how many rows it altered."""
         with self._connected() as connection:
-            return connection.execute(self._marked(statement), parameters).rowcount
+            return connection.execute(self._adapt_placeholders(statement), parameters).rowcount
 
     def execute_many(self, statement: str, rows: Sequence[Sequence[Any]]) -> int:
         """Run a statement for each of `rows`; return how many rows were altered in all."""
@@ -61,7 +61,7 @@ class Database(ABC):
             return 0
         with self._connected() as connection:
             cursor = connection.cursor()
-            cursor.executemany(self._marked(statement), rows)
+            cursor.executemany(self._adapt_placeholders(statement), rows)
             return cursor.rowcount
 
     @contextmanager
@@ -85,7 +85,7 @@ class Database(ABC):
                 connection.close()
 
     def _before_fork(self) -> None:
-        """Close: a child that inherits an open SQLite file believes that it holds its parent's file locks."""
+        """Close the connection. A child that inherited an open SQLite file would assume that it holds the locks."""
         self._mutex.acquire()
         self.close()
 
@@ -114,7 +114,7 @@ class Database(ABC):
         if getattr(self._connection, "closed", False):
             self._connection = None
 
-    def _marked(self, statement: str) -> str:
+    def _adapt_placeholders(self, statement: str) -> str:
         return statement
 
     @abstractmethod

@@ -1,4 +1,7 @@
-"""A whole workspace as lines of JSON: a header, one line for each row, and the count. Secrets stay sealed."""
+"""Export and import a whole workspace, for `pyplay ledger pull` and `push`.
+
+A dump is in JSON Lines format: a header, one line for each row, and the number of rows. Secrets stay encrypted.
+"""
 
 # ruff: noqa: S608  # only constants are formatted into statements
 from __future__ import annotations
@@ -27,7 +30,7 @@ _TABLES = {  # rows are read for one value of the first column at a time
     "changes": ("run", "serial", "position", "body"),
     "blobs": ("digest", "data"),
 }
-_AT_ONCE = 500  # rows
+_ROWS_PER_INSERT = 500  # rows
 
 
 def pull(ledger: SqlLedger, file: IO[str]) -> None:
@@ -37,7 +40,7 @@ def pull(ledger: SqlLedger, file: IO[str]) -> None:
         file.write(dumps({"pyplay_ledger": FORMAT, "lineage": ledger.lineage(), "serial": ledger.serial()}) + "\n")
         for table, columns in _TABLES.items():
             for row in _rows(ledger, table):
-                line = {name: _written(name, value) for name, value in zip(columns, row, strict=True)}
+                line = {name: _to_json(name, value) for name, value in zip(columns, row, strict=True)}
                 file.write(dumps({"table": table, **line}) + "\n")
                 count += 1
     file.write(dumps({"rows": count}) + "\n")
@@ -49,38 +52,39 @@ def _rows(ledger: SqlLedger, table: str) -> Iterator[tuple[Any, ...]]:
         yield from sorted(query(f"SELECT {', '.join(columns)} {source} AND {columns[0]} = ?", ledger.workspace, value))
 
 
-def _written(column: str, value: Any) -> Any:
+def _to_json(column: str, value: Any) -> Any:
     return json.loads(value) if column == "body" else base64.b64encode(value).decode() if column == "data" else value
 
 
-def _stored(column: str, value: Any) -> Any:
+def _from_json(column: str, value: Any) -> Any:
     return dumps(value) if column == "body" else base64.b64decode(value) if column == "data" else value
 
 
 def push(ledger: SqlLedger, lines: Iterable[bytes | str], *, force: bool = False) -> None:
     """Atomically replace the workspace with a dump from `pull`.
 
-    Raises LedgerError for a damaged file; without `force`, also for another lineage or an older serial.
+    Raises LedgerError if the dump is damaged. Unless `force` is set, it also does so if the dump comes from another
+    ledger (its lineage differs), or if the ledger has been written to since the dump was made.
     """
     database, rows = ledger.database, map(json.loads, lines)
     try:
         header = next(rows)
         with database.transaction(durable=True):
-            _check(ledger, header, force=force)
+            _check_header(ledger, header, force=force)
             serial = max(header["serial"], ledger.serial() + 1)
             for table in (*_TABLES, "workspaces"):
                 database.execute(f"DELETE FROM pyplay_{table} WHERE workspace = ?", ledger.workspace)
             database.execute(
                 "INSERT INTO pyplay_workspaces VALUES (?, ?, ?)", ledger.workspace, header["lineage"], serial
             )
-            for table, group in groupby(_checked(ledger, rows), lambda row: row["table"]):
+            for table, group in groupby(_validate_rows(ledger, rows), lambda row: row["table"]):
                 _insert(ledger, table, group)
     except (ValueError, LookupError, TypeError, AttributeError, StopIteration) as error:
         message = "this is not the complete output of `pyplay ledger pull`; nothing was written"
         raise LedgerError.of("bad-ledger-file", message, help="pull it again") from error
 
 
-def _check(ledger: SqlLedger, header: Any, *, force: bool) -> None:
+def _check_header(ledger: SqlLedger, header: Any, *, force: bool) -> None:
     if header["pyplay_ledger"] != FORMAT:
         raise LedgerError.of(
             "bad-ledger-file", "this version of pyplay does not support the file's format", help="upgrade pyplay"
@@ -92,7 +96,7 @@ def _check(ledger: SqlLedger, header: Any, *, force: bool) -> None:
         raise LedgerError.of("ledger-older", "the ledger has changed since the file was pulled", help=hint)
 
 
-def _checked(ledger: SqlLedger, rows: Iterable[Any]) -> Iterator[Any]:
+def _validate_rows(ledger: SqlLedger, rows: Iterable[Any]) -> Iterator[Any]:
     """Yield the rows before the final count. Raises if an entry is invalid, or ValueError if rows are missing."""
     for count, row in enumerate(rows):
         if row == {"rows": count}:
@@ -106,6 +110,6 @@ def _checked(ledger: SqlLedger, rows: Iterable[Any]) -> Iterator[Any]:
 
 def _insert(ledger: SqlLedger, table: str, rows: Iterator[Any]) -> None:
     columns = _TABLES[table]
-    while some := list(islice(rows, _AT_ONCE)):
-        values = [(ledger.workspace, *(_stored(name, row[name]) for name in columns)) for row in some]
+    while chunk := list(islice(rows, _ROWS_PER_INSERT)):
+        values = [(ledger.workspace, *(_from_json(name, row[name]) for name in columns)) for row in chunk]
         ledger.database.execute_many(f"INSERT INTO pyplay_{table} VALUES (?{', ?' * len(columns)})", values)

@@ -1,4 +1,7 @@
-"""A ledger that is read as if some moves had been made. They are made before its first write."""
+"""A view of the ledger with pending moves (renames) applied.
+
+A plan can thus show the effect of `moved` without writing anything. The moves are stored just before the first write.
+"""
 
 from __future__ import annotations
 
@@ -17,29 +20,31 @@ if TYPE_CHECKING:
 
 
 class MovedLedger(SqlLedger):
-    """`stored` after `moves`. Rows have the versions that making the moves will give them."""
+    """The ledger `stored` as it will be after `moves`. Each row has the version that it will have then."""
 
     def __init__(self, stored: SqlLedger, moves: Sequence[Move]) -> None:
         super().__init__(stored.database, stored.workspace, stored.codec)
-        self._stored, self._moves, self._made = stored, moves, False
+        self._stored, self._moves, self._moves_stored = stored, moves, False
 
-    def _names(self, name: str, sort: str) -> list[str]:
+    def _stored_names(self, name: str, sort: str) -> list[str]:
         """Return the stored names that map to `name`, ending with `name` itself."""
         names = dict.fromkeys((*(move.old for move in self._moves if move.sort == sort), name))
-        return [each for each in names if renamed(each, sort, self._moves) == name]
+        return [item for item in names if renamed(item, sort, self._moves) == name]
 
     def scopes(self, stack: str | None = None) -> list[str]:
         """Return the scopes under their new names."""
-        scopes = (scope for name in self._names(stack or "", "stack") for scope in self._stored.scopes(name))
+        scopes = (scope for name in self._stored_names(stack or "", "stack") for scope in self._stored.scopes(name))
         return sorted({renamed(scope, "host", self._moves) for scope in scopes})
 
     def entries(self, scope: str) -> dict[Key, Entry]:
-        """Return the entries of a scope, also those that move into it."""
-        return self._stored.entries(scope) if self._made else self._moved(scope)[1]
+        """Return the entries of a scope, including those that move into it."""
+        return self._stored.entries(scope) if self._moves_stored else self._before_and_after(scope)[1]
 
-    def _moved(self, scope: str) -> tuple[dict[Key, Entry], dict[Key, Entry]]:
+    def _before_and_after(self, scope: str) -> tuple[dict[Key, Entry], dict[Key, Entry]]:
         """Return the entries of a scope before and after the moves."""
-        stored = {key: each for name in self._names(scope, "host") for key, each in self._stored.entries(name).items()}
+        stored = {
+            key: item for name in self._stored_names(scope, "host") for key, item in self._stored.entries(name).items()
+        }
         pairs = [(key, moved(entry, self._moves)) for key, entry in stored.items()]
         entries: dict[Key, Entry] = {}
         for _, entry in sorted(pairs, key=lambda pair: pair[0] == pair[1].key):
@@ -50,12 +55,12 @@ class MovedLedger(SqlLedger):
         return stored, entries
 
     def marked(self, scope: str) -> dict[Key, Entry]:
-        """Return at least those entries of a scope that are tainted or under `prevent_destroy`."""
-        return self._stored.marked(scope) if self._made else self.entries(scope)
+        """Return the entries of a scope that are tainted or have `prevent_destroy`. Others may be included too."""
+        return self._stored.marked(scope) if self._moves_stored else self.entries(scope)
 
     def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
         """Return the entries of these keys."""
-        if self._made:
+        if self._moves_stored:
             return self._stored.find(keys)
         wanted, scopes = set(keys), {key.scope for key in keys}
         return {key: entry for scope in scopes for key, entry in self.entries(scope).items() if key in wanted}
@@ -64,47 +69,49 @@ class MovedLedger(SqlLedger):
         """Return what a run changed, under the new names."""
         moves = self._moves
         return [
-            replace(each, entry=moved(each.entry, moves), previous=each.previous and moved(each.previous, moves))
-            for each in self._stored.changes(run)
+            replace(item, entry=moved(item.entry, moves), previous=item.previous and moved(item.previous, moves))
+            for item in self._stored.changes(run)
         ]
 
     def document(self, kind: str, name: str) -> Document:
         """Return a document. A machine's document moves with its host, so that no other machine inherits it."""
         own = self._stored.document(kind, name)
-        former = (self._stored.document(kind, each) for each in self._names(name, "host")[:-1] if kind == MACHINE)
-        return next((replace(own, body=each.body, version=own.version + 1) for each in former if each.version), own)
+        former = (
+            self._stored.document(kind, item) for item in self._stored_names(name, "host")[:-1] if kind == MACHINE
+        )
+        return next((replace(own, body=item.body, version=own.version + 1) for item in former if item.version), own)
 
     def documents(self, kind: str, prefix: str = "") -> list[Document]:
         """Return the documents of a kind."""
         documents = self._stored.documents(kind, prefix)
         if kind != MACHINE:
             return documents
-        names = {renamed(each.name, "host", self._moves) for each in documents}
+        names = {renamed(item.name, "host", self._moves) for item in documents}
         return [self.document(kind, name) for name in sorted(names)]
 
     def write(self, batch: Batch) -> None:
         """Make the moves, then write `batch`."""
-        if not self._made:
+        if not self._moves_stored:
             self.make_moves()
         self._stored.write(batch)
 
     def make_moves(self) -> bool:
-        """Make the moves, one scope in each transaction; return whether anything had an old name."""
+        """Store the moves, with one transaction per scope. Return whether anything was renamed."""
         serial = self.serial()
         hosts = (renamed(move.old, "host", self._moves) for move in self._moves if move.sort == "host")
         for scope in {*self.scopes(), *hosts}:
             update(self._stored, lambda scope=scope: self._batch(scope))
-        self._made = True
+        self._moves_stored = True
         return self.serial() != serial
 
     def _batch(self, scope: str) -> Batch:
-        stored, entries = self._moved(scope)
+        stored, entries = self._before_and_after(scope)
         batch = Batch(remove=[entry for key, entry in stored.items() if key not in entries])
         batch.put.extend(
-            replace(each, version=each.version - 1) for each in entries.values() if each != stored.get(each.key)
+            replace(item, version=item.version - 1) for item in entries.values() if item != stored.get(item.key)
         )
-        former = [self._stored.document(MACHINE, name) for name in self._names(scope, "host")[:-1]]
-        if any(each.version for each in former):
+        former = [self._stored.document(MACHINE, name) for name in self._stored_names(scope, "host")[:-1]]
+        if any(item.version for item in former):
             machine = self.document(MACHINE, scope)
             batch.put.append(replace(machine, version=machine.version - 1))
             batch.remove.extend(former)

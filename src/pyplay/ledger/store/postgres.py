@@ -14,11 +14,11 @@ from pyplay.ledger.store.database import Database
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-_WRITER = int.from_bytes(b"pyplay")  # the advisory lock that makes writers take turns, as they do in SQLite
+_WRITER_LOCK = int.from_bytes(b"pyplay")  # the advisory lock that makes writers take turns, as they do in SQLite
 
 
 class Postgres(Database):
-    """The database at the URL `location`; libpq's environment variables and password file count, too."""
+    """The database at the URL `location`. libpq's environment variables and password file apply as usual."""
 
     NOW = "extract(epoch FROM clock_timestamp())"
     BYTES = "BYTEA"
@@ -40,10 +40,10 @@ class Postgres(Database):
         options["client_encoding"] = "utf8"
         return psycopg.connect(autocommit=True, **options)
 
-    def _marked(self, statement: str) -> str:
+    def _adapt_placeholders(self, statement: str) -> str:
         return statement.replace("?", "%s")
 
     def _begin(self, *, durable: bool) -> Iterable[str]:
         del durable  # every commit is durable
         timeout = "SET LOCAL idle_in_transaction_session_timeout = '60s'"  # a dead controller must not block others
-        return (f"BEGIN ISOLATION LEVEL READ COMMITTED; {timeout}; SELECT pg_advisory_xact_lock({_WRITER})",)
+        return (f"BEGIN ISOLATION LEVEL READ COMMITTED; {timeout}; SELECT pg_advisory_xact_lock({_WRITER_LOCK})",)

@@ -32,7 +32,10 @@ MIGRATIONS = (
 
 
 def migrate(database: Any, migrations: Sequence[Sequence[str]] = MIGRATIONS) -> None:
-    """Run the steps that a `Database` lacks, in one transaction. Raises LedgerError if it is newer than all of them."""
+    """Run the migrations that `database` has not had yet, in one transaction.
+
+    Raises LedgerError if the database's schema is newer than all of them.
+    """
     if _version(database) == len(migrations):
         return
     with database.transaction():

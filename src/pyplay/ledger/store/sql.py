@@ -1,4 +1,4 @@
-"""The `Ledger` Protocol in the SQL that SQLite and PostgreSQL share."""
+"""The implementation of `Ledger`, in SQL that works on both SQLite and PostgreSQL."""
 
 # ruff: noqa: S608  # only constants are formatted into statements
 from __future__ import annotations
@@ -21,8 +21,8 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Batch
     from pyplay.ledger.store.database import Database
 
-_LONGEST_NAME = 400  # characters; PostgreSQL cannot index much more
-_MOST_PARAMETERS = 900  # of one statement; old versions of SQLite take 999
+_MAX_NAME_LENGTH = 400  # characters; PostgreSQL cannot index much more
+_MAX_PARAMETERS = 900  # per statement; old versions of SQLite allow 999
 _COLUMNS = "scope, kind, name, version, body"
 
 
@@ -70,28 +70,28 @@ class SqlLedger:
 
     def entries(self, scope: str) -> dict[Key, Entry]:
         """Return all entries of a scope."""
-        return self._decoded(self._select(_COLUMNS, "entries", "AND scope = ?", scope))
+        return self._decode_rows(self._select(_COLUMNS, "entries", "AND scope = ?", scope))
 
     def marked(self, scope: str) -> dict[Key, Entry]:
-        """Return at least those entries of a scope that are tainted or under `prevent_destroy`."""
+        """Return the entries of a scope that are tainted or have `prevent_destroy`. Others may be included too."""
         marks = ('%"tainted":true%', '%"prevent_destroy":true%', '%"secret":"%')  # a sealed claim may hide the rule
         condition = "AND scope = ? AND (body LIKE ? OR body LIKE ? OR body LIKE ?)"
-        return self._decoded(self._select(_COLUMNS, "entries", condition, scope, *marks))
+        return self._decode_rows(self._select(_COLUMNS, "entries", condition, scope, *marks))
 
     def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
         """Return the entries of these keys, except those whose identity is sealed."""
-        words = [word for key in keys for word in (key.scope, key.kind, _indexable(key.identity))]
+        values = [word for key in keys for word in (key.scope, key.kind, _indexable(key.identity))]
         rows: list[tuple[Any, ...]] = []
-        for start in range(0, len(words), _MOST_PARAMETERS):
-            some = words[start : start + _MOST_PARAMETERS]
-            wanted = f"(VALUES {', '.join(['(?, ?, ?)'] * (len(some) // 3))}) AS wanted"
+        for start in range(0, len(values), _MAX_PARAMETERS):
+            chunk = values[start : start + _MAX_PARAMETERS]
+            wanted = f"(VALUES {', '.join(['(?, ?, ?)'] * (len(chunk) // 3))}) AS wanted"
             match = "workspace = ? AND scope = column1 AND kind = column2 AND name = column3"
             statement = f"SELECT {_COLUMNS} FROM {wanted} CROSS JOIN pyplay_entries WHERE {match}"
-            rows += self.database.query(statement, *some, self.workspace)
-        return self._decoded(rows)
+            rows += self.database.query(statement, *chunk, self.workspace)
+        return self._decode_rows(rows)
 
     def recorded_calls(self, scope: str, stack: str) -> set[str]:
-        """Return the digests of the calls of `stack` that the entries of a scope hold."""
+        """Return the digests of the module calls of `stack` that are already recorded in `scope`."""
         rows = self._select("receipts", "entries", "AND scope = ?", scope)
         return recorded_calls([receipts for (receipts,) in rows], stack)
 
@@ -99,7 +99,7 @@ class SqlLedger:
         """Return the stacks that have ever had a claim."""
         return sorted(stack for (stack,) in self._select("DISTINCT stack", "stacks") if stack)
 
-    def _decoded(self, rows: Sequence[tuple[Any, ...]]) -> dict[Key, Entry]:
+    def _decode_rows(self, rows: Sequence[tuple[Any, ...]]) -> dict[Key, Entry]:
         bodies = json.loads(f"[{','.join([row[-1] for row in rows])}]")
         entries = (
             self.codec.read_entry(Key(scope, kind, body.get("name", name)), body, version)
@@ -119,7 +119,7 @@ class SqlLedger:
         return None if any(isinstance(value, Unreadable) for value in arguments.values()) else arguments
 
     def content(self, digest: str) -> bytes | None:
-        """Return a kept content, or None if it cannot be read."""
+        """Return saved undo data, or None if it cannot be read."""
         blob = self.blob(digest)
         return None if blob is None else self.codec.read_content(blob)
 
@@ -129,14 +129,14 @@ class SqlLedger:
         return [self.codec.read_change(json.loads(body)) for (body,) in rows]
 
     def document(self, kind: str, name: str) -> Document:
-        """Return a document, an empty one of version 0 if there is none."""
+        """Return a document. A missing one has version 0 and the body None."""
         rows = self._select("body, version", "documents", "AND kind = ? AND name = ?", kind, name)
         return Document(kind, name, json.loads(rows[0][0]), rows[0][1]) if rows else Document(kind, name)
 
     def documents(self, kind: str, prefix: str = "") -> list[Document]:
         """Return the documents of a kind whose names begin with `prefix`, ordered by name."""
-        chosen = "AND kind = ? AND substr(name, 1, ?) = ?"
-        rows = sorted(self._select("name, body, version", "documents", chosen, kind, len(prefix), prefix))
+        condition = "AND kind = ? AND substr(name, 1, ?) = ?"
+        rows = sorted(self._select("name, body, version", "documents", condition, kind, len(prefix), prefix))
         return [Document(kind, name, json.loads(body), version) for name, body, version in rows]
 
     def write(self, batch: Batch) -> None:
@@ -148,10 +148,10 @@ class SqlLedger:
             if not database.execute("UPDATE pyplay_workspaces SET serial = serial + 1 WHERE workspace = ?", workspace):
                 database.execute("INSERT INTO pyplay_workspaces VALUES (?, ?, 1)", workspace, os.urandom(16).hex())
             for table, kind in ((_ENTRIES, Entry), (_DOCUMENTS, Document)):
-                old = [each for each in (*batch.remove, *batch.put) if type(each) is kind and each.version]
-                self._alter_each(table.delete, [self._stored_key(each) for each in old])
-                self._alter_each(table.insert, [self._row(each) for each in batch.put if type(each) is kind])
-            self._index([each for each in batch.put if isinstance(each, Entry)])
+                old = [row for row in (*batch.remove, *batch.put) if type(row) is kind and row.version]
+                self._alter_each(table.delete, [self._stored_key(row) for row in old])
+                self._alter_each(table.insert, [self._row(row) for row in batch.put if type(row) is kind])
+            self._index([row for row in batch.put if isinstance(row, Entry)])
             self._add_changes(batch.changes)
             blobs = [(workspace, *blob) for blob in batch.blobs.items()]
             database.execute_many("INSERT INTO pyplay_blobs VALUES (?, ?, ?) ON CONFLICT DO NOTHING", blobs)
@@ -175,7 +175,7 @@ class SqlLedger:
         return self.workspace, row.key.scope, row.key.kind, indexed, row.version + 1, dumps(body), valid_receipts(row)
 
     def _index(self, entries: Sequence[Entry]) -> None:
-        """Record in which scopes each stack has claims; the empty stack lists all scopes."""
+        """Record the scopes in which each stack has claims. Every scope is also listed under the stack ""."""
         rows = {
             (self.workspace, stack, entry.key.scope)
             for entry in entries
@@ -236,7 +236,7 @@ class SqlLedger:
 
 
 def _indexable(name: str) -> str:
-    """Return `name`, or its digest if a database could not take it as a key: hosts choose these names."""
-    if len(name) <= _LONGEST_NAME and name.isprintable() and not name.startswith("#"):
+    """Return `name`, or its digest if it is too long or unprintable for a key. Hosts may report any name."""
+    if len(name) <= _MAX_NAME_LENGTH and name.isprintable() and not name.startswith("#"):
         return name
     return "#" + hashlib.sha256(name.encode("utf-8", "surrogatepass")).hexdigest()

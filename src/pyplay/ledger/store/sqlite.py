@@ -14,8 +14,8 @@ from pyplay.ledger.store.database import Database
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-_BUSY = 60.0  # seconds that a write waits for another one
-_NETWORK = frozenset({
+_BUSY_TIMEOUT = 60.0  # seconds that a write waits for another one
+_NETWORK_FILE_SYSTEMS = frozenset({
     "nfs", "nfs4", "cifs", "smb3", "smbfs", "afs", "ceph", "lustre", "gpfs", "9p", "vboxsf",
     "fuse.sshfs", "fuse.glusterfs", "fuse.s3fs", "fuse.rclone", "fuse.gcsfuse",
 })  # fmt: skip
@@ -43,11 +43,11 @@ class Sqlite(Database):
             check_local(path, mounts.read_text(errors="replace"))
         if not path.exists():
             _create(path)
-        connection = sqlite3.connect(path, timeout=_BUSY, isolation_level=None, check_same_thread=False)
+        connection = sqlite3.connect(path, timeout=_BUSY_TIMEOUT, isolation_level=None, check_same_thread=False)
         try:
-            connection.execute("PRAGMA page_size = 8192")  # a usual entry then needs no overflow page
-            connection.execute("PRAGMA secure_delete = FAST")  # a value may be declared secret later
-            _use_log(connection)
+            connection.execute("PRAGMA page_size = 8192")  # a typical entry then needs no overflow page
+            connection.execute("PRAGMA secure_delete = FAST")  # wipe old values, which may turn out to be secret
+            _enable_wal(connection)
         except sqlite3.Error:
             connection.close()
             raise
@@ -64,7 +64,7 @@ def check_local(path: Path, mounts: str) -> None:
     """
     types = {words[1].replace("\\040", " "): words[2] for words in map(str.split, mounts.splitlines())}
     kind = next((types[str(place)] for place in (path, *path.parents) if str(place) in types), "")
-    if kind in _NETWORK:
+    if kind in _NETWORK_FILE_SYSTEMS:
         message = f"the ledger {path} is on a network file system ({kind}), where SQLite's locks are unreliable"
         raise LedgerError.of("ledger-network", message, help="set `ledger_url` to a local file or to postgresql://…")
 
@@ -76,9 +76,9 @@ def _create(path: Path) -> None:
     os.close(os.open(path, os.O_CREAT | os.O_WRONLY, 0o600))
 
 
-def _use_log(connection: sqlite3.Connection) -> None:
+def _enable_wal(connection: sqlite3.Connection) -> None:
     """Switch to the write-ahead log. SQLite does not retry when two processes do that at once."""
-    deadline = time.monotonic() + _BUSY
+    deadline = time.monotonic() + _BUSY_TIMEOUT
     while True:
         try:
             connection.execute("PRAGMA journal_mode = WAL")
