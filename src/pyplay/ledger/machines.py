@@ -94,7 +94,10 @@ def review(
         if former and current:
             hint = f"add `moved: [{{from: 'host:{former[0]}', to: 'host:{current[0]}'}}]` to a play"
             hint += ", but only if you renamed it: a host can fake this to obtain the other host's saved file contents"
-            message = f"{current[0]} appears to be the machine that the ledger knows as {_join_names(former)}; was it renamed?"
+            message = (
+                f"{current[0]} appears to be the machine that the ledger knows as {_join_names(former)}; "
+                "was it renamed?"
+            )
             yield former, _warning("machine-renamed", message, hint)
         elif current:
             message = (
