@@ -1,4 +1,4 @@
-"""Find the planned step for an item that is about to be applied."""
+"""During an apply, find the planned step for each task or loop item that is about to run."""
 
 from __future__ import annotations
 
@@ -11,39 +11,47 @@ from pyplay.plan.model import WHOLE_TASK, HostPlan, Plan, Step
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-_ORDINAL = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
+_INCLUDE_ITEM_KEY = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
 
 
 def lasting(address: str) -> str:
-    """Return `address` without the items of looped includes: their keys depend on unknowns and on other hosts."""
-    return _ORDINAL.sub("", address)
+    """Return a task's `address` without the loop keys of its includes: `a > inc[x] > b` becomes `a > inc > b`.
+
+    These keys can differ between plan and apply, because they depend on unknown values and on other hosts.
+    """
+    return _INCLUDE_ITEM_KEY.sub("", address)
 
 
 class Approvals:
-    """The steps of `plan`, by host, task and item."""
+    """Looks up the steps of `plan` by host, task and loop item."""
 
     def __init__(self, plan: Plan) -> None:
         self._plan = plan
         self._indexes: dict[str, Mapping[tuple[str, int], Sequence[Step]]] = {}
-        self._once: Mapping[tuple[str, int], Sequence[Step]] | None = None
+        self._run_once_index: Mapping[tuple[str, int], Sequence[Step]] | None = None
 
     def host(self, name: str) -> HostPlan:
         """Return the plan of a host; an empty one for a host that the plan does not know."""
         return self._plan.hosts.get(name, HostPlan())
 
     def candidates(self, host: str, address: str, item: int) -> Sequence[Step]:
-        """Return the steps that may match an item; those with exactly this address come first."""
+        """Return the steps that may match loop item number `item` of a task. Exact address matches come first."""
         if host not in self._indexes:
             self._indexes[host] = _index(self.host(host).steps)
         steps = _find(self._indexes[host], address, item)
         if not steps:  # the host that was to run a run_once task may have dropped out
-            if self._once is None:
-                self._once = _index(step for each in self._plan.hosts.values() for step in each.steps if step.once)
-            steps = _find(self._once, address, item)
+            if self._run_once_index is None:
+                self._run_once_index = _index(
+                    step for host_plan in self._plan.hosts.values() for step in host_plan.steps if step.once
+                )
+            steps = _find(self._run_once_index, address, item)
         return sorted(steps, key=lambda step: step.address != address)
 
     def allows_unplanned(self, host: str, play: str) -> bool:
-        """Whether `host` has joined the undecided play at this address since the plan."""
+        """Whether `host` may run the play with the address `play`, although it has no steps for it.
+
+        That is allowed if the plan could not determine the play's hosts, and `host` was not among those that it knew.
+        """
         return play in self._plan.undecided_plays and play not in self.host(host).plays
 
 

@@ -23,8 +23,8 @@ if TYPE_CHECKING:
 FORMAT, FORMAT_VERSION = "pyplay-plan", 1
 MANIFEST, SIGNATURE = "manifest.json", "signature"
 
-_PURPOSE = "plan file"
-_ZIP = b"PK\x03\x04"
+_KEY_PURPOSE = "plan file"
+_ZIP_MAGIC = b"PK\x03\x04"
 _MAX_MANIFEST, _MAX_ENTRY = 1 << 16, 1 << 30  # bytes
 _ZIP_ERRORS = (zipfile.BadZipFile, ValueError, KeyError, EOFError, RuntimeError, OSError, OverflowError, zlib.error)
 
@@ -34,7 +34,7 @@ def is_plan_file(path: str) -> bool:
     if not is_file(path) or not os.access(path, os.R_OK):
         return False
     with Path(path).open("rb") as file:
-        return file.read(len(_ZIP)) == _ZIP
+        return file.read(len(_ZIP_MAGIC)) == _ZIP_MAGIC
 
 
 def check_destination(path: str) -> None:
@@ -46,36 +46,45 @@ def check_destination(path: str) -> None:
         raise refusal(path, "cannot be written", "choose a directory that exists and is writable")
 
 
-def write_archive(path: str, key: Key, about: Mapping[str, str], entries: Mapping[str, bytes]) -> None:
-    """Write the file atomically, readable only by its owner; `about` goes into the manifest. Raises AuthorError."""
+def write_archive(path: str, key: Key, metadata: Mapping[str, str], entries: Mapping[str, bytes]) -> None:
+    """Write a plan file atomically, readable only by its owner. Raises AuthorError.
+
+    `metadata` is added to the manifest, which is not encrypted.
+    """
     if any(len(data) > _MAX_ENTRY for data in entries.values()):
         raise refusal(path, "would be too large", "plan fewer hosts at a time, with --limit")
-    own = key.derive(_PURPOSE)
-    sealed = {name: own.seal(zlib.compress(data, 1), name) for name, data in entries.items()}
+    file_key = key.derive(_KEY_PURPOSE)
+    sealed = {name: file_key.seal(zlib.compress(data, 1), name) for name, data in entries.items()}
     digests = {name: hashlib.sha256(data).hexdigest() for name, data in sealed.items()}
-    fields = {"format": FORMAT, "format_version": FORMAT_VERSION, **about, "key": key.fingerprint, "entries": digests}
+    fields = {
+        "format": FORMAT,
+        "format_version": FORMAT_VERSION,
+        **metadata,
+        "key": key.fingerprint,
+        "entries": digests,
+    }
     manifest = json.dumps(fields, indent=2).encode() + b"\n"
     try:
-        _write_zip(Path(path), {MANIFEST: manifest, SIGNATURE: own.digest(manifest).encode(), **sealed})
+        _write_zip(Path(path), {MANIFEST: manifest, SIGNATURE: file_key.digest(manifest).encode(), **sealed})
     except OSError as error:
         raise refusal(path, f"cannot be written: {error.strerror}", "choose another location") from error
 
 
 def _write_zip(target: Path, entries: Mapping[str, bytes]) -> None:
-    descriptor, beside = tempfile.mkstemp(dir=target.parent, prefix=".pyplay-")
+    descriptor, temporary = tempfile.mkstemp(dir=target.parent, prefix=".pyplay-")
     try:
         with os.fdopen(descriptor, "wb") as file, zipfile.ZipFile(file, "w") as archive:
             for name, data in entries.items():
                 archive.writestr(name, data)
-        Path(beside).replace(target)
+        Path(temporary).replace(target)
     finally:
-        Path(beside).unlink(missing_ok=True)
+        Path(temporary).unlink(missing_ok=True)
 
 
 def read_archive(path: str, key: Key | None, version: str, names: Sequence[str]) -> list[bytes]:
-    """Verify the whole file, which this `version` of pyplay must have made, and return the entries `names`.
+    """Verify the whole file, and return the decrypted entries `names`.
 
-    Raises AuthorError.
+    Raises AuthorError if the file is damaged, was altered, or was made with another `key` or `version` of pyplay.
     """
     if not is_plan_file(path):
         problem = "is not a plan file" if os.access(path, os.R_OK) else "does not exist or cannot be read"
@@ -84,11 +93,11 @@ def read_archive(path: str, key: Key | None, version: str, names: Sequence[str])
         with zipfile.ZipFile(path) as archive:
             manifest = _entry(archive, MANIFEST, _MAX_MANIFEST)
             fields = json.loads(manifest)
-            own = _key_for(path, fields, key, version)
-            if not hmac.compare_digest(own.digest(manifest).encode(), _entry(archive, SIGNATURE, _MAX_MANIFEST)):
-                raise BrokenSealError  # noqa: TRY301  # one message for every broken seal
+            file_key = _key_for(path, fields, key, version)
+            if not hmac.compare_digest(file_key.digest(manifest).encode(), _entry(archive, SIGNATURE, _MAX_MANIFEST)):
+                raise BrokenSealError  # noqa: TRY301  # same message for all tampering
             sealed = _listed_entries(archive, fields["entries"])
-        return [_inflated(own.unseal(sealed[name], name)) for name in names]
+        return [_decompress(file_key.unseal(sealed[name], name)) for name in names]
     except BrokenSealError as error:
         raise refusal(path, "was altered after it was saved") from error
     except _ZIP_ERRORS as error:
@@ -96,16 +105,18 @@ def read_archive(path: str, key: Key | None, version: str, names: Sequence[str])
 
 
 def _key_for(path: str, fields: Any, key: Key | None, version: str) -> Key:
-    """Return the key that verifies a file with this manifest, which is not yet trusted. Raises AuthorError."""
+    """Check the manifest's `fields`, which are not verified yet, and return the file's key. Raises AuthorError."""
     if not is_map(fields) or fields.get("format") != FORMAT:
         raise refusal(path, "is not a plan file")
-    maker, layout = fields.get("pyplay_version"), fields.get("format_version")
-    if (maker, layout) != (version, FORMAT_VERSION):
-        raise refusal(path, f"was made by pyplay {maker!a:.40} in format {layout!a:.10}, but this is pyplay {version}")
+    made_by, layout = fields.get("pyplay_version"), fields.get("format_version")
+    if (made_by, layout) != (version, FORMAT_VERSION):
+        raise refusal(
+            path, f"was made by pyplay {made_by!a:.40} in format {layout!a:.10}, but this is pyplay {version}"
+        )
     if key is None or fields.get("key") != key.fingerprint:
         problem = "needs a key, but none was found" if key is None else "was made with another key"
         raise refusal(path, problem, f"provide that key in {KEY_VARIABLE} or {KEY_FILE_VARIABLE}")
-    return key.derive(_PURPOSE)
+    return key.derive(_KEY_PURPOSE)
 
 
 def _listed_entries(archive: zipfile.ZipFile, digests: Mapping[str, str]) -> dict[str, bytes]:
@@ -125,7 +136,7 @@ def _entry(archive: zipfile.ZipFile, name: str, limit: int) -> bytes:
     return archive.read(info)
 
 
-def _inflated(data: bytes) -> bytes:
+def _decompress(data: bytes) -> bytes:
     stream = zlib.decompressobj()
     plain = stream.decompress(data, _MAX_ENTRY + 1)
     if not stream.eof:

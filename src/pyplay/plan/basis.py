@@ -1,4 +1,9 @@
-"""Compare a plan with the ledger: find the cause of each change, and detect later changes to the ledger."""
+"""Compare a plan with the ledger, the database of applied resources.
+
+When a plan is made, this finds the cause of each change and notes the versions of the ledger entries involved. Before
+an apply, those versions show whether the plan has become stale. A *scope* is the machine or endpoint that a resource
+belongs to.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +33,7 @@ Causes = dict[tuple[str, int], dict[int, str]]  # by host and position of the st
 
 
 def planned_hosts(plan: Plan) -> Iterator[tuple[str, HostPlan]]:
-    """Yield the hosts that apply works on."""
+    """Yield the hosts that were planned successfully. An apply works only on these."""
     return ((name, host) for name, host in plan.hosts.items() if host.status is HostStatus.PLANNED)
 
 
@@ -36,8 +41,10 @@ def hosts_by_scope(plan: Plan) -> dict[str, list[str]]:
     """Return the scopes in which `plan` manages resources, each with the hosts that manage them."""
     hosts: defaultdict[str, list[str]] = defaultdict(list)
     for name, host in planned_hosts(plan):
-        managed = ((step, each) for step in host.steps for each in step.resources if each.change is not Change.READ)
-        for scope in {each.endpoint or step.scope or name for step, each in managed}:
+        managed = (
+            (step, resource) for step in host.steps for resource in step.resources if resource.change is not Change.READ
+        )
+        for scope in {resource.endpoint or step.scope or name for step, resource in managed}:
             hosts[scope].append(name)
     return dict(hosts)
 
@@ -46,7 +53,7 @@ def _uses(plan: Plan, scope: str, hosts: Collection[str]) -> Iterator[tuple[Key,
     """Yield each resource in `scope` with its key, its host, and the position and call of its step."""
     for host in hosts:
         for position, step in enumerate(plan.hosts[host].steps):
-            for call, resource in ((made, each) for made in step.calls for each in made.resources):
+            for call, resource in ((sent, reported) for sent in step.calls for reported in sent.resources):
                 if resource.change is not Change.READ and (key := key_of(host, step, resource)).scope == scope:
                     yield key, host, position, call, resource
 
@@ -54,7 +61,11 @@ def _uses(plan: Plan, scope: str, hosts: Collection[str]) -> Iterator[tuple[Key,
 def compared(
     plan: Plan, ledger: Ledger, replaced: Collection[str], *, only_causes: bool = False
 ) -> tuple[Plan, dict[str, Versions]]:
-    """Return `plan` with the cause of each change, and the versions that it depends on. `replaced` scopes are void."""
+    """Return `plan` with the cause of each change filled in, and the ledger versions that it depends on.
+
+    The entries of the `replaced` scopes describe another machine, and give no causes. With `only_causes`, scopes
+    without changes are skipped, so the versions are incomplete.
+    """
     versions: dict[str, Versions] = {}
     causes: Causes = defaultdict(dict)
     changing_hosts = {name for name, host in plan.hosts.items() if Verdict.CHANGE in map(_verdict, host.steps)}
@@ -84,18 +95,21 @@ def _with_causes(plan: Plan, causes: Causes) -> Plan:
         if variant not in shared:
             shared[variant] = replace(step, calls=tuple(_call_with_causes(call, by_resource) for call in step.calls))
         steps[host][position] = shared[variant]
-    hosts = {host: replace(plan.hosts[host], steps=tuple(each)) for host, each in steps.items()}
+    hosts = {host: replace(plan.hosts[host], steps=tuple(host_steps)) for host, host_steps in steps.items()}
     return replace(plan, hosts={**plan.hosts, **hosts})
 
 
 def _call_with_causes(call: Call, causes: Mapping[int, str]) -> Call:
-    return replace(call, resources=tuple(replace(each, cause=causes.get(id(each), "")) for each in call.resources))
+    return replace(
+        call, resources=tuple(replace(resource, cause=causes.get(id(resource), "")) for resource in call.resources)
+    )
 
 
 def staleness(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iterator[str]:
     """Yield the ways in which the ledger has changed since `plan` was made.
 
-    Resources that the plan leaves unchanged count only if apply `trusts_unchanged`: otherwise it probes them again.
+    Resources that the plan leaves unchanged are normally ignored, because the apply checks them again. They do count if
+    `trusts_unchanged` is set (`--no-refresh`).
     """
     if plan.ledger is None:
         return

@@ -1,4 +1,4 @@
-"""Puts a plan together from the steps of its hosts."""
+"""Assemble a plan from the steps that the workers report for each host."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
     from pyplay.resources.model import ResourceId
 
-_VARIANTS = 8  # how many variants of one step are kept for deduplication
+_MAX_VARIANTS = 8  # how many variants of one step are kept for deduplication
 
 
 class PlanBuilder:
@@ -24,7 +24,7 @@ class PlanBuilder:
         self._plays: defaultdict[str, list[str]] = defaultdict(list)
         self._statuses: Mapping[str, HostStatus] = {}
         self._undecided: dict[str, str] = {}
-        self._variants: defaultdict[tuple[str, int], deque[Step]] = defaultdict(lambda: deque(maxlen=_VARIANTS))
+        self._variants: defaultdict[tuple[str, int], deque[Step]] = defaultdict(lambda: deque(maxlen=_MAX_VARIANTS))
 
     def add_play(self, address: str, hosts: Iterable[str]) -> None:
         """Record that `hosts` go through a play."""
@@ -33,7 +33,7 @@ class PlanBuilder:
             self._plays[host].append(address)
 
     def add_undecided_play(self, address: str, reason: str, *, for_all: bool = False) -> None:
-        """Record that a play may have further hosts; `for_all`: it could not be planned for any host."""
+        """Record that the hosts of a play are not fully known. `for_all` means that no host could be planned."""
         self._undecided[address] = reason
         for plays in self._plays.values() if for_all else ():
             if address in plays:
@@ -42,7 +42,9 @@ class PlanBuilder:
     def add(self, host: str, step: Step) -> None:
         """Add the next step of `host`."""
         variants = self._variants[step.address, step.item]
-        shared = next((each for each in variants if each.arguments == step.arguments and each == step), None)
+        shared = next(
+            (variant for variant in variants if variant.arguments == step.arguments and variant == step), None
+        )
         if shared is None:
             variants.appendleft(step)
         self._steps[host].append(shared or step)
@@ -52,12 +54,12 @@ class PlanBuilder:
         self._statuses = statuses
 
     def build(self, locations: Mapping[str, str] | None = None) -> Plan:
-        """Return the plan. Names with equal `locations` are one machine."""
-        contested = self._contested(locations or {})
+        """Return the plan. Hosts that have the same value in `locations` are treated as the same machine."""
+        contested = self._contested_tasks(locations or {})
         hosts = {
             host: HostPlan(
                 steps=tuple(
-                    _unsettled(step) if (host, step.scope, step.address) in contested else step for step in steps
+                    _mark_unsettled(step) if (host, step.scope, step.address) in contested else step for step in steps
                 ),
                 plays=tuple(self._plays[host]),
                 status=self._statuses.get(host, HostStatus.PLANNED),
@@ -66,8 +68,11 @@ class PlanBuilder:
         }
         return Plan(hosts=hosts, undecided_plays=self._undecided)
 
-    def _contested(self, locations: Mapping[str, str]) -> set[tuple[str, str, str]]:
-        """Return host, scope and address of the tasks in which several hosts change one thing, in no fixed order."""
+    def _contested_tasks(self, locations: Mapping[str, str]) -> set[tuple[str, str, str]]:
+        """Return (host, scope, address) for the tasks in which several hosts change the same resource.
+
+        This happens when hosts share a machine or a delegate. The result then depends on which host gets there first.
+        """
         shared = {step.scope for steps in self._steps.values() for step in steps if step.scope}
         names = Counter(locations.values())
         shared.update(name for name, location in locations.items() if names[location] > 1)
@@ -77,13 +82,15 @@ class PlanBuilder:
             for step in steps:
                 if (scope := step.scope or host) not in shared:
                     continue
-                things = [thing for each in step.resources for thing in (each.id, *each.reads, *each.writes)]
-                for key in ((locations.get(scope, scope), step.address, thing) for thing in things or [step.action]):
+                targets = [
+                    target for resource in step.resources for target in (resource.id, *resource.reads, *resource.writes)
+                ]
+                for key in ((locations.get(scope, scope), step.address, target) for target in targets or [step.action]):
                     users[key].add((host, step.scope))
                     if step.is_work and step.calls:
                         changed.add(key)
         return {(*user, key[1]) for key in changed if len(users[key]) > 1 for user in users[key]}
 
 
-def _unsettled(step: Step) -> Step:
+def _mark_unsettled(step: Step) -> Step:
     return replace(step, settled=False, reason="the order in which the hosts reach this task") if step.calls else step

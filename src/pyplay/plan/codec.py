@@ -1,8 +1,11 @@
-"""Values as tagged JSON, one row per line. `docs/plan-format.md` lists the tags.
+"""Serialize plans as JSON, with tags for the types that JSON lacks. `docs/plan-format.md` lists the tags.
 
-Any dataclass, named tuple or enumeration of pyplay is written by its fields, so a new field needs no change here.
-Equal frozen dataclasses are written once, as a row that later rows refer to; the last row is the value itself.
-Decoding restores trust marks, so only verified text may be decoded.
+Any dataclass, named tuple or enum of pyplay is written field by field, so a new field needs no change here. The output
+has one JSON value, called a row, per line. Equal frozen dataclasses are written once, as a row that later rows refer
+to. The last row is the value itself.
+
+Decoding recreates `Trusted` strings, whose templates may be rendered. Only decode text whose signature has been
+verified.
 """
 
 from __future__ import annotations
@@ -32,8 +35,8 @@ _text = str.__str__
 
 
 @dataclass(frozen=True, slots=True)
-class _Form:
-    """How a type is written: `parts` takes a value apart, and `make` is called with those parts."""
+class _TypeCodec:
+    """How to encode one type. `parts` splits a value into a list, and `make(*parts)` rebuilds it."""
 
     tag: str
     parts: Callable[[Any], list[Any]]
@@ -48,37 +51,37 @@ def _secret(text: str, origin: Any, literal: Any) -> Secret:
     return Secret(text, origin, literal=literal)
 
 
-_FORMS: Mapping[type, _Form] = {
-    Pending: _Form("unknown", lambda value: [value.reason, value.text], Pending),
-    set: _Form("set", lambda value: [list(value)], set),
-    frozenset: _Form("frozenset", lambda value: [list(value)], frozenset),
-    dict: _Form("map", lambda value: [_pairs(value)], dict),
-    bytes: _Form("bytes", lambda value: [base64.b64encode(value).decode()], base64.b64decode),
-    dt.datetime: _Form("datetime", lambda value: [value.isoformat()], dt.datetime.fromisoformat),
-    dt.date: _Form("date", lambda value: [value.isoformat()], dt.date.fromisoformat),
-    dt.time: _Form("time", lambda value: [value.isoformat()], dt.time.fromisoformat),
-    Trusted: _Form("trusted", lambda value: [_text(value), value.origin], Trusted),
-    Computed: _Form("computed", lambda value: [_text(value), value.origin], Computed),
-    TemplateKey: _Form("template-key", lambda value: [_text(value), value.origin], TemplateKey),
-    SourceMap: _Form("source-map", lambda value: [_pairs(value), value.origin, value.key_origins], SourceMap),
-    SourceList: _Form("source-list", lambda value: [list(value), value.origin], SourceList),
-    Secret: _Form("secret", lambda value: [_text(value), value.origin, value.literal], _secret),
-    SecretInt: _Form("secret-int", lambda value: [int(value)], SecretInt),
-    SecretFloat: _Form("secret-float", lambda value: [float(value)], SecretFloat),
-    SecretDate: _Form("secret-date", lambda value: [value.isoformat()], SecretDate.fromisoformat),
-    SecretDateTime: _Form("secret-datetime", lambda value: [value.isoformat()], SecretDateTime.fromisoformat),
-    SecretWord: _Form("secret-word", lambda value: [_text(value)], SecretWord),
-    SecretPair: _Form("secret-pair", lambda value: [_text(value)], SecretPair),
-    VaultText: _Form("vault", lambda value: [_text(value), value.origin], VaultText),  # without its passwords
-    DecryptedText: _Form("opened", lambda value: [_text(value), value.sealed], DecryptedText),
+_TYPE_CODECS: Mapping[type, _TypeCodec] = {
+    Pending: _TypeCodec("unknown", lambda value: [value.reason, value.text], Pending),
+    set: _TypeCodec("set", lambda value: [list(value)], set),
+    frozenset: _TypeCodec("frozenset", lambda value: [list(value)], frozenset),
+    dict: _TypeCodec("map", lambda value: [_pairs(value)], dict),
+    bytes: _TypeCodec("bytes", lambda value: [base64.b64encode(value).decode()], base64.b64decode),
+    dt.datetime: _TypeCodec("datetime", lambda value: [value.isoformat()], dt.datetime.fromisoformat),
+    dt.date: _TypeCodec("date", lambda value: [value.isoformat()], dt.date.fromisoformat),
+    dt.time: _TypeCodec("time", lambda value: [value.isoformat()], dt.time.fromisoformat),
+    Trusted: _TypeCodec("trusted", lambda value: [_text(value), value.origin], Trusted),
+    Computed: _TypeCodec("computed", lambda value: [_text(value), value.origin], Computed),
+    TemplateKey: _TypeCodec("template-key", lambda value: [_text(value), value.origin], TemplateKey),
+    SourceMap: _TypeCodec("source-map", lambda value: [_pairs(value), value.origin, value.key_origins], SourceMap),
+    SourceList: _TypeCodec("source-list", lambda value: [list(value), value.origin], SourceList),
+    Secret: _TypeCodec("secret", lambda value: [_text(value), value.origin, value.literal], _secret),
+    SecretInt: _TypeCodec("secret-int", lambda value: [int(value)], SecretInt),
+    SecretFloat: _TypeCodec("secret-float", lambda value: [float(value)], SecretFloat),
+    SecretDate: _TypeCodec("secret-date", lambda value: [value.isoformat()], SecretDate.fromisoformat),
+    SecretDateTime: _TypeCodec("secret-datetime", lambda value: [value.isoformat()], SecretDateTime.fromisoformat),
+    SecretWord: _TypeCodec("secret-word", lambda value: [_text(value)], SecretWord),
+    SecretPair: _TypeCodec("secret-pair", lambda value: [_text(value)], SecretPair),
+    VaultText: _TypeCodec("vault", lambda value: [_text(value), value.origin], VaultText),  # without its passwords
+    DecryptedText: _TypeCodec("opened", lambda value: [_text(value), value.sealed], DecryptedText),
 }
-_MAKERS = {form.tag: form.make for form in _FORMS.values()}
+_MAKERS = {codec.tag: codec.make for codec in _TYPE_CODECS.values()}
 
 
 def encode(value: Any, *, share_maps: bool = False) -> str:
-    """Return `value` as text; with `share_maps`, equal mappings are written once, too.
+    """Encode `value` as text. With `share_maps`, equal mappings are also written only once.
 
-    Raises TypeError for a value of a type that has no form.
+    Raises TypeError for an unsupported type.
     """
     encoder = _Encoder(share_maps=share_maps)
     last = _dumps(encoder.data(value))
@@ -122,16 +125,16 @@ class _Encoder:
         if kind in _SCALARS:
             return value
         if kind is list:
-            return [each if each.__class__ in _SCALARS else self.data(each) for each in value]
+            return [item if item.__class__ in _SCALARS else self.data(item) for item in value]
         if kind is tuple:
-            return {_TUPLE: [each if each.__class__ in _SCALARS else self.data(each) for each in value]}
+            return {_TUPLE: [item if item.__class__ in _SCALARS else self.data(item) for item in value]}
         if shared := self._shared.get(id(value)):
             return shared[0]
         if kind is dict and value.keys().isdisjoint(_MARKS) and {str}.issuperset(map(type, value)):
-            data = {key: each if each.__class__ in _SCALARS else self.data(each) for key, each in value.items()}
+            data = {key: item if item.__class__ in _SCALARS else self.data(item) for key, item in value.items()}
             return self._share(value, data) if self._share_maps else data
-        if form := _FORMS.get(kind):
-            return {_TAG: form.tag, "v": self.data(form.parts(value))}
+        if codec := _TYPE_CODECS.get(kind):
+            return {_TAG: codec.tag, "v": self.data(codec.parts(value))}
         return self._record(value, kind) if _is_record(kind) else self.data(_as_builtin(value))
 
     def _record(self, value: Any, kind: Any) -> Any:

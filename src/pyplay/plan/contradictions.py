@@ -1,4 +1,4 @@
-"""Both sides of a contradiction: what was planned, and what was found."""
+"""Explain why an apply stopped on a host that no longer matches the plan: what was planned, and what was found."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ if TYPE_CHECKING:
     from pyplay.plan.model import Call
     from pyplay.resources.model import Resource
 
-_MOST_COMPARED, _MOST_SHOWN, _WIDTH = 2_000, 20, 200  # lines, lines, characters
+_MAX_COMPARED, _MAX_SHOWN, _WIDTH = 2_000, 20, 200  # lines, lines, characters
 
 
 def both_sides(approved: Call, observed: Sequence[Resource], *, settled: bool) -> list[str]:
     """Return a line for each way in which the resources that a host `observed` differ from the `approved` ones."""
-    planned, actual = ({each.id: each for each in side} for side in (approved.resources, observed))
+    planned, actual = ({resource.id: resource for resource in side} for side in (approved.resources, observed))
     lines: list[str] = []
     for key in planned | actual:
         if key not in planned or key not in actual:
@@ -31,17 +31,20 @@ def both_sides(approved: Call, observed: Sequence[Resource], *, settled: bool) -
 
 
 def edited_lines(planned: Sequence[Any], actual: Any, mask: Callable[[str], str]) -> list[str]:
-    """Return how a file has changed since the plan, using the diffs from the plan's probe and from the guard."""
-    import difflib  # noqa: PLC0415  # few applies are contradicted
+    """Return diff lines that show how a file has changed since the plan.
+
+    `planned` holds the module's diffs from the plan, and `actual` those from the check during the apply.
+    """
+    import difflib  # noqa: PLC0415  # rarely needed
 
     parts = actual if is_list(actual) else [actual]
-    # without a planned diff, the plan saw the file as the task wants it
+    # If the plan has no diff, the file already had the desired content then.
     then, now = _texts(planned, "before") or _texts(parts, "after"), _texts(parts, "before")
     if len(then) != 1 or len(now) != 1:
         return []
-    old, new = (mask(text).splitlines()[:_MOST_COMPARED] for text in (*then, *now))
+    old, new = (mask(text).splitlines()[:_MAX_COMPARED] for text in (*then, *now))
     lines = [f"  {line[:_WIDTH]}" for line in difflib.unified_diff(old, new, "in the plan", "now", n=0, lineterm="")]
-    return lines if len(lines) <= _MOST_SHOWN else [*lines[:_MOST_SHOWN], "  … (a new plan shows the rest)"]
+    return lines if len(lines) <= _MAX_SHOWN else [*lines[:_MAX_SHOWN], "  … (a new plan shows the rest)"]
 
 
 def _texts(diffs: Sequence[Any], side: str) -> list[str]:
@@ -57,17 +60,17 @@ def _differences(planned: Resource, actual: Resource, *, settled: bool) -> list[
             f"{name} has changed since the plan"
             if name in DIGESTS
             else f"{name} was {old} in the plan, but is now {new}"
-            for name, old, new in _pairs(planned.before, actual.before)
+            for name, old, new in _differing_values(planned.before, actual.before)
         ]
     if not lines and planned.after is not None and actual.after is not None:
         lines += [
             f"{name} would not get the planned value"
             if name in DIGESTS
             else f"{name} was planned to become {old}, but would become {new}"
-            for name, old, new in _pairs(planned.after, actual.after)
+            for name, old, new in _differing_values(planned.after, actual.after)
         ]
     return lines
 
 
-def _pairs(planned: Any, actual: Any) -> list[tuple[str, Any, Any]]:
+def _differing_values(planned: Any, actual: Any) -> list[tuple[str, Any, Any]]:
     return [(name, value, actual[name]) for name, value in planned.items() if name in actual and actual[name] != value]

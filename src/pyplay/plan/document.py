@@ -1,4 +1,7 @@
-"""The plan's public form: JSON data without secrets. `docs/plan-format.md` describes it."""
+"""Convert a plan to the JSON document that users see. It contains no secrets.
+
+`pyplay plan --json` prints the document, and the text output is made from it. See `docs/plan-format.md`.
+"""
 
 from __future__ import annotations
 
@@ -21,36 +24,38 @@ TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "u
 HIDDEN = "(hidden by no_log)"
 
 _SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
-"""The options that name a task's subject. Others are not shown, because they may be secret."""
+"""The options that say what a task acts on, such as a path. Others may be secret, and are not shown."""
 
 
 def document_of(
     plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], *, brief: bool = False
 ) -> dict[str, Any]:
-    """Return the document of `plan`, with equal hosts in one group.
+    """Return the document of `plan`. Hosts with the same steps are listed together as one group.
 
-    `hide` returns a value with its secrets masked; `diff_text` turns a result's `diff` into a unified diff. A `brief`
-    document only counts the steps that certainly change nothing.
+    `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. In a `brief` document,
+    the steps that are certain to change nothing are counted but not listed.
     """
     numbers: dict[str, int] = {}
-    shown: dict[int, tuple[int, dict[str, Any]]] = {}  # by the identity of the step
+    entries_by_step: dict[int, tuple[int, dict[str, Any]]] = {}  # by the identity of the step
     groups: dict[tuple[HostStatus, tuple[int, ...]], dict[str, Any]] = {}
     for name, host in plan.hosts.items():
         listed, totals = [step for step in host.steps if not (brief and _is_idle(step))], _totals(host) if brief else {}
         for step in listed:
-            if id(step) not in shown:
+            if id(step) not in entries_by_step:
                 entry = _step(step, hide, diff_text)
-                shown[id(step)] = numbers.setdefault(repr(entry), len(numbers)), entry
-        key = host.status, (*totals.values(), *(shown[id(step)][0] for step in listed))
+                entries_by_step[id(step)] = numbers.setdefault(repr(entry), len(numbers)), entry
+        key = host.status, (*totals.values(), *(entries_by_step[id(step)][0] for step in listed))
         if key not in groups:
-            steps = [shown[id(step)][1] for step in listed]
+            steps = [entries_by_step[id(step)][1] for step in listed]
             groups[key] = {"hosts": [], "status": host.status.value, "totals": _totals(host), "steps": steps}
         groups[key]["hosts"].append(hide(name))
     return {
         "format_version": FORMAT_VERSION,
         "complete": plan.is_complete,
         "has_work": plan.has_work,
-        "totals": {name: sum(each["totals"][name] * len(each["hosts"]) for each in groups.values()) for name in TOTALS},
+        "totals": {
+            name: sum(group["totals"][name] * len(group["hosts"]) for group in groups.values()) for name in TOTALS
+        },
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
         "orphans": orphans_document(plan.orphans, hide),
         "groups": list(groups.values()),
@@ -62,9 +67,9 @@ def _is_idle(step: Step) -> bool:
 
 
 def _step(step: Step, hide: Callable[[Any], Any], diff_text: Callable[[Any], str]) -> dict[str, Any]:
-    resources = [each for each in step.resources if each.change is not Change.READ]
+    resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None:
-        resources = [replace(each, change=step.change_of(each)) for each in resources]
+        resources = [replace(resource, change=step.change_of(resource)) for resource in resources]
     diffs = [
         diff
         for diff in step.diffs
@@ -84,7 +89,7 @@ def _step(step: Step, hide: Callable[[Any], Any], diff_text: Callable[[Any], str
         "harmless": step.harmless,
         "handler": step.handler,
         "open_ended": step.open_ended,
-        "resources": [_resource(each, None if step.private else hide) for each in resources],
+        "resources": [_resource(resource, None if step.private else hide) for resource in resources],
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": "" if step.private or not diffs else diff_text(list(map(without_former_secrets, hide(diffs)))),
     }
@@ -95,12 +100,12 @@ def _replacement(replacement: Replacement, hide: Callable[[Any], Any], *, privat
         "sure": replacement.sure,
         "removes_first": replacement.removes_first,
         "notes": [HIDDEN] if private and replacement.notes else hide(list(replacement.notes)),
-        "removals": [removal_document(each, hide) for each in replacement.removals],
+        "removals": [removal_document(removal, hide) for removal in replacement.removals],
     }
 
 
 def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str, Any]:
-    """Return a resource with the attributes that differ; without `hide`, only its kind and change."""
+    """Describe a resource and the attributes that change. If `hide` is None (`no_log`), omit all names and values."""
     entry: dict[str, Any] = {
         "kind": resource.id.kind,
         "id": HIDDEN,
@@ -117,7 +122,7 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str
     attributes = [
         {
             "name": hide(name),
-            "before": None if name in DIGESTS else hide(before.get(name)),  # a digest lets short secrets be guessed
+            "before": None if name in DIGESTS else hide(before.get(name)),  # short secrets can be guessed from digests
             "after": None if name in DIGESTS else hide(after.get(name)),
             "unknown": name in resource.unknown,
             "moving": name in resource.moving,
@@ -132,7 +137,7 @@ def _subject(arguments: Mapping[str, Any]) -> str:
     value: Any = next((arguments[name] for name in _SUBJECTS if arguments.get(name)), "")
     words: list[Any] = value if value.__class__ is list else [value]
     if words == [""]:  # such as apt with update_cache
-        return ", ".join(name for name, each in arguments.items() if each is True)
+        return ", ".join(name for name, flag in arguments.items() if flag is True)
     if isinstance(arguments.get("state"), str):
         words = [*words, f"({arguments['state']})"]
     return " ".join(word.text if isinstance(word, Pending) else str(word) for word in words).strip()
@@ -142,11 +147,11 @@ def _totals(host: HostPlan) -> dict[str, int]:
     counts: Counter[str] = Counter()
     for step in host.steps if host.status is HostStatus.PLANNED else ():
         if step.replacement is not None:
-            removals = [each for each in step.replacement.removals if each.changes]
+            removals = [item for item in step.replacement.removals if item.changes]
             counts["actions"] += step.replacement.actions
             counts["remove"] += len(removals) if step.replacement.change is Change.UPDATE else 0
         if step.verdict in (Verdict.NONE, Verdict.CHANGE):
-            changes = [step.change_of(each) for each in step.resources if each.change is not Change.READ]
+            changes = [step.change_of(item) for item in step.resources if item.change is not Change.READ]
             counts.update(_total(change, settled=step.settled) for change in changes or [Change.NONE])
         elif step.is_work:
             counts["actions" if step.verdict is Verdict.ACTION else "undecided"] += 1

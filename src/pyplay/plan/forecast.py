@@ -1,4 +1,8 @@
-"""The predicted effects on one machine of the steps planned so far."""
+"""The forecast: the predicted effects on one machine of the steps that have been planned so far.
+
+A plan examines each task with a *probe*, a check-mode call. The probe sees the machine as it is now, without the
+changes of earlier tasks. Workers therefore ask the forecast whether an earlier task affects what the probe saw.
+"""
 
 from __future__ import annotations
 
@@ -14,9 +18,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Effect:
-    """The certain or possible effects of `task` on a machine. `paths` may be changed in unknown ways.
+    """What the task named `task` does or may do to a machine.
 
-    `marks` are further consequences: see the constants here.
+    `resources` are its known changes. `paths` may be changed in unknown ways. `marks` are broader consequences, and are
+    taken from the constants in this module.
     """
 
     task: str
@@ -34,15 +39,15 @@ NEW_FACTS = "new facts"
 ABSENT = "absent"
 """The host cannot be reached yet."""
 PROVISIONS = "provisions"
-"""On the controller: hosts may have been made."""
+"""Set on the controller's forecast: new machines may have been created."""
 REGROUPS = "regroups"
-"""On the controller: the inventory may have changed."""
+"""Set on the controller's forecast: the inventory may have changed."""
 
-_MOST_LINKS, _PATH_MAX = 40, 4096  # as in Linux; hosts say where links lead
+_MAX_LINKS, _PATH_MAX = 40, 4096  # Linux's limits; link targets come from hosts, and cannot be trusted
 
 
 class Forecast:
-    """The effects on one machine. Queries return the name of the responsible task, or ""."""
+    """The accumulated effects on one machine. Most queries return the name of the responsible task, or ""."""
 
     def __init__(self) -> None:
         self.first = ""  # the first task that may alter the machine
@@ -68,11 +73,11 @@ class Forecast:
 
     @property
     def paths(self) -> Mapping[str, str]:
-        """The paths that are written; trees end with a slash."""
+        """Maps each written path to the task that writes it. A path that ends with a slash is a whole tree."""
         return self._written
 
     def marked(self, *marks: str) -> str:
-        """Return the task that left one of `marks`."""
+        """Return the first task whose effect has one of `marks`."""
         return first_cause(self._marks.get(mark, "") for mark in marks) if self._marks else ""
 
     def changes_kind(self, *kinds: str) -> str:
@@ -99,7 +104,7 @@ class Forecast:
         return task if file and file.after and old and file.after.get("content") != old else ""
 
     def provides(self, needed: ResourceId) -> bool:
-        """Whether `needed`, which is missing now, is predicted."""
+        """Whether an earlier task is predicted to create `needed`, which does not exist now."""
         earlier = self._changed.get(("", needed))
         if earlier is not None and earlier[1].after is not None:
             return True
@@ -108,14 +113,14 @@ class Forecast:
         return needed.kind == "path" and earlier is None and bool(self.writes(needed.identity.rstrip("/") + "/"))
 
     def removes(self, needed: ResourceId) -> bool:
-        """Whether `needed` is predicted to be gone."""
+        """Whether an earlier task is predicted to remove `needed`."""
         earlier = self._changed.get(("", needed))
         if earlier is None or earlier[1].after is not None:
             return False
         return self._written_below.get(needed.identity + "/", earlier[0]) == earlier[0]
 
     def homes(self, values: Iterable[Any]) -> dict[str, Mapping[str, Any] | None]:
-        """Return the predicted attributes of each user whose `~NAME` starts one of `values`, keyed by `~NAME`."""
+        """Return the predicted attributes of the users that `values` refer to as `~NAME/…`, keyed by `~NAME`."""
         words = (value.partition("/")[0] for value in values if isinstance(value, str) and value.startswith("~"))
         users = {word: self._changed.get(("", ResourceId("user", word[1:]))) for word in words}
         return {word: earlier[1].after for word, earlier in users.items() if earlier}
@@ -123,18 +128,18 @@ class Forecast:
     def along(self, paths: Iterable[str]) -> dict[str, Mapping[str, Any] | None]:
         """Return the predicted attributes of `paths`, their parent directories and their link targets."""
         predicted: dict[str, Mapping[str, Any] | None] = {}
-        waiting = list(paths) if self._changed else []
-        links = _MOST_LINKS + len(waiting)
-        while waiting:
-            path = waiting.pop()
-            for part in (each.rstrip("/") for each in (path, *_directories_above(path))):
+        pending = list(paths) if self._changed else []
+        links_left = _MAX_LINKS + len(pending)
+        while pending:
+            path = pending.pop()
+            for part in (candidate.rstrip("/") for candidate in (path, *_directories_above(path))):
                 earlier = self._changed.get(("", ResourceId("path", part)))
                 if earlier is None or part in predicted:
                     continue
                 after = predicted[part] = earlier[1].after
-                if after and isinstance(target := after.get("target"), str) and links:
-                    links -= 1
-                    waiting.append(
+                if after and isinstance(target := after.get("target"), str) and links_left:
+                    links_left -= 1
+                    pending.append(
                         posixpath.normpath(posixpath.join(part, "..", target) + path[len(part) :])[:_PATH_MAX]
                     )
         return predicted

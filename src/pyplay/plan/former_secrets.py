@@ -1,4 +1,8 @@
-"""Hide what a secret replaces in a diff: while a new password is only planned, the old one is still valid."""
+"""Hide the old value of a secret in a plan's diff.
+
+If a task changes `password = old` to `password = new`, pyplay masks only the new value, because it does not know that
+the old one is a secret. But the old password stays valid until the plan is applied, so it must be hidden too.
+"""
 
 from __future__ import annotations
 
@@ -13,28 +17,29 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
 FORMER = "(former secret)"
-_MOST_COMPARED = 50  # new lines that begin with the same word
+_MAX_COMPARED = 50  # new lines that begin with the same word
 
 
 def without_former_secrets(diff: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Return a masked `diff` in which the old lines that correspond to new ones with a secret are cut short.
+    """Return the already masked `diff`, with old lines truncated if they are replaced by lines with a secret.
 
-    Lines correspond if they begin with the same word. A line that begins with a secret may replace any other.
+    A new line is taken to replace the old lines that start with the same word. If it starts with the secret itself, it
+    may replace any old line.
     """
     before, after = diff.get("before"), diff.get("after")
     if not isinstance(before, str) or not isinstance(after, str) or MASK not in after:
         return diff
     old, new = before.split("\n"), after.split("\n")
-    staying, by_word = {"", *new}, defaultdict[str, list[str]](list)
-    for line in sorted(staying.difference(old)):
+    new_lines, by_word = {"", *new}, defaultdict[str, list[str]](list)
+    for line in sorted(new_lines.difference(old)):
         if MASK in line:
             by_word[_first_word(line)].append(line)
 
-    def shown(line: str) -> str:
+    def redact(line: str) -> str:
         successors = by_word.get(_first_word(line)) or by_word.get("")
-        return _cut(line, successors[:_MOST_COMPARED]) if successors and line not in staying else line
+        return _truncate(line, successors[:_MAX_COMPARED]) if successors and line not in new_lines else line
 
-    return {**diff, "before": "\n".join(map(shown, old))}
+    return {**diff, "before": "\n".join(map(redact, old))}
 
 
 def _first_word(line: str) -> str:
@@ -43,9 +48,12 @@ def _first_word(line: str) -> str:
     return match[0] if match else ""
 
 
-def _cut(line: str, successors: Sequence[str]) -> str:
-    """Return `line` up to where it differs from its successor, or whole if only the text around its secrets changes."""
-    common, successor = max((_common_length(line, each), each) for each in successors)
+def _truncate(line: str, successors: Sequence[str]) -> str:
+    """Cut `line` off where it starts to differ from its most similar successor.
+
+    The line is left whole if its own secret is already masked in the same position.
+    """
+    common, successor = max((_common_length(line, candidate), candidate) for candidate in successors)
     return line if _surroundings(line) == _surroundings(successor) else line[:common] + FORMER
 
 

@@ -1,4 +1,9 @@
-"""A plan: for each host, the steps that a run would take."""
+"""The data of a plan: for each host, the steps that a run would take.
+
+A *step* is one task or loop item on one host. To predict it, the plan runs a *probe*, which is the module call in check
+mode. A step is *settled* if no earlier step can affect what its probe saw. It is *undecided* if it cannot be predicted
+at all, for example because it depends on the output of a command.
+"""
 
 from __future__ import annotations
 
@@ -24,12 +29,12 @@ WHOLE_TASK = -1
 class Verdict(StrEnum):
     """What a step does."""
 
-    NONE = "none"  # its resources are as wanted
+    NONE = "none"  # its resources are already in the desired state
     CHANGE = "change"  # it alters resources
-    READ = "read"  # it only looks
-    ACTION = "action"  # it runs, and manages nothing
-    UNDECIDED = "undecided"  # it depends on an unknown
-    CONTINGENT = "contingent"  # it runs only if something above fails
+    READ = "read"  # it only reads
+    ACTION = "action"  # it runs every time and manages no resource, like a command
+    UNDECIDED = "undecided"  # it depends on a value that is not known until the apply
+    CONTINGENT = "contingent"  # it runs only if an earlier task fails
     FAILURE = "failure"
 
 
@@ -42,38 +47,45 @@ class Call:
     changed: bool = False
     resources: tuple[Resource, ...] = ()
     failed: bool = False
-    secret: tuple[str, ...] = ()  # the arguments that the ledger seals
+    secret: tuple[str, ...] = ()  # the arguments that the ledger stores encrypted
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Step:
-    """One task, or one item of its loop, on one host. It does not name the host: equal hosts share their steps.
+    """One task, or one item of its loop, on one host.
+
+    A step does not name its host, so that hosts with equal steps can share them.
 
     Attributes:
-        address: The task's address; `key` is what the loop's item adds to it, and `item` its position.
-        name: The task's name as written. `place` is its file, line and column; `action` its module's full name.
-        scope: The machine on which it runs: a delegate or `CONTROLLER`; empty for the host itself.
-        arguments: The rendered arguments, with `values.Pending` for unknowns; None if they are not known.
-        calls: The calls of modules that it makes.
-        verdict: What it does.
-        settled: Whether nothing before it can alter what its probe saw.
-        reason: Why it is undecided, unsettled or a failure.
-        decided_by: The task whose result would decide it, if plans were allowed to run that task.
-        answer: The result that apply uses in place of asking the host again.
-        diffs: How contents change, in the form of a result's `diff`.
-        harmless: It is known to change nothing, whether or not it runs.
-        private: It is under `no_log`.
-        once: It runs on one host for all of them.
-        handler: It is a handler.
-        open_ended: It may bring tasks or variables that the plan does not know.
-        lifecycle: Its lifecycle rules as JSON data; the ledger keeps them with its claims.
-        replacement: What it replaces.
-        tainted: Its resources may be broken: it changed them and then failed.
-        cut_off: One of its calls got no answer, so its progress is unknown.
-        detached: It leaves a job in the background.
-        route: The user that it runs as, for the ledger; `secret` says that this, its address or its name holds a
-            secret.
-        result: Its result, if it changes nothing and the result is used; for `apply --no-refresh`.
+        address: The task's address, which is a name that stays the same between runs.
+        key: The `[key]` suffix that the loop item adds to the address.
+        item: The position of the item in the loop.
+        name: The task's name as written.
+        place: The task's file, line and column.
+        action: The full name of the task's module.
+        scope: The machine on which the step runs: a delegate or `CONTROLLER`. Empty for the host itself.
+        arguments: The rendered arguments, with `values.Pending` for unknown values. None if all are unknown.
+        calls: The module calls that the step makes.
+        verdict: What the step does.
+        settled: Whether no earlier step can affect what the probe saw.
+        reason: Why the step is undecided, unsettled or a failure.
+        decided_by: A task whose result would decide this step, if the plan were allowed to run that task.
+        answer: A result that the apply reuses instead of running the step again.
+        diffs: The changes to file contents, in the format of a result's `diff`.
+        harmless: The step is known to change nothing, whether or not it runs.
+        private: The task has `no_log`.
+        once: The step runs on one host on behalf of all (`run_once`).
+        handler: The task is a handler.
+        open_ended: The step may include tasks or set variables that the plan does not know about.
+        lifecycle: The task's lifecycle rules as JSON data. The ledger stores them with the task's claims.
+        replacement: The old resources that the step replaces.
+        tainted: The step changed its resources and then failed, so they may be broken.
+        cut_off: One of the calls got no response, so it is unknown how far it got.
+        detached: The step leaves a job running in the background.
+        route: The variables that determine the user that the step runs as, for the ledger.
+        secret: The route, address or name contains a secret.
+        result: The step's result, if it changes nothing and a later task uses the result. `apply --no-refresh`
+            reuses it.
     """
 
     address: str
@@ -112,11 +124,11 @@ class Step:
 
     @property
     def managed(self) -> list[Resource]:
-        """The resources that it requests, excluding reads and implied resources."""
-        return [each for each in self.resources if each.change is not Change.READ and not each.implied]
+        """The resources that the task names and manages. Reads and implied resources are excluded."""
+        return [resource for resource in self.resources if resource.change is not Change.READ and not resource.implied]
 
     def change_of(self, resource: Resource) -> Change:
-        """Return what happens to one of its resources, a replacement included."""
+        """Return what happens to one of the step's resources, taking a replacement into account."""
         replacement = self.replacement
         if replacement is None or resource.id not in replacement.resources:
             return resource.change
@@ -124,7 +136,7 @@ class Step:
 
     @property
     def is_work(self) -> bool:
-        """Whether apply changes something for it, or may."""
+        """Whether applying the step changes something, or may do so."""
         return not self.harmless and self.verdict in (Verdict.CHANGE, Verdict.ACTION, Verdict.UNDECIDED)
 
 
@@ -147,7 +159,11 @@ class HostPlan:
 
 @dataclass(frozen=True, slots=True)
 class Versions:
-    """The ledger versions in one scope: one per entry that the plan changes, and a digest over all that it names."""
+    """The versions that the ledger's entries in one scope had when the plan was made.
+
+    `changing` has the version of each resource that the plan changes. `digest` covers the versions of all resources
+    that the plan manages there, changed or not.
+    """
 
     changing: Mapping[ResourceId, int]
     digest: str
@@ -155,10 +171,15 @@ class Versions:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Basis:
-    """The ledger that a plan was made with, its `versions` by scope, and the `machines` that the plan met.
+    """The state of the ledger when a plan was made.
 
-    `void` are the scopes whose entries may be about another machine: nothing in them is an orphan.
-    `project` is the project that the apply records as a user of `stack`, if any; see `pyplay.ledger.projects`.
+    Attributes:
+        lineage: The id of the ledger's workspace.
+        stack: The stack (the playbook's share of the ledger) that was planned.
+        versions: The versions of the relevant entries, by machine or endpoint.
+        machines: The id and host key of each machine that the plan connected to.
+        void: The scopes whose entries may describe another machine. Nothing in them is removed as an orphan.
+        project: The project that the apply records as a user of `stack`, if any; see `pyplay.ledger.projects`.
     """
 
     lineage: str
@@ -172,12 +193,20 @@ class Basis:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Plan:
-    """Everything that a run would do. `undecided_plays` says, by address, why the hosts of a play are not known."""
+    """Everything that a run would do.
+
+    Attributes:
+        hosts: The steps of each host.
+        ledger: The state of the ledger that the plan is based on, if there is a ledger.
+        orphans: What happens to the recorded resources that no task manages any more.
+        owed: By host, the handlers that an earlier apply notified but did not run.
+        undecided_plays: For each play whose hosts are not known, its address and the reason.
+    """
 
     hosts: Mapping[str, HostPlan]
     ledger: Basis | None = None
     orphans: Orphans = field(default_factory=Orphans)
-    owed: Mapping[str, Mapping[str, str]] = field(default_factory=dict[str, Any])  # handlers, by host
+    owed: Mapping[str, Mapping[str, str]] = field(default_factory=dict[str, Any])
     undecided_plays: Mapping[str, str] = field(default_factory=dict[str, str])
 
     @property
@@ -200,5 +229,5 @@ class Plan:
             bool(self.undecided_plays)
             or self.orphans.has_work
             or any(step.is_work for host in planned for step in host.steps)
-            or any(each.sure and each.removals for _, _, each in self.replacements)
+            or any(replacement.sure and replacement.removals for _, _, replacement in self.replacements)
         )

@@ -1,4 +1,4 @@
-"""A plan with everything needed to show and apply it, and its file."""
+"""A proposal bundles a plan with everything needed to show and apply it. It is what a plan file contains."""
 
 from __future__ import annotations
 
@@ -23,13 +23,13 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Proposal:
-    """The proposal that the user approves.
+    """A plan as it is presented to the user for approval.
 
     Attributes:
         plan: The steps.
         document: The plan as displayed, without secrets.
-        options: The command line that made it, by the names of its parameters. They hold no password.
-        snapshot: The inputs that it read on the controller.
+        options: The command-line options that the plan was made with, by parameter name. They contain no password.
+        snapshot: The files and other inputs that the plan read on the controller.
     """
 
     plan: Plan
@@ -41,16 +41,16 @@ class Proposal:
 def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> None:
     """Save `proposal`, which this `version` of pyplay made. Raises AuthorError."""
     created = dt.datetime.now(dt.UTC).isoformat(timespec="seconds")
-    kept = replace(proposal, document={}, snapshot=proposal.snapshot.without_passwords())
+    stripped = replace(proposal, document={}, snapshot=proposal.snapshot.without_passwords())
     entries = {
         "document": encode(proposal.document, share_maps=True).encode(),
-        "plan": _without_own_secrets(encode(kept)).encode(),
+        "plan": _without_own_secrets(encode(stripped)).encode(),
     }
     write_archive(path, key, {"pyplay_version": version, "created": created, "by": _author()}, entries)
 
 
 def _without_own_secrets(text: str) -> str:
-    """Return an encoded plan without our key and passwords, which the facts of localhost list in its environment."""
+    """Mask pyplay's own key and passwords in an encoded plan. The facts of localhost include its environment."""
     for name in secret_variables() & os.environ.keys():
         text = text.replace(encode({name: os.environ[name]})[1:-1], encode({name: MASK})[1:-1])
     return text
@@ -58,15 +58,15 @@ def _without_own_secrets(text: str) -> str:
 
 def read_proposal(path: str, key: Key | None, version: str) -> Proposal:
     """Return the proposal saved at `path`, without its document: an apply does not show it. Raises AuthorError."""
-    return _decoded(path, read_archive(path, key, version, ("plan",))[0])
+    return _decode_entry(path, read_archive(path, key, version, ("plan",))[0])
 
 
 def read_document(path: str, key: Key | None, version: str) -> Mapping[str, Any]:
     """Return only the document of the proposal saved at `path`. Raises AuthorError."""
-    return _decoded(path, read_archive(path, key, version, ("document",))[0])
+    return _decode_entry(path, read_archive(path, key, version, ("document",))[0])
 
 
-def _decoded(path: str, data: bytes) -> Any:
+def _decode_entry(path: str, data: bytes) -> Any:
     try:
         return decode(data.decode())
     except ValueError as error:

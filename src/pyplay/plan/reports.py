@@ -1,4 +1,7 @@
-"""The steps of a plan or a run as the ledger sees them: keys and claims."""
+"""Convert the steps of a plan or run into reports for the ledger.
+
+A report pairs a resource with a *claim*, the record of the task that manages it.
+"""
 
 from __future__ import annotations
 
@@ -22,14 +25,17 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Notes:
-    """One task's data for the ledger: new `reports`, and the machines contacted."""
+    """What a worker sends to the controller for the ledger after one task.
+
+    `reports` describe the task's resources, and `machines` identifies the machines that the task contacted.
+    """
 
     reports: tuple[Report, ...]
     machines: Mapping[str, Mapping[str, Any]]
 
 
 def key_of(host: str, step: Step, resource: Resource) -> Key:
-    """Return the key of a resource of a step of `host`."""
+    """Return the ledger key of `resource`, which belongs to a `step` of `host`."""
     return Key(resource.endpoint or step.scope or host, *resource.id)
 
 
@@ -41,7 +47,7 @@ def claimant_of(stack: str, host: str, step: Step) -> tuple[str, str, str, str]:
 def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: bool = True) -> Iterator[Report]:
     """Yield a report for each resource that `step` manages. A call that failed reports only what it changed."""
     for call in step.calls:
-        managed = [each for each in call.resources if each.change is not Change.READ]
+        managed = [item for item in call.resources if item.change is not Change.READ]
         if not managed:
             continue
         args = lasting_arguments(call.args)
@@ -49,8 +55,8 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
             digest, blob = codec.arguments(args, call.secret)
         else:
             digest, blob = codec.arguments_digest(args, call.secret), b""
-        direct = tuple(each.id for each in managed if not each.implied)
-        edits = any("#" in each.identity and each.kind != "path" for each in direct)
+        direct = tuple(item.id for item in managed if not item.implied)
+        edits = any("#" in item.identity and item.kind != "path" for item in direct)
         receipt = _receipt(host, step, call, codec, len(direct))
         for resource in managed:
             if resource.changes or not call.failed:
@@ -61,7 +67,7 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
                     "watched": _not_ignored(watched(resource, short_name(call.module), args, edits=edits), step),
                     "implied": resource.implied,
                     "along": direct if resource.implied else (),
-                    "secret": step.secret or (resource.implied and _hides_a_name(call)),
+                    "secret": step.secret or (resource.implied and _has_secret_identity(call)),
                 }
                 claim, tainted = _claim(stack, host, step, call, fields), step.tainted or call.failed
                 yield Report(
@@ -70,7 +76,10 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
 
 
 def _receipt(host: str, step: Step, call: Call, codec: Codec, count: int) -> str:
-    """Return the receipt of a call. Calls with lifecycle rules or moving values have none, so they always report."""
+    """Return the receipt of a call, which lets later runs skip reporting it (see `ledger/receipts.py`).
+
+    Calls with lifecycle rules, or with values that change over time such as `state: latest`, get no receipt.
+    """
     if step.lifecycle or call.args.get("state") == "latest" or traits_of(call.module).moving_source:
         return ""
     caller = host, step.address, step.key, step.name, step.action, step.route, step.private
@@ -83,8 +92,8 @@ def _not_ignored(attributes: tuple[str, ...], step: Step) -> tuple[str, ...]:
     return () if "all" in ignored else tuple(name for name in attributes if name not in ignored)
 
 
-def _hides_a_name(call: Call) -> bool:
-    return any(name in each.secret for each in call.resources for name in (IDENTITY, SELECTOR))
+def _has_secret_identity(call: Call) -> bool:
+    return any(name in item.secret for item in call.resources for name in (IDENTITY, SELECTOR))
 
 
 def _claim(stack: str, host: str, step: Step, call: Call, fields: Mapping[str, Any]) -> Claim:

@@ -1,4 +1,4 @@
-"""Values as a plan keeps them: plain data, with `Pending` in place of what is known only after apply."""
+"""Values in the form that a plan stores: plain data, with `Pending` for values that only the apply will know."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def is_known(value: Any) -> bool:
 
 
 def agrees(planned: Any, actual: Any) -> bool:
-    """Whether `actual` is what was `planned`. A pending value may have become anything, `omit` included."""
+    """Whether `actual` matches `planned`. A `Pending` matches any value, and also a value removed by `omit`."""
     if isinstance(planned, Pending):
         return True
     if is_map(planned) and is_map(actual):

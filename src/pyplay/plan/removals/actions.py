@@ -1,4 +1,4 @@
-"""The recorded actions of `before_destroy` and `after_destroy`, placed around removals."""
+"""Attach the `before_destroy` and `after_destroy` lifecycle actions, as the ledger recorded them, to removals."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
     positions: dict[tuple[str, ...], list[int]] = {}
     for position, removal in enumerate(result):
         # Restoring a resource counts as an update, not a removal.
-        goes = removal.changes and not (undoing and removal.fate is Fate.RESTORE)
-        for claim in removal.claims if goes else ():
+        is_destroyed = removal.changes and not (undoing and removal.fate is Fate.RESTORE)
+        for claim in removal.claims if is_destroyed else ():
             positions.setdefault(claim.claimant, []).append(position)
             if ON_DESTROY in claim.lifecycle and not claim.implied:
                 claims[*claim.claimant, claim.run] = claim
@@ -30,8 +30,8 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
         if not is_map(actions):
             result[first] = replace(result[first], fate=Fate.FAIL, reason="its actions are encrypted with another key")
             continue
-        before = [each for each in actions.get("before", ()) if each not in result[first].before]
+        before = [action for action in actions.get("before", ()) if action not in result[first].before]
         result[first] = replace(result[first], before=(*result[first].before, *before))
-        after = [each for each in actions.get("after", ()) if each not in result[last].after]
+        after = [action for action in actions.get("after", ()) if action not in result[last].after]
         result[last] = replace(result[last], after=(*result[last].after, *after))
     return result

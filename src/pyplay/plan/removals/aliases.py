@@ -1,4 +1,4 @@
-"""Machine aliases: a resource that is wanted under one name is not removed under another."""
+"""Handle a machine that has several names: a resource that is managed under one is not removed under another."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from pyplay.plan.model import Plan
 
-_Wish = tuple[Key, Sequence[ResourceId], str]  # a resource, its needs, and the task that manages it
+_Demand = tuple[Key, Sequence[ResourceId], str]  # a resource, its needs, and the task that manages it
 
 
 def keep_shared(
@@ -27,34 +27,36 @@ def keep_shared(
     plan: Plan | None,
 ) -> Sequence[Removal]:
     """Return `removals`, sparing resources that the ledger or `plan` wants under another of the machine's `names`."""
-    changing = [each for each in removals if each.changes and each.key.scope in names]
+    changing = [item for item in removals if item.changes and item.key.scope in names]
     if not changing:
         return removals
-    by_key = {each.key: each for each in removals}
-    askers: defaultdict[ResourceId, dict[str, str]] = defaultdict(dict)
+    by_key = {item.key: item for item in removals}
+    managers: defaultdict[ResourceId, dict[str, str]] = defaultdict(dict)
     recorded = (entry for name in sorted(names) for entry in entries(name).values())
-    for key, needs, who in (*_planned(plan, names), *_staying(recorded, by_key)):
+    for key, needs, manager in (*_planned_demands(plan, names), *_recorded_demands(recorded, by_key)):
         # The host itself refuses to remove a directory that is not empty.
-        for resource in (key.id, *(each for each in needs if not key.identity.startswith(each.identity + "/"))):
-            askers[resource][key.scope] = who
-    kept: list[Entry] = []
+        for resource in (key.id, *(item for item in needs if not key.identity.startswith(item.identity + "/"))):
+            managers[resource][key.scope] = manager
+    spared: list[Entry] = []
     for removal in changing:
-        if other := next((name for name in askers[removal.key.id] if name != removal.key.scope), None):
-            reason = f"{askers[removal.key.id][other]} manages it on {other}, which is the same machine"
+        if other := next((name for name in managers[removal.key.id] if name != removal.key.scope), None):
+            reason = f"{managers[removal.key.id][other]} manages it on {other}, which is the same machine"
             by_key[removal.key] = replace(removal, fate=Fate.KEEP, reason=reason)
-            kept.append(removal.entry)
-    keep_needed(by_key, kept)
+            spared.append(removal.entry)
+    keep_needed(by_key, spared)
     return list(by_key.values())
 
 
-def _planned(plan: Plan | None, names: Collection[str]) -> Iterator[_Wish]:
+def _planned_demands(plan: Plan | None, names: Collection[str]) -> Iterator[_Demand]:
     for host, planned in planned_hosts(plan) if plan else ():
-        for step, resource in ((one, each) for one in planned.steps for each in one.resources):
+        for step, resource in (
+            (host_step, reported) for host_step in planned.steps for reported in host_step.resources
+        ):
             if resource.change is not Change.READ and (key := key_of(host, step, resource)).scope in names:
                 yield key, resource.needs, "a task"
 
 
-def _staying(entries: Iterable[Entry], removals: Mapping[Key, Removal]) -> Iterator[_Wish]:
+def _recorded_demands(entries: Iterable[Entry], removals: Mapping[Key, Removal]) -> Iterator[_Demand]:
     for entry in entries:
         ending = removals[entry.key].claims if entry.key in removals else ()
         for claim in entry.claims:

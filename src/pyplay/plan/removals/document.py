@@ -1,4 +1,4 @@
-"""Removals in their public form: JSON data without secrets. See `docs/plan-format.md`."""
+"""Convert removals to the JSON that users see, without secrets. See `docs/plan-format.md`."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ _HIDDEN = "(secret)"
 
 
 def orphans_document(orphans: Orphans, hide: Callable[[Any], Any]) -> dict[str, Any]:
-    """Return the document of `orphans`, with equal scopes in one group. `hide` masks secrets."""
-    shown = [each for each in orphans.removals if _is_shown(each)]
+    """Return the document of `orphans`. Machines with the same removals form one group. `hide` masks secrets."""
+    shown = [removal for removal in orphans.removals if _is_shown(removal)]
     by_scope: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
     for removal in shown:
         by_scope[removal.key.scope].append(removal_document(removal, hide))
     groups: dict[str, dict[str, Any]] = {}
     for scope, entries in by_scope.items():
         groups.setdefault(json.dumps(entries), {"hosts": [], "removals": entries})["hosts"].append(hide(scope))
-    counts = Counter(each.fate for each in shown)
+    counts = Counter(removal.fate for removal in shown)
     return {
         "prunes": orphans.prunes,
         "totals": {fate.value: counts[fate] for fate in _SHOWN},
@@ -38,10 +38,12 @@ def _is_shown(removal: Removal) -> bool:
 
 
 def shown_reason(removal: Removal, reason: str) -> str:
-    """Return a reason that may come from a host, unless it may repeat the resource's secrets."""
-    quotes = ":" in reason or removal.fate is Fate.FAIL
+    """Return `reason` for display, or a placeholder if it may quote the secret name of the resource."""
+    may_quote_host = ":" in reason or removal.fate is Fate.FAIL
     return (
-        "(hidden: it may contain a secret)" if quotes and (removal.entry.is_hidden or removal.claim.secret) else reason
+        "(hidden: it may contain a secret)"
+        if may_quote_host and (removal.entry.is_hidden or removal.claim.secret)
+        else reason
     )
 
 
@@ -65,7 +67,7 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
         "fate": removal.fate.value,
         "reason": hide(shown_reason(removal, removal.reason)),
         "task": _HIDDEN if claim.secret else hide(claim.name),
-        "implied": all(each.implied for each in removal.claims),
+        "implied": all(other.implied for other in removal.claims),
         "attributes": attributes,
         "before_destroy": [hide(action["name"]) for action in removal.before],
         "after_destroy": [hide(action["name"]) for action in removal.after],

@@ -1,4 +1,9 @@
-"""Decide what happens to the resources of one scope when claims end."""
+"""Decide the fate of each resource on one machine or endpoint when claims on it end.
+
+A claim is the ledger's record that a task manages a resource. A resource is removed only if no other claim remains, and
+nothing that stays depends on it. An *implied* resource, such as a package's dependency, stays for as long as a resource
+that it came `along` with.
+"""
 
 from __future__ import annotations
 
@@ -24,9 +29,12 @@ _UNIT_FOLDERS = ("/systemd/system", "/etc/init.d")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Wanted:
-    """The `resources` that a plan names in one scope, and the files whose `whole` content it sets.
+    """What a plan still needs on one machine or endpoint.
 
-    `used` are the resources that a task relies on without managing them, each with the name of that task.
+    Attributes:
+        resources: The resources that the plan's tasks manage.
+        whole: The files whose entire content a task sets.
+        used: The resources that a task relies on without managing them, each with the name of that task.
     """
 
     resources: dict[ResourceId, Resource] = field(default_factory=dict["ResourceId", "Resource"])
@@ -37,27 +45,33 @@ class Wanted:
 def decide(
     entries: Iterable[Entry], ends: Callable[[Entry, Claim], bool], wanted: Wanted, rules: Rules, *, with_data: bool
 ) -> list[Removal]:
-    """Return the removals of a scope in order. `ends` returns whether a claim has ended."""
+    """Return the removals for `entries`, in execution order. `ends` returns whether a claim has ended.
+
+    `with_data` allows removing resources that hold data (`--with-data`).
+    """
     by_id = {entry.key.id: entry for entry in entries}
-    ending = {name: tuple(each for each in entry.claims if ends(entry, each)) for name, entry in by_id.items()}
+    ending = {name: tuple(item for item in entry.claims if ends(entry, item)) for name, entry in by_id.items()}
     if not any(ending.values()):
         return []
-    scope = _Scope(by_id, ending, wanted)
+    scope = _ScopeDecider(by_id, ending, wanted)
     own = {
         name: own_fate(entry, ending[name], rules, with_data=with_data)
         for name, entry in by_id.items()
         if ending[name] and name not in scope.holders
     }
     releases = scope.releases()
-    kept = scope.hold_needed(own)
-    leaving = _spare_for_forgotten({name: each for name, each in own.items() if name not in scope.holders})
-    return [*releases, *kept, *in_order([scope.among_others(each) for each in leaving])]
+    kept = scope.keep_needed(own)
+    leaving = _spare_for_forgotten({name: item for name, item in own.items() if name not in scope.holders})
+    return [*releases, *kept, *in_order([scope.protect_neighbours(item) for item in leaving])]
 
 
 def own_fate(
     entry: Entry, claims: Iterable[Claim], rules: Rules, *, with_data: bool, versions: bool = False
 ) -> Removal:
-    """Return the removal of a resource that nothing else needs. With `versions`, its former version is restored."""
+    """Return the removal for a resource, assuming that nothing else needs it.
+
+    `versions` is for `pyplay undo`, and allows rolling the resource back to an earlier version.
+    """
     ordered = tuple(sorted(claims, key=lambda claim: (not claim.present, claim.order)))
     rule = rules(entry, ordered[0])
     rule = rule if versions else replace(rule, roll_back={})
@@ -66,7 +80,7 @@ def own_fate(
         return replace(removal, fate=Fate.KEEP, reason="it is encrypted with another key")
     if not versions and (not removal.claim.present or entry.attributes is None):
         return replace(removal, fate=Fate.RELEASE)
-    if reason := _why_forgotten(removal):
+    if reason := _reason_to_forget(removal):
         return replace(removal, reason=reason)
     removal = replace(removal, kept=(entry.kept,) if entry.kept else ())
     if entry.ownership is Ownership.OWNED:
@@ -74,57 +88,67 @@ def own_fate(
     return replace(removal, fate=Fate.RESTORE, former=entry.original)
 
 
-def _why_forgotten(removal: Removal) -> str:
+def _reason_to_forget(removal: Removal) -> str:
     entry, rule, claim = removal.entry, removal.rule, removal.claim
     owned = entry.ownership is Ownership.OWNED
     restores = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
     reasons = {
-        "its task has `destroy: false`": _is_spared(removal),
+        "its task has `destroy: false`": _has_destroy_false(removal),
         "pyplay never changed it": entry.ownership is Ownership.OBSERVED,
-        "no task named it": all(each.implied and not each.along for each in removal.claims),
+        "no task named it": all(item.implied and not item.along for item in removal.claims),
         f"cannot be undone: {claim.module} has no way to remove it": owned and not rule.remove,
         "cannot be undone: it may have existed before pyplay changed it": not owned
         and (not restores or entry.original is None),
         "it contains data (use --with-data to remove it)": owned and rule.data and not removal.with_data,
     }
-    return next((reason for reason, holds in reasons.items() if holds), "")
+    return next((reason for reason, applies in reasons.items() if applies), "")
 
 
-def _is_spared(removal: Removal) -> bool:
+def _has_destroy_false(removal: Removal) -> bool:
     return any(claim.lifecycle.get("destroy") is False for claim in removal.claims)
 
 
 def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:
-    """Return `removals`, sparing the resources implied by a forgotten one and the dependencies of a spared one."""
+    """Return `removals`, adjusted for the resources that are forgotten and so stay on the host.
+
+    The dependencies of a resource with `destroy: false` are forgotten too. So are the implied resources that came with
+    a forgotten one.
+    """
     result = dict(removals)
-    waiting = [each for each in removals.values() if _is_spared(each)]
-    while waiting:
-        user = waiting.pop().entry
+    pending = [item for item in removals.values() if _has_destroy_false(item)]
+    while pending:
+        user = pending.pop().entry
         for name in needs_of(user.key.id, user.needs):
             if name in result and result[name].fate is Fate.REMOVE:
                 result[name] = replace(result[name], fate=Fate.FORGET, reason=f"{describe(user)} needs it")
-                waiting.append(result[name])
+                pending.append(result[name])
     for name, removal in result.items():
-        principals = [result.get(each) for claim in removal.claims for each in claim.along]
-        stays = all(each is not None and each.fate is Fate.FORGET for each in principals)
+        sources = [result.get(item) for claim in removal.claims for item in claim.along]
+        stays = all(item is not None and item.fate is Fate.FORGET for item in sources)
         if removal.changes and stays and all(claim.along and claim.implied for claim in removal.claims):
             result[name] = replace(removal, fate=Fate.FORGET, reason="the resource that it came with is kept")
     return list(result.values())
 
 
 def describe(entry: Entry) -> str:
-    """Return how messages name a resource within its scope."""
+    """Return a resource's name for messages, such as `package nginx`."""
     return f"{entry.key.kind} {entry.shown.identity}"
 
 
 def handed_over(removal: Removal, user: ResourceId, stack: str, reason: str) -> Removal:
-    """Return a removal that hands the resource over to the `stack` of `user`, for as long as `user` stays."""
+    """Return a removal that keeps the resource, because the resource `user` needs it.
+
+    The claim passes to `stack` as a claim that `user` implies, so it ends when `user` is removed.
+    """
     heir = replace(removal.claim, stack=stack or removal.claim.stack, along=(user,))
     return replace(removal, fate=Fate.KEEP, reason=reason, heir=heir)
 
 
-class _Scope:
-    """One scope. `holders` maps each staying resource to a stack that holds it; "" means the stack being planned."""
+class _ScopeDecider:
+    """Works out which resources of one scope must stay.
+
+    `holders` maps each resource that stays to a stack that keeps it. "" means the stack that is being planned.
+    """
 
     def __init__(
         self, entries: Mapping[ResourceId, Entry], ending: Mapping[ResourceId, tuple[Claim, ...]], wanted: Wanted
@@ -147,46 +171,53 @@ class _Scope:
         return planned is None or planned.after is not None
 
     def releases(self) -> list[Removal]:
-        """Return the releases: ended claims on resources that are still claimed by others."""
+        """Return a `RELEASE` for each resource on which some claims end while others remain."""
         ended = {
-            name: tuple(claim for claim in claims if not self._lives_along(claim))
+            name: tuple(claim for claim in claims if not self._is_still_implied(claim))
             for name, claims in self._ending.items()
             if name in self.holders
         }
         return [
-            Removal(entry=self._entries[name], claims=each, fate=Fate.RELEASE) for name, each in ended.items() if each
+            Removal(entry=self._entries[name], claims=item, fate=Fate.RELEASE) for name, item in ended.items() if item
         ]
 
-    def _lives_along(self, claim: Claim) -> bool:
+    def _is_still_implied(self, claim: Claim) -> bool:
         return any(self.holders.get(name) in ("", claim.stack) for name in claim.along)
 
-    def hold_needed(self, orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
-        """Keep the resources that staying ones need or imply, or that tasks use; return the changes to their claims."""
-        needed = self._hold_for(list(self.holders) if orphans else [], orphans)
+    def keep_needed(self, orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
+        """Keep the `orphans` that a remaining resource needs or implies, or that a task uses.
+
+        They are added to `holders`. Returns their `KEEP` removals.
+        """
+        needed = self._keep_dependencies(list(self.holders) if orphans else [], orphans)
         used = {
             name: replace(orphans[name], fate=Fate.KEEP, reason=f"the task '{task}' uses it")
             for name, task in self._wanted.used.items()
             if name in orphans and name not in self.holders and orphans[name].fate is Fate.REMOVE
         }
         self.holders |= dict.fromkeys(used, "")
-        return [*needed, *used.values(), *self._hold_for(list(used), orphans)]
+        return [*needed, *used.values(), *self._keep_dependencies(list(used), orphans)]
 
-    def _hold_for(self, waiting: list[ResourceId], orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
-        brought: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
+    def _keep_dependencies(self, pending: list[ResourceId], orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
+        implied_by: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
         for name, removal in orphans.items():
-            for principal in (each for claim in removal.claims for each in claim.along):
-                brought[principal].append(name)
-        held: list[tuple[Removal, ResourceId]] = []
-        while waiting:
-            user = waiting.pop()
-            for name in (*brought[user], *self._needed_by(user, orphans)):
+            for source in (item for claim in removal.claims for item in claim.along):
+                implied_by[source].append(name)
+        kept_for: list[tuple[Removal, ResourceId]] = []
+        while pending:
+            user = pending.pop()
+            for name in (*implied_by[user], *self._needed_by(user, orphans)):
                 if name not in self.holders:
                     self.holders[name] = self.holders[user]
-                    held.append((orphans[name], user))
-                    waiting.append(name)
-        return [self._held(each, user) for each, user in held if not any(map(self._lives_along, each.claims))]
+                    kept_for.append((orphans[name], user))
+                    pending.append(name)
+        return [
+            self._hand_over_to(item, user)
+            for item, user in kept_for
+            if not any(map(self._is_still_implied, item.claims))
+        ]
 
-    def _held(self, removal: Removal, user: ResourceId) -> Removal:
+    def _hand_over_to(self, removal: Removal, user: ResourceId) -> Removal:
         entry = self._entries.get(user)
         return handed_over(removal, user, self.holders[user], f"{describe(entry) if entry else 'a new task'} needs it")
 
@@ -197,10 +228,11 @@ class _Scope:
         needs = needs_of(user, (planned or self._entries[user]).needs)
         for claim in self._entries[user].claims if planned is None else ():
             needs.update(() if claim in self._ending[user] else users_of(claim.route))
-        if planned is not None and user.kind in _TREES:  # a newer archive does not report the members that it shares
+        # A newer archive does not report the files that it has in common with the old one.
+        if planned is not None and user.kind in _TREES:
             trees = tuple(path for path in planned.writes if path.endswith("/"))
             needs.update(
-                name for name, each in orphans.items() if each.claim.implied and f"{name.identity}/".startswith(trees)
+                name for name, item in orphans.items() if item.claim.implied and f"{name.identity}/".startswith(trees)
             )
         return sorted(
             name
@@ -209,7 +241,7 @@ class _Scope:
             or (orphans[name].changes and user in self._parts.get(name.identity, ()))
         )
 
-    def among_others(self, removal: Removal) -> Removal:
+    def protect_neighbours(self, removal: Removal) -> Removal:
         """Return `removal`, restricted so that it preserves the lines and services that other tasks want."""
         kind, identity = removal.key.id
         if removal.fate is Fate.REMOVE and (kind == "package" or identity.rpartition("/")[0].endswith(_UNIT_FOLDERS)):
@@ -220,19 +252,22 @@ class _Scope:
         if file in self._wanted.whole:
             return replace(removal, fate=Fate.FORGET, reason="another task writes the whole file")
         neighbours = tuple(self._parts.get(file, ()))
-        if any(self._may_succeed(each, removal) for each in neighbours):
+        if any(self._may_take_over(item, removal) for item in neighbours):
             return replace(
                 removal, fate=Fate.FORGET, reason="a newer task edits this file, and may rely on these lines"
             )
         return replace(removal, neighbours=neighbours)
 
-    def _may_succeed(self, part: ResourceId, removal: Removal) -> bool:
-        """Whether `part` is an edit that came later and never had anything to do. No host can tell its lines."""
+    def _may_take_over(self, part: ResourceId, removal: Removal) -> bool:
+        """Whether `part` is a later edit of the same file that may rely on the lines that `removal` would undo.
+
+        If that edit has never had to change anything, the host has no record of which lines belong to it.
+        """
         if not part.identity.partition("#")[2].startswith("edit:"):
             return False
         if (entry := self._entries.get(part)) is None:
             return True
-        return entry.ownership is Ownership.OBSERVED and all(each.run > removal.entry.run for each in entry.claims)
+        return entry.ownership is Ownership.OBSERVED and all(item.run > removal.entry.run for item in entry.claims)
 
 
 def _file_of(part: ResourceId) -> str:

@@ -1,4 +1,4 @@
-"""A removal: what happens to one recorded resource when claims on it end."""
+"""A removal describes what happens to one recorded resource when tasks stop managing it (their claims end)."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ class Fate(StrEnum):
     RESTORE = "restore"
     FORGET = "forget"  # it leaves the ledger, and the host is unchanged
     KEEP = "keep"  # it stays in the ledger and on the host
-    RELEASE = "release"  # only claims end
-    FAIL = "fail"  # the probe or the removal failed
+    RELEASE = "release"  # some claims are dropped, and the host is unchanged
+    FAIL = "fail"  # the removal failed, or its check-mode trial did
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -32,15 +32,18 @@ class Removal:
     """The end of `claims` on the resource of `entry`.
 
     Attributes:
-        fate: What becomes of the resource; `reason` says why, or what is left of it.
-        rule: How the first claim's module reverts changes.
+        fate: What becomes of the resource.
+        reason: Why the resource has this fate, or what remains of it.
+        rule: How the module of the first claim reverts its changes.
         former: The attributes to restore.
-        kept: The digests of the changes' undo data, oldest first.
-        heir: The claim that holds the resource from now on, as long as another resource needs it.
-        neighbours: What must be preserved: other parts of its file, or the services that it may provide.
-        with_data: Whether its data is removed too.
+        kept: The digests of the undo data, oldest first.
+        heir: A new claim that keeps the resource for as long as another resource needs it.
+        neighbours: The resources that must be preserved: other parts of the same file, or services that this
+            resource may provide.
+        with_data: Whether the resource is removed even if it holds data.
         gone: Whether the host has nothing left to revert.
-        before: The recorded actions that run before it; `after`, those after it.
+        before: The recorded lifecycle actions that run before the removal.
+        after: The recorded lifecycle actions that run after the removal.
     """
 
     entry: Entry
@@ -80,9 +83,10 @@ class Removal:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Orphans:
-    """The part of a plan that covers ended claims. `notes` explain what could not be decided.
+    """The part of a plan that covers resources whose claims have ended.
 
-    Unless it `prunes`, an apply carries out only the releases.
+    Unless `prunes` is set (`--prune`), an apply carries out only the `RELEASE` removals. `notes` explain what could not
+    be decided.
     """
 
     removals: tuple[Removal, ...] = ()
@@ -91,13 +95,13 @@ class Orphans:
 
     @property
     def has_work(self) -> bool:
-        """Whether apply removes, puts back or forgets something."""
-        return self.prunes and any(each.changes or each.fate is Fate.FORGET for each in self.removals)
+        """Whether an apply would remove, restore or forget a resource."""
+        return self.prunes and any(removal.changes or removal.fate is Fate.FORGET for removal in self.removals)
 
     @property
     def has_failures(self) -> bool:
         """Whether the probe of any removal failed."""
-        return any(each.fate is Fate.FAIL for each in self.removals)
+        return any(removal.fate is Fate.FAIL for removal in self.removals)
 
 
 class Status(StrEnum):
@@ -105,16 +109,20 @@ class Status(StrEnum):
 
     DONE = "done"
     GONE = "gone"  # there was nothing to undo
-    LEFT = "left"  # something else has changed it or uses it
+    LEFT = "left"  # left in place, because something else has changed it or uses it
     FAILED = "failed"
 
 
 @dataclass(frozen=True, slots=True)
 class Outcome:
-    """A host's answer to a removal. Its texts come from the host.
+    """A host's response to a removal. The strings come from the host, and cannot be trusted.
 
-    `needed_by` are identities of neighbours, or of the same kind. `edited` is a path with its digests before and after.
-    `complaints` describe failed destroy actions; `halts` means that the last of them stops the host.
+    Attributes:
+        needed_by: The identities of the resources that still need this one. Each is one of the removal's
+            `neighbours`, or has the same kind as the removed resource.
+        edited: If a file was edited: its path, and its digests before and after.
+        complaints: The errors of the destroy actions that failed.
+        halts: Whether the last of these errors stops all further work on the host.
     """
 
     status: Status

@@ -14,36 +14,42 @@ if TYPE_CHECKING:
     from pyplay.plan.removals.model import Removal
 
 _RANKS = {"service": -2, "cron": -1, "mount": 1, "package": 2, "user": 3, "group": 4}
-"""Implicit dependencies: a service runs from files and packages, and those belong to users."""
+"""The order in which kinds are removed, lowest first. Other kinds have rank 0.
+
+It reflects implicit dependencies: a service runs from files and packages, and those belong to users.
+"""
 
 
 def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[ResourceId]:
-    """Return a resource's `stated` dependencies, plus the directories and working copies that contain it or them."""
+    """Return the `stated` dependencies of `resource`, plus every directory and checkout that contains any of them.
+
+    The directories and checkouts that contain `resource` itself are included too.
+    """
     needs = set(stated)
-    paths = [each.identity for each in (resource, *needs) if each.kind in ("path", "checkout")]
+    paths = [item.identity for item in (resource, *needs) if item.kind in ("path", "checkout")]
     if resource.kind == "mount":
         paths.append(resource.identity.partition("#")[2])
     elif resource.kind != "path":
         paths.append(resource.identity.partition("#")[0])
     for path in paths:
-        above = path
-        while above.startswith("/"):
-            needs.update((ResourceId("path", above), ResourceId("checkout", above)))
-            above = above.rpartition("/")[0]
+        ancestor = path
+        while ancestor.startswith("/"):
+            needs.update((ResourceId("path", ancestor), ResourceId("checkout", ancestor)))
+            ancestor = ancestor.rpartition("/")[0]
     return needs - {resource, ResourceId("checkout", resource.identity)}
 
 
 def users_of(route: Mapping[str, Any]) -> list[ResourceId]:
-    """Return the accounts that a call with this route runs as."""
+    """Return the user accounts that a call runs as, given its connection and become variables."""
     return [ResourceId("user", route[name]) for name in ("ansible_user", "ansible_become_user") if name in route]
 
 
 def in_order(removals: Sequence[Removal]) -> list[Removal]:
     """Return the removals of one scope in execution order; unrelated ones are removed newest first."""
-    ranked = sorted(removals, key=lambda each: (_RANKS.get(each.key.kind, 0), -each.claim.order, each.key))
-    numbers = {each.key.id: number for number, each in enumerate(ranked)}
-    needs = [[numbers[need] for need in needs_of(each.key.id, each.entry.needs) if need in numbers] for each in ranked]
-    users = Counter(need for each in needs for need in each)
+    ranked = sorted(removals, key=lambda item: (_RANKS.get(item.key.kind, 0), -item.claim.order, item.key))
+    numbers = {item.key.id: number for number, item in enumerate(ranked)}
+    needs = [[numbers[need] for need in needs_of(item.key.id, item.entry.needs) if need in numbers] for item in ranked]
+    users = Counter(need for item in needs for need in item)
     ready = [number for number in range(len(ranked)) if not users[number]]
     done: dict[int, None] = {}
     unplaced = (number for number in range(len(ranked)) if number not in done)

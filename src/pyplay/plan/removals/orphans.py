@@ -1,4 +1,8 @@
-"""Find the recorded claims that a plan no longer makes. If the plan cannot tell, the claim is kept."""
+"""Find the claims in the ledger that have ended, because no task of the plan manages their resource any more.
+
+Ending a claim can delete data, so this errs on the side of caution. If a skipped or unpredictable task might still
+manage the resource, the claim is kept.
+"""
 
 from __future__ import annotations
 
@@ -25,23 +29,32 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Entry
 
 UNREAD_INCLUDE = "(include)"
-"""The action of an idle include whose tasks cannot be read without running it."""
-_WRITERS = frozenset({"get_url", *(row.name for row in TABLE if row.whole_file)})
-_READERS = ("path", "part", "archive", "tree", "patch", "checkout")  # other kinds also read optional settings
-_NUMBER = re.compile(r"#\d+")  # among tasks of one name; it changes when an earlier one is deleted
+"""The pseudo-action of a skipped include whose tasks cannot be determined without running it."""
+_FILE_WRITERS = frozenset({"get_url", *(row.name for row in TABLE if row.whole_file)})
+_KINDS_WITH_SOURCES = (
+    "path",
+    "part",
+    "archive",
+    "tree",
+    "patch",
+    "checkout",
+)  # the `reads` of other kinds include optional files
+# Tells apart tasks of the same name in an address. It changes when an earlier one is deleted.
+_DUPLICATE_SUFFIX = re.compile(r"#\d+")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanCoverage:
-    """What a complete `plan` of `stack` has seen.
+    """What a complete `plan` of `stack` has examined, and what it has not.
 
     Attributes:
-        covers: Whether the host of a claim would be in the plan if a play targeted it.
-        idle: Returns steps for the tasks that the plan skipped on a host, and whose claims are kept.
+        covers: Returns whether a claim's host would be in the plan if a play targeted it. `--limit` may exclude it.
+        idle: Returns steps for the tasks that the plan skipped on a host. Their claims are kept.
         addresses: The addresses of all loaded tasks.
-        dormant: The addresses of tasks that are in the playbook and that a plan skips: handlers, `never`.
-        handler_actions: The modules of the playbook's handlers.
-        replacing: The addresses of tasks that replace their resources. The tasks that read those run before they go.
+        dormant: The addresses of tasks that a plan does not normally reach: handlers and tasks tagged `never`.
+        handler_actions: The modules that the playbook's handlers use.
+        replacing: The addresses of tasks that replace their resources. Another task's use of such a resource does
+            not keep it, because that task runs before the removal.
     """
 
     plan: Plan
@@ -55,17 +68,17 @@ class PlanCoverage:
 
 
 class ScopeView:
-    """The resources that the steps of `hosts` manage in `scope`, a machine or endpoint.
+    """Compares the steps of `hosts` with the ledger's `entries` in `scope`, a machine or endpoint.
 
-    `undecided` collects the tasks that prevented a decision about some claim.
+    `undecided` collects the names of the tasks that made it impossible to tell whether some claim has ended.
     """
 
     def __init__(self, coverage: PlanCoverage, scope: str, hosts: Iterable[str], entries: Collection[Entry]) -> None:
         self._coverage, self._entries = coverage, entries
         self.undecided: set[str] = set()
-        self._open: dict[str, list[Step]] = {}
+        self._uncertain: dict[str, list[Step]] = {}
         steps = [(host, step) for host in hosts for step in coverage.plan.hosts[host].steps]
-        self._here = [step for host, step in steps if (step.scope or host) == scope]
+        self._local_steps = [step for host, step in steps if (step.scope or host) == scope]
         self._managed = [
             (host, step, resource)
             for host, step in steps
@@ -73,18 +86,18 @@ class ScopeView:
             for resource in call.resources
             if (resource.endpoint or step.scope or host) == scope and resource.change is not Change.READ
         ]
-        self._made = {(resource.id, host, step.address, step.key) for host, step, resource in self._managed}
-        self._ruled = {resource.id for _, step, resource in self._managed if RULE in step.lifecycle}
+        self._planned_claims = {(resource.id, host, step.address, step.key) for host, step, resource in self._managed}
+        self._with_protect_rule = {resource.id for _, step, resource in self._managed if RULE in step.lifecycle}
 
     def has_ended_claims(self) -> bool:
-        """Whether any claim in the scope `ends`."""
+        """Whether any claim in the scope has ended."""
         return any(self.ends(entry, claim) for entry in self._entries for claim in entry.claims)
 
     @cached_property
     def wanted(self) -> Wanted:
-        """What the steps manage and rely on."""
+        """The resources that the steps manage or rely on."""
         wanted, replacing = Wanted(), self._coverage.replacing
-        for step in self._here:
+        for step in self._local_steps:
             wanted.used.update(dict.fromkeys(_used_by(step), step.name))
         for _, step, resource in self._managed:
             wanted.resources[resource.id] = resource
@@ -96,43 +109,50 @@ class ScopeView:
         return wanted
 
     def ends(self, entry: Entry, claim: Claim) -> bool:
-        """Whether no task makes `claim` any more. An implied claim may still be kept by the resources that imply it."""
+        """Whether `claim` has ended, because no task makes it any more.
+
+        This is true for a claim that came along with other resources. `fates.py` keeps it if one of those stays.
+        """
         coverage, name = self._coverage, entry.key.id
-        if claim.stack != coverage.stack or (name, claim.host, claim.address, claim.item) in self._made:
+        if claim.stack != coverage.stack or (name, claim.host, claim.address, claim.item) in self._planned_claims:
             return False
         if claim.unreadable or not entry.is_named or entry.pending or not coverage.covers(claim):
             return False
-        if claim.lifecycle.get(RULE) and name not in self._ruled and self._is_held(entry, claim):
-            return False  # the rule outlives its task
+        if (
+            claim.lifecycle.get(RULE)
+            and name not in self._with_protect_rule
+            and self._is_managed_elsewhere(entry, claim)
+        ):
+            return False  # `prevent_destroy` stays in force after its task is deleted
         if claim.along:
             return True
         address = lasting(claim.address)
-        if claim.implied:  # no later run reports it
+        if claim.implied:  # reported only once, so it lasts as long as its task exists
             return all(lasting(step.address) != address for step in self._steps(claim.host))
         if (claim.handler and claim.action in coverage.handler_actions) or any(
-            _is_in(address, each) for each in coverage.dormant
+            _is_in(address, other) for other in coverage.dormant
         ):
             return False
-        doubts = [step for step in self._open_steps(claim.host) if self._may_make(step, entry, claim)]
-        self.undecided.update(step.name for step in doubts if not _is_in(address, lasting(step.address)))
-        return not doubts
+        candidates = [step for step in self._uncertain_steps(claim.host) if self._may_be_claimant(step, entry, claim)]
+        self.undecided.update(step.name for step in candidates if not _is_in(address, lasting(step.address)))
+        return not candidates
 
-    def _is_held(self, entry: Entry, claim: Claim) -> bool:
-        others = (each for each in entry.claims if (each.stack, each.host) != (claim.stack, claim.host))
+    def _is_managed_elsewhere(self, entry: Entry, claim: Claim) -> bool:
+        others = (other for other in entry.claims if (other.stack, other.host) != (claim.stack, claim.host))
         return entry.key.id in self.wanted.resources or any(
-            each.present and not each.lifecycle.get(RULE) for each in others
+            other.present and not other.lifecycle.get(RULE) for other in others
         )
 
     def _steps(self, host: str) -> tuple[Step, ...]:
         return self._coverage.plan.hosts.get(host, HostPlan()).steps
 
-    def _open_steps(self, host: str) -> list[Step]:
-        if host not in self._open:
-            self._open[host] = [*filter(_is_open, self._steps(host)), *self._coverage.idle(host)]
-        return self._open[host]
+    def _uncertain_steps(self, host: str) -> list[Step]:
+        if host not in self._uncertain:
+            self._uncertain[host] = [*filter(_has_unknown_resources, self._steps(host)), *self._coverage.idle(host)]
+        return self._uncertain[host]
 
     @cached_property
-    def _recorded(self) -> defaultdict[str, set[str]]:
+    def _recorded_addresses(self) -> defaultdict[str, set[str]]:
         """By host, the addresses that have claims."""
         addresses: defaultdict[str, set[str]] = defaultdict(set)
         for claim in (claim for entry in self._entries for claim in entry.claims):
@@ -147,19 +167,26 @@ class ScopeView:
             SEPARATOR.join(steps[:end]) not in self._coverage.addresses for end in (includes[-1], len(steps))
         )
 
-    def _may_make(self, step: Step, entry: Entry, claim: Claim) -> bool:
-        """Whether a step with unknown resources may be the task of `claim`, also under a new name."""
+    def _may_be_claimant(self, step: Step, entry: Entry, claim: Claim) -> bool:
+        """Whether `step`, whose resources are unknown, may be the task that made `claim`, possibly renamed."""
         if step.open_ended or _is_in(lasting(claim.address), lasting(step.address)):
             return True
         if step.action == UNREAD_INCLUDE:
             return self._has_lost_its_include(claim)
         arguments = step.arguments or {}
         subject = arguments.get("dest") or arguments.get("path") or arguments.get("name")
-        alike = step.action == claim.action or {short_name(step.action), short_name(claim.action)} <= _WRITERS
-        if alike and subject and isinstance(subject, str) and entry.key.identity.endswith("/" + subject.lstrip("/")):
+        is_similar = step.action == claim.action or {short_name(step.action), short_name(claim.action)} <= _FILE_WRITERS
+        if (
+            is_similar
+            and subject
+            and isinstance(subject, str)
+            and entry.key.identity.endswith("/" + subject.lstrip("/"))
+        ):
             return True
-        renumbered = _NUMBER.sub("", lasting(step.address)) == _NUMBER.sub("", lasting(claim.address))
-        if not alike or (not renumbered and lasting(step.address) in self._recorded[claim.host]):
+        renumbered = _DUPLICATE_SUFFIX.sub("", lasting(step.address)) == _DUPLICATE_SUFFIX.sub(
+            "", lasting(claim.address)
+        )
+        if not is_similar or (not renumbered and lasting(step.address) in self._recorded_addresses[claim.host]):
             return False
         return not isinstance(subject, str) or subject.rpartition("/")[2].partition("=")[0] in entry.key.identity
 
@@ -171,11 +198,13 @@ def _used_by(step: Step) -> Iterator[ResourceId]:
     if isinstance(directory := (step.arguments or {}).get("chdir"), str):
         yield ResourceId("path", directory.rstrip("/"))
     for resource in step.resources:
-        if resource.id.kind in _READERS and (creates if resource.change is Change.READ else resource.after is not None):
+        if resource.id.kind in _KINDS_WITH_SOURCES and (
+            creates if resource.change is Change.READ else resource.after is not None
+        ):
             yield from (ResourceId("path", path.rstrip("/")) for path in resource.reads)
 
 
-def _is_open(step: Step) -> bool:
+def _has_unknown_resources(step: Step) -> bool:
     """Whether the plan may not know all resources of a step."""
     unknown = step.open_ended or step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.FAILURE)
     return unknown or not any(step.resources)

@@ -15,13 +15,16 @@ if TYPE_CHECKING:
 
 
 def users_named(removal: Removal, outcome: Outcome) -> list[Key]:
-    """Return the resources for whose sake a host leaves `removal`."""
-    kinds = {each.identity: each.kind for each in removal.neighbours}
+    """Return the keys of the resources that, according to the host, still need the resource of `removal`."""
+    kinds = {item.identity: item.kind for item in removal.neighbours}
     return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
 
 
 def probed(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> Removal:
-    """Return `removal` updated with its probe's `outcome`. `entries` are the scope's remaining entries."""
+    """Return `removal` updated with the `outcome` of trying it in check mode.
+
+    `entries` are the entries that remain in the same scope.
+    """
     if outcome.status is Status.DONE:
         return replace(removal, reason=outcome.reason)
     if outcome.status is Status.GONE:
@@ -31,13 +34,13 @@ def probed(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> 
         user = entries.get(key)
         if user is not None and user.claims:
             return handed_over(removal, user.key.id, user.claims[0].stack, outcome.reason)
-        if key.id in removal.neighbours:  # its task is new
+        if key.id in removal.neighbours:  # managed by a new task, so not in the ledger yet
             return handed_over(removal, key.id, "", outcome.reason)
     return replace(removal, fate=Fate.FORGET if outcome.status is Status.LEFT else Fate.FAIL, reason=outcome.reason)
 
 
 def without_claims(entry: Entry, removal: Removal) -> Entry:
-    """Return `entry` once `removal` has been made. An entry without claims leaves the ledger."""
+    """Return `entry` as it is after `removal`. The caller deletes an entry that has no claims left."""
     if removal.fate is Fate.KEEP and removal.heir is None:
         return entry
     claims = tuple(claim for claim in entry.claims if claim not in removal.claims)
@@ -54,12 +57,12 @@ def without_claims(entry: Entry, removal: Removal) -> Entry:
 
 def batch_of(
     entries: Mapping[Key, Entry],
-    made: Sequence[tuple[Removal, Outcome]],
+    completed: Sequence[tuple[Removal, Outcome]],
     settle: Callable[[Entry, Removal], Entry] = without_claims,
 ) -> Batch:
-    """Return the ledger batch that records the removals `made` in a scope with these current `entries`."""
+    """Return the ledger batch that records the `completed` removals. `entries` are the scope's current entries."""
     after: dict[Key, Entry] = {}
-    for removal, outcome in made:
+    for removal, outcome in completed:
         if outcome.edited:
             path, old, new = outcome.edited
             key = Key(removal.key.scope, "path", path)
@@ -69,4 +72,4 @@ def batch_of(
         if removal.key in entries:
             after[removal.key] = settle(after.get(removal.key, entries[removal.key]), removal)
     altered = [entry for key, entry in after.items() if entry != entries[key]]
-    return Batch(put=[each for each in altered if each.claims], remove=[each for each in altered if not each.claims])
+    return Batch(put=[item for item in altered if item.claims], remove=[item for item in altered if not item.claims])

@@ -1,4 +1,7 @@
-"""The lifecycle rule `prevent_destroy`. It lives in the ledger, so it holds after its task is gone."""
+"""Enforce the lifecycle rule `prevent_destroy`.
+
+The rule is stored in the ledger, so it still applies after its task has been deleted from the playbook.
+"""
 
 from __future__ import annotations
 
@@ -19,18 +22,21 @@ if TYPE_CHECKING:
     from pyplay.plan.model import Plan
 
 RULE = "prevent_destroy"
-_DESTROYING = {Change.REMOVE: "remove", Change.REPLACE: "replace", Change.CREATE_THEN_REMOVE: "replace"}
-_MOST_SHOWN = 10
+_DESTRUCTIVE_VERBS = {Change.REMOVE: "remove", Change.REPLACE: "replace", Change.CREATE_THEN_REMOVE: "replace"}
+_MAX_SHOWN = 10
 
 
 class ProtectedError(AuthorError):
     """Something would destroy a resource under `prevent_destroy`."""
 
-    exit_code = 1  # as for a plan that fails
+    exit_code = 1  # the same as for a failed plan
 
 
 class Protections:
-    """The protected resources of one scope. Rules that tasks have `written` override the ledger's `entries`."""
+    """The protected resources of one scope.
+
+    `written` holds the rules that the tasks of `stack` have now. They override that stack's rules in `entries`.
+    """
 
     def __init__(
         self, entries: Mapping[Key, Entry], written: Mapping[Key, Sequence[Mapping[str, Any]]], stack: str
@@ -38,22 +44,26 @@ class Protections:
         self._rules: dict[Key, tuple[Key, str]] = {}
         for key in (*entries, *written):
             entry = entries.get(key) or Entry(key=key)
-            standing = [each.lifecycle for each in entry.claims if key not in written or each.stack != stack]
-            rule = next((each for each in (*written.get(key, ()), *standing) if each.get(RULE)), None)
+            recorded = [item.lifecycle for item in entry.claims if key not in written or item.stack != stack]
+            rule = next((item for item in (*written.get(key, ()), *recorded) if item.get(RULE)), None)
             if rule is not None:
                 self._rules[key] = entry.shown, str(rule.get("place") or "an unknown place")
 
     def __bool__(self) -> bool:
         return bool(self._rules)
 
-    def against(self, key: Key, wish: str, *, whole: bool = True) -> Iterator[Diagnostic]:
-        """Yield the errors for an attempt (`wish`) to destroy `key`, including its contents if `whole` is set."""
+    def against(self, key: Key, attempt: str, *, whole: bool = True) -> Iterator[Diagnostic]:
+        """Yield an error for each protected resource that destroying `key` would destroy.
+
+        `attempt` describes the operation for the message, such as "prune would remove". With `whole`, the resources
+        inside a directory count too.
+        """
         inside = (key.identity + "/", key.identity + "#") if whole and key.kind in ("path", "checkout") else ()
         for protected, (shown, place) in self._rules.items():
             if protected == key or f"{protected.identity}/".startswith(inside):
                 message = (
                     f"{shown.kind} {shown.identity} on {shown.scope} is protected by {RULE} (set at {place}), but "
-                    f"{wish} it"
+                    f"{attempt} it"
                 )
                 hint = (
                     f"to allow this, apply its task with `lifecycle: {{{RULE}: false}}`, or drop it with `pyplay "
@@ -63,8 +73,8 @@ class Protections:
 
 
 def destruction_of(resource: Resource) -> str:
-    """Return the verb for a change that destroys its resource; empty for other changes."""
-    return "replace" if _becomes_link(resource) else _DESTROYING.get(resource.change, "")
+    """Return "remove" or "replace" if the change destroys `resource`, and "" otherwise."""
+    return "replace" if _becomes_link(resource) else _DESTRUCTIVE_VERBS.get(resource.change, "")
 
 
 def _becomes_link(resource: Resource) -> bool:
@@ -74,24 +84,24 @@ def _becomes_link(resource: Resource) -> bool:
 
 def against_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, Entry]], stack: str) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that a task of `plan` removes or replaces."""
-    wishes: defaultdict[str, list[tuple[Key, str]]] = defaultdict(list)
+    attempts: defaultdict[str, list[tuple[Key, str]]] = defaultdict(list)
     written: defaultdict[str, defaultdict[Key, list[Mapping[str, Any]]]] = defaultdict(lambda: defaultdict(list))
     for host, step in ((name, step) for name, planned in planned_hosts(plan) for step in planned.steps):
         for resource in step.resources:
-            protects_new = step.lifecycle.get(RULE) and _becomes_link(resource)  # the link, not the old file
+            protects_new = step.lifecycle.get(RULE) and _becomes_link(resource)  # the rule is meant for the new link
             if RULE in step.lifecycle and resource.change is not Change.READ and not protects_new:
                 key = key_of(host, step, resource)
                 written[key.scope][key].append(step.lifecycle)
             if verb := destruction_of(resource):
                 key = key_of(host, step, resource)
-                wishes[key.scope].append((key, f"'{step.name}' at {step.place} would {verb}"))
-    for scope, destroyed in wishes.items():
+                attempts[key.scope].append((key, f"'{step.name}' at {step.place} would {verb}"))
+    for scope, destroyed in attempts.items():
         protections = Protections(entries(scope), written[scope], stack)
-        yield from (fault for key, wish in destroyed for fault in protections.against(key, wish))
+        yield from (error for key, attempt in destroyed for error in protections.against(key, attempt))
 
 
 def against_removals(removals: Iterable[Removal], entries: Mapping[Key, Entry], command: str) -> Iterator[Diagnostic]:
-    """Yield an error for each protected resource that `command` would take away, or whose rule it would forget."""
+    """Yield an error for each protected resource that `command` would remove, revert or forget."""
     protections = Protections(entries, {}, "")
     verbs = {Fate.REMOVE: "remove", Fate.RESTORE: "revert", Fate.FORGET: "forget"}
     for removal in removals:
@@ -101,7 +111,7 @@ def against_removals(removals: Iterable[Removal], entries: Mapping[Key, Entry], 
             yield from protections.against(removal.key, f"{command} would {verbs[removal.fate]}", whole=whole)
 
 
-def refuse(faults: Iterable[Diagnostic]) -> None:
-    """Raise ProtectedError if there are `faults`."""
-    if listed := list(dict.fromkeys(faults)):
-        raise ProtectedError(listed[:_MOST_SHOWN])
+def refuse(errors: Iterable[Diagnostic]) -> None:
+    """Raise ProtectedError if there are `errors`."""
+    if listed := list(dict.fromkeys(errors)):
+        raise ProtectedError(listed[:_MAX_SHOWN])

@@ -1,4 +1,4 @@
-"""Undo the changes of one run."""
+"""Work out the removals that undo the changes of one run, for `pyplay undo`."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class RunUndo:
-    """The `changes` of `run`, by scope and resource."""
+    """Undoes the `changes` of `run`. `scopes` holds the changes by machine or endpoint, and then by resource."""
 
     def __init__(self, run: str, changes: Iterable[ChangeRecord]) -> None:
         self._run = run
@@ -35,21 +35,21 @@ class RunUndo:
         return in_order(list(removals.values()))
 
     def _stays(self, entry: Entry, removal: Removal | None) -> bool:
-        """Whether `entry` exists after the undo, and may need what the run made."""
+        """Whether `entry` still exists after the undo, so that it may need a resource that the run created."""
         if removal is not None:
             return removal.fate is Fate.KEEP
         later = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
         return later and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
 
-    def _removal(self, now: Entry, records: list[ChangeRecord], rules: Rules, *, with_data: bool) -> Removal:
+    def _removal(self, current: Entry, records: list[ChangeRecord], rules: Rules, *, with_data: bool) -> Removal:
         first, last = records[0], records[-1]
         ownership = Ownership.OWNED if first.before is None else Ownership.ADOPTED
-        entry = replace(now, ownership=ownership, original=first.before, attributes=last.entry.attributes)
-        removal = own_fate(entry, (*first.entry.claims, *now.claims), rules, with_data=with_data, versions=True)
-        removal = replace(removal, kept=tuple(each.kept for each in records if each.kept))
-        stacks = {claim.stack for claim in now.claims if claim.present} - {first.entry.claims[0].stack}
-        if now.run != self._run:
-            return replace(removal, fate=Fate.KEEP, reason=f"run {now.run} changed it later; undo that run first")
+        entry = replace(current, ownership=ownership, original=first.before, attributes=last.entry.attributes)
+        removal = own_fate(entry, (*first.entry.claims, *current.claims), rules, with_data=with_data, versions=True)
+        removal = replace(removal, kept=tuple(record.kept for record in records if record.kept))
+        stacks = {claim.stack for claim in current.claims if claim.present} - {first.entry.claims[0].stack}
+        if current.run != self._run:
+            return replace(removal, fate=Fate.KEEP, reason=f"run {current.run} changed it later; undo that run first")
         if stacks and first.before is None:
             return replace(removal, fate=Fate.KEEP, reason=f"the stack {min(stacks)} also manages it")
         if first.before is None and entry.attributes is None:
@@ -63,24 +63,24 @@ class RunUndo:
         first = self.scopes[entry.key.scope][entry.key][0]
         claim, previous = first.entry.claims[0], first.previous
         if previous is None:
-            claims = tuple(each for each in entry.claims if each.stack != claim.stack)
+            claims = tuple(other for other in entry.claims if other.stack != claim.stack)
             previous = Entry(key=entry.key, attributes=first.before)
         else:
-            others = tuple(each for each in entry.claims if each.claimant != claim.claimant)
+            others = tuple(other for other in entry.claims if other.claimant != claim.claimant)
             claims = (*others, *previous.claims) or entry.claims  # the task may have been renamed in that run
         return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=entry.secret)
 
 
 def keep_needed(removals: dict[Key, Removal], staying: list[Entry]) -> None:
     """Cancel the removals of resources that the `staying` ones need or imply."""
-    brought: defaultdict[object, list[Key]] = defaultdict(list)
+    implied_by: defaultdict[object, list[Key]] = defaultdict(list)
     for key, removal in removals.items():
-        for principal in removal.claim.along:
-            brought[key.scope, principal].append(key)
+        for source in removal.claim.along:
+            implied_by[key.scope, source].append(key)
     while staying:
         user = staying.pop()
         needs = [Key(user.key.scope, *need) for need in needs_of(user.key.id, user.needs)]
-        for key in (*needs, *brought[user.key.scope, user.key.id]):
+        for key in (*needs, *implied_by[user.key.scope, user.key.id]):
             if key in removals and removals[key].fate is Fate.REMOVE:
                 removals[key] = replace(removals[key], fate=Fate.KEEP, reason=f"{describe(user)} needs it")
                 staying.append(removals[key].entry)

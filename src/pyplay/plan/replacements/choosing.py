@@ -1,4 +1,4 @@
-"""Choosing what the steps of one host remove when they replace something."""
+"""Choose the replacement, if any, for each step of one host."""
 
 from __future__ import annotations
 
@@ -14,30 +14,33 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from pyplay.ledger.model import Key
-    from pyplay.plan.replacements.grounds import ReplacementInputs
+    from pyplay.plan.replacements.inputs import ReplacementInputs
     from pyplay.plan.replacements.model import Replacement
     from pyplay.resources.model import Change
 
 
 def with_chosen(
-    grounds: ReplacementInputs, host: str, steps: Sequence[Step], taken: dict[Key, Change]
+    inputs: ReplacementInputs, host: str, steps: Sequence[Step], taken: dict[Key, Change]
 ) -> Iterator[Step]:
-    """Yield `steps` with their replacements, and add what they remove to `taken`. Nothing is probed yet."""
-    successors, renewals = Successors(grounds, host, steps, taken), Renewals(grounds, host, steps, taken)
+    """Yield `steps` with their `replacement` filled in. The removals have not been checked on the host yet.
+
+    `taken` collects the resources to be removed, so that no two steps remove the same one.
+    """
+    successors, renewals = Successors(inputs, host, steps, taken), Renewals(inputs, host, steps, taken)
     for number, step in enumerate(steps):
         chosen = step.replacement
         if step.verdict in (Verdict.NONE, Verdict.CHANGE) and step.managed:
             scope = key_of(host, step, step.managed[0]).scope
             chosen = chosen and renewals.replacement(number, scope, chosen)
             if chosen is None or not chosen.removes_first:
-                chosen = _joined(chosen, successors.replacement(number, scope))
+                chosen = _combine(chosen, successors.replacement(number, scope))
         if chosen is not None:
-            taken.update(dict.fromkeys((each.key for each in chosen.removals), chosen.change))
+            taken.update(dict.fromkeys((removal.key for removal in chosen.removals), chosen.change))
         yield step if chosen is None else replace(step, replacement=chosen)
 
 
-def _joined(forced: Replacement | None, successor: Replacement | None) -> Replacement | None:
-    """Return the replacement of a step that may be applied again while an older resource still exists."""
+def _combine(forced: Replacement | None, successor: Replacement | None) -> Replacement | None:
+    """Combine a step's forced replacement with the replacement of its earlier, differently named resource."""
     if forced is None or successor is None:
         return forced or successor
     return replace(forced, removals=successor.removals, notes=(*forced.notes, *successor.notes))

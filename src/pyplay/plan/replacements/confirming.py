@@ -1,4 +1,4 @@
-"""Check the chosen replacements against `prevent_destroy` and the hosts' probes."""
+"""Check the chosen replacements against `prevent_destroy`, and against the hosts' check-mode results."""
 
 from __future__ import annotations
 
@@ -23,29 +23,35 @@ if TYPE_CHECKING:
 
 
 def confirmed(replacement: Replacement, probed: Mapping[Key, Removal], *, runs_actions: bool) -> Replacement:
-    """Return `replacement` with its `probed` removals. A forced one removes all or nothing."""
-    removals = [probed[each.key] for each in replacement.removals]
+    """Return `replacement` updated with `probed`, the results of trying its removals in check mode.
+
+    If a forced replacement cannot remove everything, it removes nothing and the step is simply applied again.
+    """
+    removals = [probed[removal.key] for removal in replacement.removals]
     removals = with_actions(removals) if runs_actions else removals
-    blocked = [each for each in removals if not each.changes and not each.gone]
+    blocked = [removal for removal in removals if not removal.changes and not removal.gone]
     if replacement.forced and replacement.removes_first and blocked:
-        return applied_again(replacement, _why(blocked[0]))
-    if stuck := [each for each in blocked if each.fate is not Fate.FORGET]:
-        notes = (*replacement.notes, f"nothing is replaced: {_why(stuck[0])}")
+        return applied_again(replacement, _explain_kept(blocked[0]))
+    if stuck := [removal for removal in blocked if removal.fate is not Fate.FORGET]:
+        notes = (*replacement.notes, f"nothing is replaced: {_explain_kept(stuck[0])}")
         resources = replacement.resources if replacement.forced else ()
         return replace(replacement, resources=resources, change=Change.UPDATE, removals=(), notes=notes)
-    if removals and not replacement.forced and not any(each.changes for each in removals):
+    if removals and not replacement.forced and not any(removal.changes for removal in removals):
         replacement = replace(replacement, resources=())
     return replace(replacement, removals=tuple(removals))
 
 
-def _why(removal: Removal) -> str:
+def _explain_kept(removal: Removal) -> str:
     return f"{describe(removal.entry)} is kept: {shown_reason(removal, removal.reason)}"
 
 
 def against_replacement(
     step: Step, replacement: Replacement, rules: Mapping[tuple[str, str, str, str], Any]
 ) -> Iterator[Diagnostic]:
-    """Yield an error for each protected resource that `step` removes. `rules` are those of the plan's steps."""
+    """Yield an error for each protected resource that `step` would remove.
+
+    `rules` holds the lifecycle rules of the plan's steps, by `Claim.claimant`.
+    """
     for removal in replacement.removals:
         claims = tuple(
             replace(claim, lifecycle={**claim.lifecycle, **rules.get(claim.claimant, {})})

@@ -18,30 +18,38 @@ _IN_FILES = frozenset({"path", "checkout", "archive", *PARTS}) - {"cron", "mount
 
 
 def outermost(resources: Iterable[ResourceId], around: Iterable[ResourceId]) -> set[ResourceId]:
-    """Return the `resources` that are inside none of `around`, in linear time: a host may report thousands."""
-    paths = {each.identity for each in around if each.kind in ("path", "checkout")}
-    return {each for each in resources if not _lies_in(each.identity, paths)}
+    """Return the `resources` that are not inside any directory of `around`.
+
+    This takes linear time, since a host may report thousands of resources.
+    """
+    paths = {item.identity for item in around if item.kind in ("path", "checkout")}
+    return {item for item in resources if not _is_inside(item.identity, paths)}
 
 
-def extent_of(roots: Collection[ResourceId], entries: Iterable[Entry], *, brought: bool = False) -> set[ResourceId]:
-    """Return `roots` plus the `entries` inside them and archive members; with `brought`, all that they imply."""
+def extent_of(
+    roots: Collection[ResourceId], entries: Iterable[Entry], *, with_implied: bool = False
+) -> set[ResourceId]:
+    """Return `roots`, plus the `entries` that are inside them or were unpacked from them.
+
+    With `with_implied`, also add the resources that came along with them, such as a package's dependencies.
+    """
     extent, added, others = set(roots), set(roots), list(entries)
-    above = {part for root in roots for part in _prefixes(root.identity)}
+    ancestors = {part for root in roots for part in _prefixes(root.identity)}
     while added:
-        paths = {each.identity for each in added if each.kind in ("path", "checkout")}
-        principals = {each for each in added if brought or each.kind == "archive"}
+        paths = {item.identity for item in added if item.kind in ("path", "checkout")}
+        sources = {item for item in added if with_implied or item.kind == "archive"}
         others = [entry for entry in others if entry.key.id not in extent]
         added = {
             entry.key.id
             for entry in others
-            if _lies_in(entry.key.identity, paths) or any(principals.intersection(each.along) for each in entry.claims)
+            if _is_inside(entry.key.identity, paths) or any(sources.intersection(item.along) for item in entry.claims)
         }
-        added = {each for each in added if each.kind not in ("path", "checkout") or each.identity not in above}
+        added = {item for item in added if item.kind not in ("path", "checkout") or item.identity not in ancestors}
         extent |= added
     return extent
 
 
-def _lies_in(identity: str, paths: Collection[str]) -> bool:
+def _is_inside(identity: str, paths: Collection[str]) -> bool:
     return any(prefix in paths for prefix in _prefixes(identity))
 
 
@@ -51,9 +59,11 @@ def _prefixes(identity: str) -> Iterable[str]:
 
 def effect_of_removing(task: str, roots: Collection[ResourceId], entries: Collection[Entry]) -> Effect:
     """Return the worst-case effect of removing `roots` from a machine with these `entries`."""
-    extent = extent_of(roots, entries, brought=True)
-    acts = any(ON_DESTROY in claim.lifecycle for each in entries if each.key.id in extent for claim in each.claims)
-    if acts or any(each.kind not in _IN_FILES and each.kind != "data" for each in extent):
+    extent = extent_of(roots, entries, with_implied=True)
+    has_actions = any(
+        ON_DESTROY in claim.lifecycle for item in entries if item.key.id in extent for claim in item.claims
+    )
+    if has_actions or any(item.kind not in _IN_FILES and item.kind != "data" for item in extent):
         return Effect(task=task, marks=(OPAQUE,))
-    paths = {each.identity if each.kind == "path" else each.identity.partition("#")[0] for each in extent}
+    paths = {item.identity if item.kind == "path" else item.identity.partition("#")[0] for item in extent}
     return Effect(task=task, paths=tuple(path + "/" for path in sorted(paths) if path.startswith("/")))

@@ -1,4 +1,4 @@
-"""The resource changes of the tasks so far, for `replace_triggered_by`."""
+"""Remember which resources each task has changed, to decide whether a `replace_triggered_by` fires."""
 
 from __future__ import annotations
 
@@ -15,8 +15,11 @@ if TYPE_CHECKING:
     from pyplay.plan.replacements.model import Watch
 
 
-class Event(NamedTuple):
-    """A change that one step makes, or may make if it is not `sure`. None matches any key, or any attribute."""
+class ChangeEvent(NamedTuple):
+    """A change that one step makes, or may make if `sure` is false.
+
+    `key` is the loop item and `attributes` are the changed attributes. None means that it could be any.
+    """
 
     key: str | None
     change: Change
@@ -30,7 +33,7 @@ class History:
     """The events of each host, by task."""
 
     def __init__(self) -> None:
-        self._events: defaultdict[str, dict[str, list[Event]]] = defaultdict(dict)
+        self._events: defaultdict[str, dict[str, list[ChangeEvent]]] = defaultdict(dict)
 
     def add(self, host: str, steps: Iterable[Step]) -> None:
         """Record the planned or applied `steps` of a task."""
@@ -38,8 +41,8 @@ class History:
             if step.verdict is not Verdict.NONE or not step.settled or step.replacement:
                 self._events[host].setdefault(step.address, []).extend(_events_of(host, step))
 
-    def events(self, host: str, watch: Watch) -> list[Event]:
-        """Return the events that `watch` is about."""
+    def events(self, host: str, watch: Watch) -> list[ChangeEvent]:
+        """Return the events of `host` that match `watch`."""
         return [
             event
             for event in self._events[host].get(watch.address, ())
@@ -48,27 +51,32 @@ class History:
         ]
 
     def has_fired(self, host: str, watches: Iterable[Watch], *, exact: bool = True) -> bool:
-        """Whether an apply changed one of `watches`. Unless `exact`, looped includes may have other keys by now."""
+        """Whether an event of `host` matches one of `watches`.
+
+        Unless `exact` is set, the loop keys of includes are ignored, since they may differ from those in the plan.
+        """
         if not exact:
             pairs = ((watch, address) for watch in watches for address in self._events[host])
-            watches = [each._replace(address=other) for each, other in pairs if lasting(other) == lasting(each.address)]
+            watches = [
+                watch._replace(address=other) for watch, other in pairs if lasting(other) == lasting(watch.address)
+            ]
         return any(self.events(host, watch) for watch in watches)
 
 
-def _events_of(host: str, step: Step) -> Iterator[Event]:
+def _events_of(host: str, step: Step) -> Iterator[ChangeEvent]:
     key, scope = None if step.item == WHOLE_TASK else step.key, step.scope or host
     if step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT):
-        yield Event(key, Change.UPDATE, None, sure=False, scope=scope)
+        yield ChangeEvent(key, Change.UPDATE, None, sure=False, scope=scope)
     elif step.replacement is not None and step.replacement.forced:
-        yield Event(key, Change.REPLACE, frozenset(), step.replacement.sure, scope)
+        yield ChangeEvent(key, Change.REPLACE, frozenset(), step.replacement.sure, scope)
     for resource in step.managed:
         before, after = resource.before or {}, resource.after or {}
-        event = Event(key, resource.change, None, sure=False, scope=resource.endpoint or scope)
+        event = ChangeEvent(key, resource.change, None, sure=False, scope=resource.endpoint or scope)
         event = event._replace(observed=(*before, *after, *resource.unknown) if before else ())
         if not step.settled:
             yield event
         elif resource.changes:
-            differing = frozenset(name for name in after or before if before.get(name) != after.get(name))
-            yield event._replace(attributes=differing, sure=True)
+            changed = frozenset(name for name in after or before if before.get(name) != after.get(name))
+            yield event._replace(attributes=changed, sure=True)
             if resource.unknown:
                 yield event._replace(attributes=frozenset(resource.unknown))

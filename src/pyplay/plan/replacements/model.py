@@ -1,4 +1,4 @@
-"""A replacement: a step makes a resource in place of a recorded one."""
+"""A replacement: a step creates a resource in place of one that the ledger has recorded."""
 
 from __future__ import annotations
 
@@ -12,11 +12,14 @@ if TYPE_CHECKING:
 
 CREATE_FIRST = "create_before_destroy"
 SPREAD_FROM = "spread_from"
-"""The key of recorded rules that names the task from which `create_before_destroy` has spread."""
+"""The key, in a step's lifecycle rules, that names the task from which it inherits `create_before_destroy`."""
 
 
 class Watch(NamedTuple):
-    """A task whose update replaces another: all its items or the one with `key`, in all attributes or in one."""
+    """One resolved entry of `replace_triggered_by`: the task at `address`.
+
+    If `key` is set, only that loop item counts. If `attribute` is set, only changes to that attribute count.
+    """
 
     address: str
     key: str = ""
@@ -25,15 +28,18 @@ class Watch(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Replacement:
-    """What a step replaces. The step's calls stay as they were probed.
+    """What a step replaces. The step's own module calls are not affected.
 
     Attributes:
         resources: The step's resources that take the place of old ones.
-        change: The change to show. It is an update if the old ones cannot be removed and the step is only reapplied.
-        forced: Whether the old ones have the same identities: they are tainted, or `watches` trigger it.
-        sure: Whether it happens even if none of `watches` changes.
-        removals: Everything that is removed for it, in order. Apply removes nothing else.
-        notes: Why it happens, and what is left.
+        change: The change to display. It is `UPDATE` if the old resources cannot be removed, and the step is only
+            applied again.
+        forced: Whether the old resources have the same identities as the new ones. This is so when they are
+            tainted, or when `watches` trigger the replacement.
+        sure: Whether the replacement is certain. Otherwise it happens only if one of `watches` fires in the apply.
+        watches: The changes that trigger the replacement.
+        removals: Everything that is removed, in order. An apply removes nothing else for this step.
+        notes: Messages that say why the replacement happens, and what is left in place.
     """
 
     resources: tuple[ResourceId, ...] = ()
@@ -47,16 +53,16 @@ class Replacement:
     @property
     def actions(self) -> int:
         """How many actions run around its removals."""
-        return sum(len(each.before) + len(each.after) for each in self.removals)
+        return sum(len(removal.before) + len(removal.after) for removal in self.removals)
 
     @property
     def removes_first(self) -> bool:
-        """Whether its removals are made right before its step, and not after all tasks."""
+        """Whether the removals happen just before the step. Otherwise they happen after all tasks."""
         return self.change is Change.REPLACE
 
 
 def change_for(*, exists: bool, replaces: bool, create_first: bool, differs: bool) -> Change:
-    """Return what happens to a wanted resource. It is never removed: only orphans are."""
+    """Return the change for a resource that a task manages. This is never `REMOVE`, which is only for orphans."""
     if not exists:
         return Change.CREATE
     if replaces:

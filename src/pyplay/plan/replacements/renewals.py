@@ -1,4 +1,7 @@
-"""Replace a tainted or triggered resource under the same identity. The plan must recreate everything removed."""
+"""Forced replacements: remove a tainted or triggered resource, and create it again under the same name.
+
+This is allowed only if later steps of the plan recreate everything that is removed along with it.
+"""
 
 from __future__ import annotations
 
@@ -21,11 +24,11 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
     from pyplay.plan.model import Step
-    from pyplay.plan.replacements.grounds import ReplacementInputs
+    from pyplay.plan.replacements.inputs import ReplacementInputs
 
 
 def applied_again(replacement: Replacement, why: str) -> Replacement:
-    """Return a forced replacement that removes nothing."""
+    """Downgrade a forced replacement, so that the step is applied again without removing anything first."""
     notes = (*replacement.notes, f"it is reapplied without being removed first: {why}")
     return replace(replacement, change=Change.UPDATE, removals=(), notes=notes)
 
@@ -34,52 +37,52 @@ class Renewals:
     """Decides the forced replacements among the `steps` of `host`. `taken` holds the removals already chosen."""
 
     def __init__(
-        self, grounds: ReplacementInputs, host: str, steps: Sequence[Step], taken: Mapping[Key, Change]
+        self, inputs: ReplacementInputs, host: str, steps: Sequence[Step], taken: Mapping[Key, Change]
     ) -> None:
-        self._grounds, self._host, self._steps, self._taken = grounds, host, steps, taken
-        self._claimants = [claimant_of(grounds.stack, host, step) for step in steps]
+        self._inputs, self._host, self._steps, self._taken = inputs, host, steps, taken
+        self._claimants = [claimant_of(inputs.stack, host, step) for step in steps]
 
-    def replacement(self, number: int, scope: str, wish: Replacement) -> Replacement:
-        """Complete the replacement `wish` of step `number` with its removals, or with the reason for having none."""
-        step, entries = self._steps[number], self._grounds.entries(scope)
-        keys = [Key(scope, *each) for each in wish.resources]
+    def replacement(self, number: int, scope: str, requested: Replacement) -> Replacement:
+        """Return the `requested` replacement of step `number` with its removals, or with a note on why it has none."""
+        step, entries = self._steps[number], self._inputs.entries(scope)
+        keys = [Key(scope, *item) for item in requested.resources]
         if all(key in self._taken for key in keys):
-            return replace(wish, change=Change.REPLACE)
+            return replace(requested, change=Change.REPLACE)
         if step.lifecycle.get(CREATE_FIRST):
             source = f" (from '{step.lifecycle[SPREAD_FROM]}')" if SPREAD_FROM in step.lifecycle else ""
-            return applied_again(wish, f"it has {CREATE_FIRST}{source}, but cannot exist twice")
+            return applied_again(requested, f"it has {CREATE_FIRST}{source}, but cannot exist twice")
         if step.lifecycle.get("destroy") is False:
-            return applied_again(wish, "its task has `destroy: false`")
-        roots = [key.id for key in keys if key in entries and self._is_maker(number, entries[key])]
+            return applied_again(requested, "its task has `destroy: false`")
+        roots = [key.id for key in keys if key in entries and self._can_recreate(number, entries[key])]
         if not roots:
-            return applied_again(wish, "this task did not create it")
-        present = [each for each in entries.values() if each.attributes is not None and each.key not in self._taken]
+            return applied_again(requested, "this task did not create it")
+        present = [item for item in entries.values() if item.attributes is not None and item.key not in self._taken]
         extent = extent_of(roots, present)
         removals = [
-            own_fate(each, each.claims, self._grounds.rules, with_data=False)
-            for each in present
-            if each.key.id in extent and (each.key.kind not in PARTS or each.ownership is not Ownership.OBSERVED)
+            own_fate(item, item.claims, self._inputs.rules, with_data=False)
+            for item in present
+            if item.key.id in extent and (item.key.kind not in PARTS or item.ownership is not Ownership.OBSERVED)
         ]
-        needed = {each for each in extent if each.kind not in ("path", "checkout")}
-        obstacles = [self._obstacle(number, each, extent) for each in removals]
+        needed = {item for item in extent if item.kind not in ("path", "checkout")}
+        obstacles = [self._obstacle(number, item, extent) for item in removals]
         obstacles += [f"{describe(e)} needs it" for e in present if e.key.id not in extent and needed & set(e.needs)]
         if why := next(filter(None, obstacles), ""):
-            return applied_again(wish, why)
+            return applied_again(requested, why)
         change = change_for(exists=True, replaces=True, create_first=False, differs=False)
-        return replace(wish, resources=tuple(roots), change=change, removals=tuple(in_order(removals)))
+        return replace(requested, resources=tuple(roots), change=change, removals=tuple(in_order(removals)))
 
-    def _is_maker(self, number: int, entry: Entry) -> bool:
-        """Whether the step at this position can make the resource again, as its task once did."""
+    def _can_recreate(self, number: int, entry: Entry) -> bool:
+        """Whether step `number` can create the resource again: its module created it, and it is the first to use it."""
         step, first = self._steps[number], min(entry.claims, key=lambda claim: (claim.implied, claim.order))
-        adjusts = short_name(step.action) == "file" and (step.arguments or {}).get("state") in (None, "file")
+        only_adjusts = short_name(step.action) == "file" and (step.arguments or {}).get("state") in (None, "file")
         is_first = self._first_steps.get(entry.key) == number
-        return entry.ownership is Ownership.OWNED and first.action == step.action and is_first and not adjusts
+        return entry.ownership is Ownership.OWNED and first.action == step.action and is_first and not only_adjusts
 
     @cached_property
     def _first_steps(self) -> Mapping[Key, int]:
         """The position of the first step that manages each resource."""
         steps = reversed(list(enumerate(self._steps)))
-        return {key_of(self._host, step, each): number for number, step in steps for each in step.managed}
+        return {key_of(self._host, step, item): number for number, step in steps for item in step.managed}
 
     def _obstacle(self, number: int, removal: Removal, extent: Collection[ResourceId]) -> str:
         """Return why a forced replacement must not remove this resource; empty if it may."""
@@ -89,9 +92,9 @@ class Renewals:
         option = {"user": "uid", "group": "gid"}.get(key.kind)
         if option and (self._steps[number].arguments or {}).get(option) is None:
             return f"without `{option}`, {name} could get another number and lose its files"
-        ending = [one for each in self._grounds.orphans.get(key.scope, ()) if each.key == key for one in each.claims]
+        ending = [claim for item in self._inputs.orphans.get(key.scope, ()) if item.key == key for claim in item.claims]
         own = [claim for claim in removal.claims if not claim.implied]
         if any(claim not in ending and claim.claimant not in self._claimants[number:] for claim in own):
             return f"another task manages {name} and does not run after this one"
-        comes_along = not own and any(each in extent for claim in removal.claims for each in claim.along)
+        comes_along = not own and any(item in extent for claim in removal.claims for item in claim.along)
         return "" if comes_along or self._first_steps.get(key, -1) >= number else f"no later task recreates {name}"

@@ -1,4 +1,8 @@
-"""Propagate `create_before_destroy` to a task's dependencies, which the old resource still needs."""
+"""Propagate `create_before_destroy` from a task to the tasks that it depends on.
+
+With this rule, the old resource is removed last. It needs its dependencies until then, so they must be removed last
+too.
+"""
 
 from __future__ import annotations
 
@@ -19,26 +23,26 @@ if TYPE_CHECKING:
 class ReplacementError(AuthorError):
     """The rules of a plan's tasks require an impossible order."""
 
-    exit_code = 1  # as for a plan that fails
+    exit_code = 1  # the same as for a failed plan
 
 
 def spread(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) -> list[Step]:
-    """Return the steps of one host with the rule spread. Raises ReplacementError.
+    """Return the steps of one host with the rule propagated. Raises ReplacementError if rules conflict.
 
-    `needed_tasks` returns the addresses of the tasks that the task at an address names, or whose results it reads.
+    Given a task's address, `needed_tasks` returns the addresses of the tasks that it names or whose results it reads.
     """
     needs = _needs(steps, needed_tasks)
     chains = {number: (step,) for number, step in enumerate(steps) if step.lifecycle.get(CREATE_FIRST)}
-    result, waiting = list(steps), list[tuple[int, tuple[Step, ...]]](chains.items())
+    result, pending = list(steps), list[tuple[int, tuple[Step, ...]]](chains.items())
     seen = set(chains)
-    while waiting:
-        number, chain = waiting.pop(0)
+    while pending:
+        number, chain = pending.pop(0)
         step = steps[number]
-        _check(chain)
+        _check_chain(chain)
         if len(chain) > 1 and step.managed:
             result[number] = replace(step, lifecycle={**step.lifecycle, CREATE_FIRST: True, SPREAD_FROM: chain[0].name})
-        waiting += [(each, (*chain, steps[each])) for each in sorted(needs(number) - seen)]
-        seen.update(each for each, _ in waiting)
+        pending += [(item, (*chain, steps[item])) for item in sorted(needs(number) - seen)]
+        seen.update(item for item, _ in pending)
     return result
 
 
@@ -46,25 +50,25 @@ def _needs(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) 
     """Return a function that maps a step's position to the positions of its dependencies."""
     positions: defaultdict[str | tuple[str, ResourceId], list[int]] = defaultdict(list)
     for number, step in enumerate(steps):
-        for name in (step.address, *((each.endpoint or step.scope, each.id) for each in step.managed)):
+        for name in (step.address, *((item.endpoint or step.scope, item.id) for item in step.managed)):
             positions[name].append(number)
 
     def needs(number: int) -> set[int]:
         step = steps[number]
-        used = [(each.endpoint or step.scope, need) for each in step.managed for need in needs_of(each.id, each.needs)]
-        return {each for name in (*used, *needed_tasks(step.address)) for each in positions[name] if each < number}
+        used = [(item.endpoint or step.scope, need) for item in step.managed for need in needs_of(item.id, item.needs)]
+        return {item for name in (*used, *needed_tasks(step.address)) for item in positions[name] if item < number}
 
     return needs
 
 
-def _check(chain: Sequence[Step]) -> None:
+def _check_chain(chain: Sequence[Step]) -> None:
     first, last = chain[0], chain[-1]
     needs = ", which needs ".join(f"'{step.name}' ({step.place})" for step in chain[1:])
     start = f"'{first.name}' ({first.place}) has {CREATE_FIRST}{needs and ' and needs '}{needs}"
     if last.lifecycle.get(CREATE_FIRST) is False:
         hint = f"remove `{CREATE_FIRST}: false`: the old resource's dependencies cannot be removed before it"
         raise ReplacementError.of("create-before-destroy", f"{start}, which turns it off", help=hint)
-    if any(each.change is Change.REPLACE for each in last.managed):
+    if any(item.change is Change.REPLACE for item in last.managed):
         hint = f"set the rule on '{last.name}' itself, so that its module receives it" if needs else "remove the rule"
         message = f"{start}, but {last.action} would remove the old resource first"
         raise ReplacementError.of("create-before-destroy", message, help=hint)

@@ -8,12 +8,12 @@ from functools import cache
 
 from pyplay.source.settings import SETTINGS
 
-_OUTPUT = (
+_OUTPUT_SETTINGS = (
     "stdout_callback", "callback", "display_", "show_", "color_", "force_color", "nocolor", "verbos", "progress",
     "log_path", "json_indent", "tree_directory", "profile_", "junit_", "diff_", "retry_files_",
     "action_warnings", "deprecation_warnings", "system_warnings",
 )  # fmt: skip
-_ACCESS = (
+_ACCESS_SETTINGS = (
     "ssh_", "private_key_file", "host_key_checking", "timeout", "pkcs11_provider", "forks", "ask_", "vault_",
     "connection_password_file", "become_password_file", "become_ask_pass",
 )  # fmt: skip
@@ -32,19 +32,20 @@ def _variables(prefixes: tuple[str, ...]) -> frozenset[str]:
 
 
 class Environment(Mapping[str, str]):
-    """The variables that `recall` returns.
+    """A mapping of environment variables that looks each name up with `recall`, which records or replays it.
 
-    Secrets and output settings are read live. For access settings, a live value overrides the recorded one.
+    pyplay's own secrets and output settings always come from the real environment. For the settings that give access to
+    hosts and vaults, a real value overrides the recorded one.
     """
 
     def __init__(self, recall: Callable[[str], str | None]) -> None:
         self._recall = recall
 
     def __getitem__(self, name: str) -> str:
-        if name in secret_variables() or name in _variables(_OUTPUT):
+        if name in secret_variables() or name in _variables(_OUTPUT_SETTINGS):
             return os.environ[name]
         value = self._recall(name)
-        if name in _variables(_ACCESS):
+        if name in _variables(_ACCESS_SETTINGS):
             value = os.environ.get(name, value)
         if value is None:
             raise KeyError(name)

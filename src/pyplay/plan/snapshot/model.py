@@ -1,4 +1,4 @@
-"""The snapshot as a value."""
+"""The data of a snapshot. Each *record* holds the result of one read, such as a file's content or status."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class Status(NamedTuple):
 
 
 class Failure(NamedTuple):
-    """The system answered with an error."""
+    """The record of a system call that failed."""
 
     errno: int
 
@@ -50,14 +50,15 @@ class LargeFile(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Snapshot:
-    """What a plan read.
+    """Everything that a plan read on the controller.
 
     Attributes:
         directory: The working directory.
         began: When the plan began, with the offset of its time zone.
-        records: The answers, under keys of the form `KIND SUBJECT`.
-        projects: The directories of the playbooks; `roles` are those of their roles.
-        secrets: The texts in those answers that must be masked.
+        records: The results of the reads, under keys of the form `KIND SUBJECT`, such as `stat /etc/hosts`.
+        projects: The directories of the playbooks.
+        roles: The directories of their roles.
+        secrets: The strings in the records that must be masked in output.
     """
 
     directory: str
@@ -68,12 +69,14 @@ class Snapshot:
     secrets: tuple[str, ...] = ()
 
     def without_passwords(self) -> Snapshot:
-        """Return the snapshot as it may be saved."""
-        return replace(self, records={key: each for key, each in self.records.items() if not key.startswith(PASSWORD)})
+        """Return the snapshot without its password records, so that it can be saved."""
+        return replace(
+            self, records={key: record for key, record in self.records.items() if not key.startswith(PASSWORD)}
+        )
 
 
 def records_of(records: Mapping[str, Any], *kinds: str) -> Iterator[tuple[str, Any]]:
-    """Yield the subject and the value of each record of these kinds. Records may be added meanwhile."""
+    """Yield the subject and value of each record of these `kinds`. It is safe to add records while iterating."""
     for key, value in list(records.items()):
         kind, _, subject = key.partition(" ")
         if kind in kinds:

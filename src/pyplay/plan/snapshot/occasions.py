@@ -1,8 +1,11 @@
-"""Identify where a value is read, so that an apply gets the value that the plan got at the same place.
+"""Give each varying read a key, so that an apply gets the same value that the plan got at the same point.
 
-A place is a host, a task, an item and the templates being rendered. Identical questions at one place are numbered. Each
-attempt at a task or item restarts the count, so discarded look-ahead work consumes no answer. An `until` retry
-continues the count, and so gets a new answer.
+A *question* is a read whose result can differ each time, such as a random number or a lookup. An *occasion* is one
+attempt at a task or loop item on a host. A question's key combines the question, the occasion, the templates being
+rendered, and a count of how often the question has been asked there.
+
+Each new occasion restarts the count, so an attempt that is discarded (as look-ahead may do) does not use up recorded
+answers. A retry with `until` continues the count, and so gets a new answer.
 """
 
 from __future__ import annotations
@@ -28,9 +31,10 @@ _dumps = json.JSONEncoder(default=_type_name, skipkeys=True).encode
 
 
 class Occasion:
-    """One attempt at the task or item that `name` identifies; `state` knows which templates are being rendered.
+    """One attempt at the task or item that `name` identifies. `state` tracks the templates being rendered.
 
-    A new occasion is also a context manager, which does what `during` does in less time.
+    An occasion is also a context manager. `with occasion:` is a faster form of `with during(occasion):`, but cannot be
+    nested for the same occasion.
     """
 
     __slots__ = ("_before", "_counts", "_name", "_state")
@@ -55,9 +59,9 @@ class Occasion:
 
 
 NESTED = Occasion()
-"""The occasion while an answer is computed: its inputs are not recorded separately."""
+"""The occasion in effect while an answer is being computed. Questions asked meanwhile are not recorded."""
 LIVE = Occasion()
-"""The occasion while credentials are read: nothing is recorded."""
+"""The occasion in effect while credentials are read. No values are recorded."""
 CURRENT: ContextVar[Occasion | None] = ContextVar("occasion", default=None)
 
 

@@ -1,4 +1,4 @@
-"""The view of a plan: it asks the system once, and records the answer."""
+"""The input view that a plan installs. It performs each read once, and records the result for the apply."""
 
 # ruff: noqa: PTH109  # paths stay as users wrote them
 
@@ -39,7 +39,8 @@ MAX_FILE, MAX_TOTAL = 16 << 20, 256 << 20
 CREDENTIAL = "credential"
 """The kind of record that names a file or variable from which a password was read."""
 
-_AT_ONCE = 1 << 20  # bytes; larger files are read when the plan ends, so that not every worker holds and sends them
+# Larger files are read once, when the plan ends. Otherwise every worker would hold and send a copy.
+_MAX_EAGER_BYTES = 1 << 20
 
 
 class Recorder(SnapshotView):
@@ -48,12 +49,12 @@ class Recorder(SnapshotView):
     def __init__(self) -> None:
         self.blank = Snapshot(directory=os.getcwd(), began=dt.datetime.now().astimezone(), records={})
         super().__init__(self.blank)
-        self._news: list[str] = []
+        self._new_keys: list[str] = []
         self._size = 0
 
     def _add(self, key: str, value: Any) -> None:
         self.records.setdefault(key, value)
-        self._news.append(key)
+        self._new_keys.append(key)
 
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
         key = f"{kind} {path}"
@@ -70,7 +71,7 @@ class Recorder(SnapshotView):
     def _read(self, path: str) -> bytes | LargeFile:
         with outside.open_on_disk(path) as file:
             status = Status.of(Path(path).stat())
-            if status.st_size > min(_AT_ONCE, MAX_TOTAL - self._size):
+            if status.st_size > min(_MAX_EAGER_BYTES, MAX_TOTAL - self._size):
                 return LargeFile(status)
             self._size += status.st_size
             return file.read()
@@ -84,13 +85,14 @@ class Recorder(SnapshotView):
         return value
 
     def _answered(self, key: str, value: Any) -> None:
-        with suppress(TypeError):  # an unknown, or an object of a plugin: the apply asks again
+        # Unknown values and plugins' own objects cannot be stored. The apply computes them again.
+        with suppress(TypeError):
             self._add(key, encode(value))
 
     def take_records(self) -> Mapping[str, Any] | None:
         """See `InputView`."""
-        keys = self._news[:]
-        del self._news[: len(keys)]  # threads may be adding more
+        keys = self._new_keys[:]
+        del self._new_keys[: len(keys)]  # threads may be adding more
         return {key: self.records[key] for key in keys}
 
     def add_records(self, news: Mapping[str, Any]) -> None:
@@ -100,7 +102,10 @@ class Recorder(SnapshotView):
                 self._add(key, value)  # a worker passes on what a forked plugin has read
 
     def finish(self, projects: Iterable[str], roles: Iterable[str], secrets: Iterable[str]) -> Snapshot:
-        """Return the snapshot, with those `secrets` that its answers hold. Raises AuthorError."""
+        """Return the finished snapshot. Only those `secrets` that occur in its records are included.
+
+        Raises AuthorError if a large file has changed during planning.
+        """
         contents = dict(records_of(self.records, CONTENT))
         room = MAX_TOTAL - sum(len(content) for content in contents.values() if isinstance(content, bytes))
         for path, content in contents.items():
@@ -108,16 +113,18 @@ class Recorder(SnapshotView):
                 del self.records[f"{CONTENT} {path}"]
             elif isinstance(content, LargeFile):
                 fits = content.status.st_size <= min(MAX_FILE, room)
-                self.records[f"{CONTENT} {path}"] = _completed(path, content, whole=fits)
+                self.records[f"{CONTENT} {path}"] = _read_large_file(path, content, whole=fits)
                 room -= content.status.st_size if fits else 0
         answers = "\n".join(
             {value for key, value in self.records.items() if isinstance(value, str) and not key.startswith(PASSWORD)}
         )
-        held = tuple(secret for secret in secrets if json.dumps(secret)[1:-1] in answers)
-        return replace(self.blank, records=self.records, projects=tuple(projects), roles=tuple(roles), secrets=held)
+        found_secrets = tuple(secret for secret in secrets if json.dumps(secret)[1:-1] in answers)
+        return replace(
+            self.blank, records=self.records, projects=tuple(projects), roles=tuple(roles), secrets=found_secrets
+        )
 
 
-def _completed(path: str, large: LargeFile, *, whole: bool) -> bytes | LargeFile:
+def _read_large_file(path: str, large: LargeFile, *, whole: bool) -> bytes | LargeFile:
     with suppress(OSError):
         record = Path(path).read_bytes() if whole else LargeFile(large.status, file_digest(path))
         if Status.of(Path(path).stat()) == large.status:

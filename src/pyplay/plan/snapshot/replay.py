@@ -1,4 +1,7 @@
-"""The view of an apply: the controller as the plan saw it, plus what the apply itself writes."""
+"""The input view that an apply installs. It shows the controller's files as the plan saw them.
+
+The exception is files that the apply itself writes, which are read from disk.
+"""
 
 # ruff: noqa: PTH110, PTH112, PTH116, PTH118, PTH208  # paths stay as users wrote them
 
@@ -33,9 +36,10 @@ _ABSENT = Failure(errno.ENOENT)
 
 
 class Replay(SnapshotView):
-    """Answers from `snapshot`. If the plan `writes_here`, paths that change from now on are read from the disk.
+    """Answers reads from `snapshot`.
 
-    Raises AuthorError if a file that is kept only by its digest has changed.
+    `writes_here` means that the plan has tasks that write files on the controller. Paths that change during the apply
+    are then read from disk. Raises AuthorError if a large file, of which only a digest was stored, has changed.
     """
 
     def __init__(self, snapshot: Snapshot, *, writes_here: bool) -> None:
@@ -61,7 +65,7 @@ class Replay(SnapshotView):
         if path not in self._stamps or _stamp(path) == self._stamps[path]:
             return record
         if not self._writes_here:
-            raise _stale(path)
+            raise _stale_error(path)
         if kind == LISTING and not isinstance(record, Failure) and os.path.isdir(path):
             before, now = self._names[path], _names(path)
             written = {name for name in now if self._is_written(os.path.join(path, name))}
@@ -69,27 +73,31 @@ class Replay(SnapshotView):
         return None
 
     def _unrecorded(self, kind: str, path: str) -> Failure | None:
-        """Answer for a path that the plan did not ask about. Raises OSError for a source that has changed since."""
+        """Handle a read that the plan did not make. Return a Failure, or None to read from disk.
+
+        Raises OSError for a file of the project that has changed since the plan.
+        """
         if kind not in (STAT, LISTING, CONTENT) or CURRENT.get() is LIVE or self._is_written(path):
             return None
         if absent := self._absent_part(path):
             return None if self._is_written(absent) else _ABSENT
         is_source = path.startswith(self._projects) or f"{STAT} {path}" in self.records
-        is_installed = "/ansible_collections/" in path  # each job of a pipeline installs them again
+        # Each CI job reinstalls collections, so their files are always newer than the plan.
+        is_installed = "/ansible_collections/" in path
         if kind == CONTENT and is_source and not is_installed and _stamp(path)[0] > self._planned_ns:
-            raise _stale(path)
+            raise _stale_error(path)
         return None
 
     def _absent_part(self, path: str) -> str:
-        """Return `path` or the directory above it that the plan knows not to exist; "" if there is none."""
+        """Return `path` or a parent directory of it that did not exist when the plan was made, or else ""."""
         while True:
-            above, name = os.path.split(path)
-            status, names = self.records.get(f"{STAT} {path}"), self.records.get(f"{LISTING} {above}")
+            parent, name = os.path.split(path)
+            status, names = self.records.get(f"{STAT} {path}"), self.records.get(f"{LISTING} {parent}")
             if status is not None or not name:
                 return path if status == _ABSENT else ""
             if isinstance(names, list):
                 return "" if name in names else path
-            path = above
+            path = parent
 
     def _is_written(self, path: str) -> bool:
         return self._writes_here and _stamp(path)[0] >= self._started_ns
@@ -119,7 +127,7 @@ def _names(path: str) -> set[str]:
         return set()
 
 
-def _stale(path: str) -> OSError:
+def _stale_error(path: str) -> OSError:
     return OSError(errno.ESTALE, "it is not stored in the plan, and has changed since; make a new plan", path)
 
 

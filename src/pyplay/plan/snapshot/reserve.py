@@ -1,6 +1,7 @@
-"""Add the source files of undecided tasks to a snapshot: the plan did not read them, but the apply may.
+"""Add to a snapshot the files that the apply may need although the plan did not read them.
 
-Only the usual source directories are included, within limits, because a playbook may be in a home directory.
+These are the sources of undecided tasks, which the plan could not evaluate. Only the usual source directories are
+included, and only up to a size limit, because a playbook may be located in a home directory.
 """
 
 # ruff: noqa: PTH111, PTH118, PTH120  # paths stay as users wrote them
@@ -33,7 +34,7 @@ _NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}(?:pass|private_key|token)")
 
 
 class Reserve:
-    """Reads through `recorder`, which is installed. `passwords` are the files that it must leave out."""
+    """Adds files to `recorder`, which must be the installed view. `passwords` are files that must be left out."""
 
     def __init__(self, recorder: Recorder, passwords: Iterable[str]) -> None:
         self._records = recorder.records
@@ -55,7 +56,10 @@ class Reserve:
             self.add_project(os.path.join(directory, name))
 
     def add_sources(self, task: Task, args: Mapping[str, Any], basedir: str) -> None:
-        """Add the files that the arguments of `task` name. For a templated name, add its whole literal directory."""
+        """Add the files that the arguments of `task` name.
+
+        For a templated name such as `conf/{{ x }}.j2`, add the whole directory before the template.
+        """
         traits = traits_of(task.resolved_action)
         places = [*([task.role.path] if task.role else []), os.path.dirname(task.origin.path)]
         for name in _file_names(task, args):

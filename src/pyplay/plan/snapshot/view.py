@@ -1,4 +1,4 @@
-"""The base of recording and replaying: a question that has a record is answered from it."""
+"""The code that `Recorder` and `Replay` share: a read that has a record is answered from that record."""
 
 # ruff: noqa: PTH118, PTH120  # paths stay as users wrote them
 
@@ -52,7 +52,7 @@ class SnapshotView(outside.InputView, ABC):
 
     @abstractmethod
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
-        """Return the record of this kind for an absolute path, or None to read the disk."""
+        """Return the record of this `kind` for an absolute `path`, or None to read from disk."""
 
     @abstractmethod
     def _variable(self, name: str) -> str | None:
@@ -60,7 +60,7 @@ class SnapshotView(outside.InputView, ABC):
 
     @abstractmethod
     def _answered(self, key: str, value: Any) -> None:
-        """Record an answer that had no record."""
+        """Handle a newly computed answer for which there was no record. A recorder stores it."""
 
     def _recall(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
         record = None if f"{path}/".startswith(self._installation) else self._of_path(kind, path, function)
@@ -85,12 +85,12 @@ class SnapshotView(outside.InputView, ABC):
         return record if isinstance(record, bytes) else absolute
 
     def glob(self, pattern: str) -> list[str]:
-        """See `InputView`. The standard library's would read the disk."""
+        """See `InputView`. This reimplements `glob.glob`, which would bypass the records."""
         if not _has_wildcard(pattern):
             return [pattern] if outside.exists(pattern) else []
-        above, last = os.path.split(pattern)
+        parent, last = os.path.split(pattern)
         paths: list[str] = []
-        for directory in self.glob(above) if above else [""]:
+        for directory in self.glob(parent) if parent else [""]:
             with suppress(OSError):
                 listed = outside.listdir(directory or ".")
                 names = [last] if last in (".", "..") else fnmatch.filter(listed, last)
@@ -120,10 +120,14 @@ class SnapshotView(outside.InputView, ABC):
             self._answered(key, value)
             if key not in self.records:
                 return value
-        return decode(self.records[key], self._vault)  # of two threads that ask at once, both get the first answer
+        # Decode the record even if it was just made, so that two threads that ask at once both get the first answer.
+        return decode(self.records[key], self._vault)
 
     def use_vault(self, vault: VaultSecrets | None) -> None:
-        """Open the encrypted values in answers with `vault`, whose settings are read through this view."""
+        """Set the vault that decrypts values in recorded answers.
+
+        It cannot be passed to the constructor, because the vault's own settings are read through this view.
+        """
         self._vault = vault
 
     def live(self) -> AbstractContextManager[object]:

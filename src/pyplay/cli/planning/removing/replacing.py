@@ -13,7 +13,7 @@ from pyplay.plan.basis import planned_hosts
 from pyplay.plan.removals.protection import RULE, refuse
 from pyplay.plan.replacements.choosing import with_chosen
 from pyplay.plan.replacements.confirming import against_replacement, confirmed
-from pyplay.plan.replacements.grounds import ReplacementInputs
+from pyplay.plan.replacements.inputs import ReplacementInputs
 from pyplay.plan.replacements.model import CREATE_FIRST
 from pyplay.plan.replacements.renewals import applied_again
 from pyplay.plan.replacements.spreading import spread

@@ -19,13 +19,15 @@ class ReplacementInputs:
     """The parts of the ledger and the playbook that replacements depend on.
 
     Attributes:
-        stack: The stack that is planned.
-        entries: Returns the entries of a scope.
-        orphans: By scope, what becomes of the resources whose claims end.
+        stack: The stack that is being planned.
+        entries: Returns the ledger's entries for a scope (a machine or endpoint).
+        orphans: By scope, the removals of the resources that no task manages any more.
         rules: Returns the undo rule of a resource.
-        asks: Whether the task at an address has an `id` or lifecycle rules; only those have successors.
-        is_named: Whether an address cannot pass to another task: it ends with an id, or a name that is unique.
-        loops: Whether the task at an address has a loop.
+        asks: Returns whether the task at an address has an `id` or lifecycle rules. Only such a task replaces its
+            old resource when it names a new one.
+        is_named: Returns whether an address ends with an id or a unique name, so that editing the playbook cannot
+            make it refer to a different task.
+        loops: Returns whether the task at an address has a loop.
     """
 
     stack: str
