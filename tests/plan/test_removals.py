@@ -11,8 +11,8 @@ from pyplay.ledger.machines import aliases
 from pyplay.ledger.model import Claim, Entry, Key, Ownership
 from pyplay.plan.model import Call, HostPlan, Plan, Step
 from pyplay.plan.removals.aliases import keep_shared
-from pyplay.plan.removals.fates import Wanted, decide
-from pyplay.plan.removals.protection import against_removals, against_tasks
+from pyplay.plan.removals.fates import PlannedResources, decide
+from pyplay.plan.removals.protection import check_removals, check_tasks
 from pyplay.resources.model import Change, Resource, ResourceId
 from pyplay.resources.undo import UndoRule
 
@@ -24,7 +24,11 @@ def entry(path: str, stack: str = "s", **lifecycle: Any) -> Entry:
 
 def destroyed(*entries: Entry) -> list[Any]:
     return decide(
-        entries, lambda _, claim: claim.stack == "s", Wanted(), lambda *_: UndoRule(remove=True), with_data=False
+        entries,
+        lambda _, claim: claim.stack == "s",
+        PlannedResources(),
+        lambda *_: UndoRule(remove=True),
+        with_data=False,
     )
 
 
@@ -44,7 +48,7 @@ def test_fates(inner: Entry, fates: list[str]) -> None:
 
 
 def test_prevent_destroy_names_rule_place_and_command() -> None:
-    (fault,) = against_removals(destroyed(PROTECTED), {PROTECTED.key: PROTECTED}, "destroy")
+    (fault,) = check_removals(destroyed(PROTECTED), {PROTECTED.key: PROTECTED}, "destroy")
     assert (
         fault.message
         == "path /d/f on h is protected by prevent_destroy (set at site.yml:3:5), but destroy would remove it"
@@ -64,7 +68,7 @@ def test_prevent_destroy_names_rule_place_and_command() -> None:
 def test_prevent_destroy_and_tasks(path: str, change: Change, lifecycle: dict[str, bool], *, refused: bool) -> None:
     call = Call(module="file", args={}, resources=(Resource(id=ResourceId("path", path), change=change),))
     plan = Plan(hosts={"h": HostPlan(steps=(Step(address="a", calls=(call,), lifecycle=lifecycle),))})
-    assert any(against_tasks(plan, lambda _: {PROTECTED.key: PROTECTED}, "s")) == refused
+    assert any(check_tasks(plan, lambda _: {PROTECTED.key: PROTECTED}, "s")) == refused
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from pyplay.playbook.plausible import objections
+from pyplay.playbook.plausible import implausibility
 from pyplay.source.yaml_errors import explain
 
 HEAD = "- hosts: all\n  tasks:\n"
@@ -24,7 +24,7 @@ def test_a_shifted_task_is_moved_back(number: int, shift: int) -> None:
     text = HEAD + "\n".join(lines) + "\n"
     with pytest.raises(yaml.YAMLError) as caught:
         yaml.safe_load(text)
-    fault = explain(caught.value, text, "site.yml", 1, scorer=objections)
+    fault = explain(caught.value, text, "site.yml", 1, scorer=implausibility)
     assert fault.origin is not None
     assert fault.origin.line == 3 + sum(map(len, TASKS[:number]))
     assert fault.help.startswith("indent it by 4 spaces")

@@ -15,7 +15,7 @@ import yaml
 from web import Server, serving
 
 from pyplay.cli.playsets.project import Project
-from pyplay.playset.values import shown
+from pyplay.playset.values import for_display
 
 TEMPLATE = {"name": "app-{{ n }}", "playbook": "app/site.yml", "hosts": "h1"}
 INVENTORY = f"""
@@ -84,7 +84,7 @@ class Site:
     def generate(self, generator, **params):
         """Return the parameter sets of a generator."""
         self.define(generator, template={"name": "a{{ 1000000000000 | random }}"})
-        return [shown(each.spec["parameters"]) for each in self.reconcile(**params).applications.values()]
+        return [for_display(each.spec["parameters"]) for each in self.reconcile(**params).applications.values()]
 
     def start(self, line):
         return subprocess.Popen(

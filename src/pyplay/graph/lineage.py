@@ -13,7 +13,7 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.graph.names import TaskNames
 from pyplay.graph.references import named_dependencies, variable_dependencies
 from pyplay.graph.units import is_include
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.playbook.addresses import SEPARATOR
 from pyplay.playbook.compile import compile_play
 
@@ -37,14 +37,14 @@ class Lineage:
         """Register `tasks`. An include must be registered before the tasks that it loaded."""
         for task in (task for task in tasks if task not in self._tasks):
             self._tasks[task] = None
-            outer = lasting(task.address).rpartition(SEPARATOR)[0]
+            outer = stable_address(task.address).rpartition(SEPARATOR)[0]
             while outer and outer not in self._includes:
                 outer = outer.rpartition(SEPARATOR)[0]
             if outer:
                 self._included[self._includes[outer]].append(task)
             self.names.add([task], self._includes.get(outer))
             if is_include(task):
-                self._includes[lasting(task.address)] = task
+                self._includes[stable_address(task.address)] = task
 
     def with_included(self, task: Task) -> list[Task]:
         """Return `task` and, if it is an include, all tasks that it loaded at any depth."""

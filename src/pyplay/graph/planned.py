@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.graph.build import Item, Orphan
 from pyplay.graph.units import is_include
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.plan.removals.model import Fate
 from pyplay.playbook.addresses import SEPARATOR
 from pyplay.playbook.model import Task, TaskKind
@@ -28,7 +28,7 @@ def steps_by_task(tasks: Iterable[Task], plan: HostPlan) -> dict[Task, list[Step
     """Return the steps of each task. An include gets the steps of all the tasks that it loads."""
     steps_by_prefix: defaultdict[str, list[Step]] = defaultdict(list)
     for step in plan.steps:
-        address = lasting(step.address)
+        address = stable_address(step.address)
         while address:
             steps_by_prefix[address].append(step)
             address = address.rpartition(SEPARATOR)[0]

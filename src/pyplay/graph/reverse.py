@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.graph.algorithms import sort
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.plan.removals.order import needs_of
 
 if TYPE_CHECKING:
@@ -33,7 +33,7 @@ def in_reverse(removals: Sequence[Removal], edges: Sequence[tuple[str, str]]) ->
     for number, removal in by_node.items():
         needed_nodes = (numbers.get(need, number) for need in needs_of(removal.key.id, removal.entry.needs))
         needs[number].update(other for other in needed_nodes if other < number)
-        if (start := starts.get(lasting(removal.claim.address))) is not None and not removal.claim.implied:
+        if (start := starts.get(stable_address(removal.claim.address))) is not None and not removal.claim.implied:
             soft_needs[number].add(start)
             soft_needs[start + 1].add(number)
     return [by_node[number] for number in reversed(sort(needs, soft_needs)) if number in by_node]

@@ -46,12 +46,14 @@ def is_include(task: Task) -> bool:
     return task.kind in (TaskKind.INCLUDE_ROLE, TaskKind.INCLUDE_TASKS)
 
 
-def rewritten(items: Iterable[Unit], rewrite: Callable[[Task], Iterable[Unit]]) -> list[Unit]:
+def rewrite_tasks(items: Iterable[Unit], rewrite: Callable[[Task], Iterable[Unit]]) -> list[Unit]:
     """Return a copy of the units of `items`, with each task replaced by the result of `rewrite`."""
     units: list[Unit] = []
     for unit in units_of(items):
         if isinstance(unit, Block):
-            tasks, rescue, always = (rewritten(section, rewrite) for section in (unit.tasks, unit.rescue, unit.always))
+            tasks, rescue, always = (
+                rewrite_tasks(section, rewrite) for section in (unit.tasks, unit.rescue, unit.always)
+            )
             units.append(replace(unit, tasks=tasks, rescue=rescue, always=always))
         else:
             units += rewrite(unit)

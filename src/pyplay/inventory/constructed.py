@@ -12,7 +12,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.construct import Constructor, flag
 from pyplay.inventory.fragment import Fragment
-from pyplay.inventory.layers import host_layers, merged
+from pyplay.inventory.layers import host_layers, merge_layers
 from pyplay.inventory.members import short_hostname
 from pyplay.inventory.tree import key_origin
 
@@ -43,7 +43,9 @@ def parse_constructed(config: SourceMap, path: str, context: ParseContext) -> Fr
     extra: Mapping[str, Any] = context.extra_vars if uses_extra_vars(config, context) else {}
     for name, host in context.inventory.hosts.items():
         result.add_host(name, None)
-        constructor.apply(name, merged([_variables(host, config, context), extra], merging=context.inventory.merging))
+        constructor.apply(
+            name, merge_layers([_variables(host, config, context), extra], merging=context.inventory.merging)
+        )
     return result
 
 
@@ -55,7 +57,7 @@ def _variables(host: Host, config: SourceMap, context: ParseContext) -> dict[str
         layers = host_layers(inventory, host)
     else:
         layers = [*(group.vars for group in inventory.groups_of(host)), host.vars]
-    return variables | merged(layers, merging=inventory.merging)
+    return variables | merge_layers(layers, merging=inventory.merging)
 
 
 def require_render(context: ParseContext, path: str, config: SourceMap) -> Render:

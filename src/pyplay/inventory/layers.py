@@ -104,6 +104,6 @@ def _by_group(groups: list[Group], files: list[VarsSource]) -> list[Layer | None
     return [source.group(group.name) for group in groups for source in files]
 
 
-def merged(layers: Sequence[Layer], *, merging: bool = False) -> dict[str, Any]:
+def merge_layers(layers: Sequence[Layer], *, merging: bool = False) -> dict[str, Any]:
     """Flatten `layers` into one mapping, the last one winning; with `merging`, nested mappings are merged."""
     return combine_layers(layers, merging=merging)

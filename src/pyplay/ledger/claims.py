@@ -28,7 +28,7 @@ def own_attributes(attributes: Mapping[str, Any] | None) -> dict[str, Any] | Non
     return None if attributes is None else {name: value for name, value in attributes.items() if name != FILE_CONTENT}
 
 
-def recorded(entry: Entry | None, report: Report, run: str, order: int) -> Entry:
+def apply_report(entry: Entry | None, report: Report, run: str, order: int) -> Entry:
     """Return `entry` updated with `report`. The result equals `entry` if the report contains nothing new.
 
     `order` becomes the `Claim.order` of a new claim.

@@ -24,7 +24,7 @@ ON_REQUEST = {
 """The attributes that a task manages only if it has the option of that name."""
 
 
-def watched(resource: Resource, module: str, args: Mapping[str, Any], *, edits: bool) -> tuple[str, ...]:
+def watched_attributes(resource: Resource, module: str, args: Mapping[str, Any], *, edits: bool) -> tuple[str, ...]:
     """Return the attributes of `resource` that a call of `module` manages. Only these can drift.
 
     `edits` means that the call changes only part of a file, and so does not manage the file's content as a whole.
@@ -51,7 +51,7 @@ def _is_pinned(args: Mapping[str, Any]) -> bool:
     return args.get("state") == "latest" or "version" in args or any("=" in str(value) for value in args.values())
 
 
-def drifted(entry: Entry, actual: Mapping[str, Any] | None) -> list[str]:
+def drifted_attributes(entry: Entry, actual: Mapping[str, Any] | None) -> list[str]:
     """Return the managed attributes whose `actual` values differ from those that were applied."""
     if entry.attributes is None or actual is None:
         return [] if entry.attributes is actual else [EXISTS]
@@ -70,7 +70,7 @@ def cause_of(entry: Entry | None, resource: Resource, *, same_arguments: bool) -
         return "wanted" if entry is None and resource.before is not None else ""
     before, after = resource.before or {}, resource.after or {}
     changing = {EXISTS, *resource.unknown, *(name for name in after if before.get(name) != after[name])}
-    if changing.intersection(drifted(entry, resource.before)):
+    if changing.intersection(drifted_attributes(entry, resource.before)):
         return "drift" if same_arguments else "both"
     # There are no attributes to compare. If the same arguments now cause a change, the host must have changed.
     unwatched = not any(claim.watched for claim in entry.claims) and len(entry.claims) == 1

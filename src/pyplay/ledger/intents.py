@@ -15,7 +15,7 @@ from pyplay.ledger.base import Batch
 from pyplay.ledger.claims import Report, own_attributes
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.model import ChangeRecord, Document, Entry, Key
-from pyplay.ledger.writer import Writer, keep
+from pyplay.ledger.writer import Writer, store_undo_data
 from pyplay.resources.model import Change, Resource
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
@@ -41,7 +41,7 @@ def intent_of(ledger: Ledger, report: Report, run: str, batch: Batch) -> ChangeR
         secret=resource.secret,
         run=run,
     )
-    kept = keep(ledger.codec, resource.kept, resource.secret, batch)
+    kept = store_undo_data(ledger.codec, resource.kept, resource.secret, batch)
     return ChangeRecord(change=resource.change, entry=entry, before=own_attributes(resource.before), kept=kept)
 
 

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 _MAX_LISTED = 3
 
 
-def is_another(known: Machine | None, seen: Machine | None) -> bool:
+def is_other_machine(known: Machine | None, seen: Machine | None) -> bool:
     """Whether the machine that was just `seen` differs from the `known` one.
 
     Machine ids are compared if both are available, and host keys otherwise.
@@ -35,7 +35,7 @@ def is_another(known: Machine | None, seen: Machine | None) -> bool:
 
 def is_unproven(known: Machine | None, identifiers: Machine) -> bool:
     """Whether a machine's `identifiers` differ from the `known` ones. A missing identifier counts as different."""
-    return is_another(known, {name: identifiers.get(name) or "withheld" for name in ("id", "host_key")})
+    return is_other_machine(known, {name: identifiers.get(name) or "withheld" for name in ("id", "host_key")})
 
 
 def aliases(machines: Mapping[str, Machine]) -> set[frozenset[str]]:
@@ -47,12 +47,12 @@ def aliases(machines: Mapping[str, Machine]) -> set[frozenset[str]]:
     return {frozenset(names) for names in (*by_address.values(), *_names_by_machine(machines)) if len(names) > 1}
 
 
-def recorded(ledger: Ledger, machines: Mapping[str, Machine]) -> Batch:
+def recording_batch(ledger: Ledger, machines: Mapping[str, Machine]) -> Batch:
     """Return a batch that records these machines. A replaced machine's entries are set aside until it returns."""
     batch = Batch()
     for scope, seen in machines.items():
         document = ledger.document(MACHINE, scope)
-        if is_another(document.body, seen):
+        if is_other_machine(document.body, seen):
             _swap_entries(ledger, scope, document.body, seen, batch)
         body: dict[str, Any] = {**(document.body or {}), **seen}
         if body != document.body:
@@ -76,13 +76,15 @@ def review(
 
     Each warning comes with the scopes in which nothing may be pruned because of it.
     """
-    replaced = [name for name in seen if is_another(known.get(name), seen[name])]
+    replaced = [name for name in seen if is_other_machine(known.get(name), seen[name])]
     if replaced:
         message = (
             f"{_join_names(replaced)}: this name now belongs to another machine, so its ledger entries no longer apply"
         )
         yield replaced, _warning("machine-replaced", message, "use a separate --workspace for each set of machines")
-    rekeyed = [name for name in seen.keys() - replaced if is_another({**known.get(name, {}), "id": ""}, seen[name])]
+    rekeyed = [
+        name for name in seen.keys() - replaced if is_other_machine({**known.get(name, {}), "id": ""}, seen[name])
+    ]
     if rekeyed:
         message = (
             f"{_join_names(rekeyed)}: the machine id is the same, but the host key is new; nothing is pruned this time"

@@ -36,7 +36,7 @@ def move_of(old: Any, new: Any, origin: Origin | None = None) -> Move:
     if sort != other or sort not in ("host", "stack", "address", "key") or not is_complete:
         raise PlaybookError.of("bad-move", f"cannot move '{old}' to '{new}'", origin, help=_SYNTAX_HINT)
     move = Move(sort, source, target)
-    if source == target or renamed(target, sort, [move]) != target:
+    if source == target or apply_moves(target, sort, [move]) != target:
         raise PlaybookError.of("bad-move", f"cannot move '{old}' into itself", origin, help="move its contents instead")
     return move
 
@@ -52,13 +52,13 @@ def moves_of(written: Any, origin: Origin | None) -> list[Move]:
 def check_order(moves: Sequence[Move], origin: Origin | None) -> None:
     """Raise PlaybookError if applying `moves` a second time would rename something again."""
     for position, move in enumerate(moves):
-        if renamed(move.new, move.sort, moves[:position]) != move.new:
+        if apply_moves(move.new, move.sort, moves[:position]) != move.new:
             message = f"'{move.sort}:{move.new}' is moved away, and then '{move.old}' is moved to it"
             hint = "list a chain of moves oldest first; to swap two names, use `pyplay ledger mv`"
             raise PlaybookError.of("bad-move", message, origin, help=hint)
 
 
-def renamed(name: str, sort: str, moves: Iterable[Move]) -> str:
+def apply_moves(name: str, sort: str, moves: Iterable[Move]) -> str:
     """Return `name` after applying `moves`.
 
     Names inside a moved address, directory or file move with it. For example, moving `path:/a` to `path:/b` also turns
@@ -72,14 +72,14 @@ def renamed(name: str, sort: str, moves: Iterable[Move]) -> str:
     return name
 
 
-def moved(entry: Entry, moves: Sequence[Move]) -> Entry:
+def move_entry(entry: Entry, moves: Sequence[Move]) -> Entry:
     """Return `entry` with the new names. Its version is unchanged."""
-    key = Key(renamed(entry.key.scope, "host", moves), *_move_id(entry.key.id, moves))
+    key = Key(apply_moves(entry.key.scope, "host", moves), *_move_id(entry.key.id, moves))
     claims = _distinct(_move_claim(claim, moves) for claim in entry.claims)
     return replace(entry, key=key, needs=tuple(_move_id(need, moves) for need in entry.needs), claims=claims)
 
 
-def joined(older: Entry, newer: Entry) -> Entry:
+def merge_entries(older: Entry, newer: Entry) -> Entry:
     """Return one entry for a resource that was recorded under its old name, and then under its new one."""
     first = newer if older.ownership is Ownership.OBSERVED else older
     return replace(
@@ -95,16 +95,16 @@ def joined(older: Entry, newer: Entry) -> Entry:
 def _move_id(resource: ResourceId, moves: Sequence[Move]) -> ResourceId:
     if resource.kind == "part":
         resource = ResourceId("part", _move_id(ResourceId("path", resource.identity), moves).identity)
-    return ResourceId(*renamed(":".join(resource), "key", moves).split(":", 1))
+    return ResourceId(*apply_moves(":".join(resource), "key", moves).split(":", 1))
 
 
 def _move_claim(claim: Claim, moves: Sequence[Move]) -> Claim:
     return replace(
         claim,
-        stack=renamed(claim.stack, "stack", moves),
-        host=renamed(claim.host, "host", moves),
-        machine=renamed(claim.machine, "host", moves),
-        address=renamed(claim.address, "address", moves),
+        stack=apply_moves(claim.stack, "stack", moves),
+        host=apply_moves(claim.host, "host", moves),
+        machine=apply_moves(claim.machine, "host", moves),
+        address=apply_moves(claim.address, "address", moves),
         along=tuple(_move_id(item, moves) for item in claim.along),
     )
 

@@ -24,7 +24,7 @@ _CONTROLLER_SPECIFIC = ("_source", "_diff_limit")
 _dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True, default=str, check_circular=False).encode
 
 
-def lasting_arguments(args: Mapping[str, Any]) -> dict[str, Any]:
+def portable_arguments(args: Mapping[str, Any]) -> dict[str, Any]:
     """Return `args` without the ones that differ between checkouts of a project, such as local paths."""
     dropped = (*_CONTROLLER_SPECIFIC, "src") if "_source" in args else _CONTROLLER_SPECIFIC
     return {name: value for name, value in args.items() if name not in dropped}
@@ -36,7 +36,7 @@ def call_digest(codec: Codec, caller: Sequence[Any], module: str, args: Mapping[
     `caller` holds the host, and the task's address, loop item, name, action, route and `no_log`.
     """
     try:
-        return codec.short_digest(_dumps((caller, module, lasting_arguments(args))).encode())
+        return codec.short_digest(_dumps((caller, module, portable_arguments(args))).encode())
     except TypeError:  # keys that cannot be sorted
         return ""
 

@@ -11,11 +11,11 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.base import Batch, Ledger
-from pyplay.ledger.claims import Report, only_claimant, own_attributes, recorded
+from pyplay.ledger.claims import Report, apply_report, only_claimant, own_attributes
 from pyplay.ledger.codec import Codec, dumps
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Entry, Key
-from pyplay.resources.kept import has_lost_original, merged, without_secrets
+from pyplay.resources.kept import has_lost_original, merge_undo_data, without_secrets
 from pyplay.resources.model import Change, Resource
 from pyplay.startup.dataclass import replace
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
 
-def keep(codec: Codec, kept: Mapping[str, Any], secret: Sequence[str], batch: Batch) -> str:
+def store_undo_data(codec: Codec, kept: Mapping[str, Any], secret: Sequence[str], batch: Batch) -> str:
     """Add the undo data `kept` to `batch`, and return its digest. Return "" if there is no undo data."""
     if not kept:
         return ""
@@ -90,7 +90,7 @@ class Writer:
 
     def _apply_report(self, previous: Entry | None, report: Report, batch: Batch) -> Entry:
         self._order = max(self._order + 1, time.time_ns() // 1000)
-        entry, resource = recorded(previous, report, self._run, self._order), report.resource
+        entry, resource = apply_report(previous, report, self._run, self._order), report.resource
         if previous is not None and previous.tainted and not report.tainted:
             entry = replace(entry, tainted=self._stays_tainted(entry, report))
         elif report.tainted:
@@ -101,13 +101,18 @@ class Writer:
             older = self._read_undo_data(entry.kept, batch)
             # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
             if resource.kept and not has_lost_original(older) and (older or not entry.kept):
-                entry = replace(entry, kept=keep(self._ledger.codec, merged(older, resource.kept), entry.secret, batch))
+                entry = replace(
+                    entry,
+                    kept=store_undo_data(
+                        self._ledger.codec, merge_undo_data(older, resource.kept), entry.secret, batch
+                    ),
+                )
             record = ChangeRecord(
                 change=resource.change,
                 entry=only_claimant(entry, report.claim),
                 previous=previous and only_claimant(replace(previous, secret=entry.secret), report.claim),
                 before=own_attributes(resource.before),
-                kept=keep(self._ledger.codec, resource.kept, entry.secret, batch),
+                kept=store_undo_data(self._ledger.codec, resource.kept, entry.secret, batch),
             )
             batch.changes.append(record)
         return entry

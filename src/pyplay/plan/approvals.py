@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 _INCLUDE_ITEM_KEY = re.compile(r"\[[^\]]*\](#\d+)?(?= > )")
 
 
-def lasting(address: str) -> str:
+def stable_address(address: str) -> str:
     """Return a task's `address` without the loop keys of its includes: `a > inc[x] > b` becomes `a > inc > b`.
 
     These keys can differ between plan and apply, because they depend on unknown values and on other hosts.
@@ -58,10 +58,10 @@ class Approvals:
 def _index(steps: Iterable[Step]) -> Mapping[tuple[str, int], Sequence[Step]]:
     index: defaultdict[tuple[str, int], list[Step]] = defaultdict(list)
     for step in steps:
-        index[lasting(step.address), step.item].append(step)
+        index[stable_address(step.address), step.item].append(step)
     return dict(index)
 
 
 def _find(index: Mapping[tuple[str, int], Sequence[Step]], address: str, item: int) -> list[Step]:
-    task = lasting(address)
+    task = stable_address(address)
     return [*index.get((task, item), ()), *index.get((task, WHOLE_TASK), ())]

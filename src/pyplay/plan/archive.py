@@ -41,9 +41,9 @@ def check_destination(path: str) -> None:
     """Raise AuthorError if a plan cannot be saved at `path`, or would replace something that is not a plan."""
     target = Path(path)
     if os.path.lexists(target) and not is_plan_file(path) and not (is_file(path) and not target.stat().st_size):
-        raise refusal(path, "exists and is not a plan file", "remove it, or choose another name")
+        raise plan_file_error(path, "exists and is not a plan file", "remove it, or choose another name")
     if not os.access(target.parent, os.W_OK | os.X_OK):
-        raise refusal(path, "cannot be written", "choose a directory that exists and is writable")
+        raise plan_file_error(path, "cannot be written", "choose a directory that exists and is writable")
 
 
 def write_archive(path: str, key: Key, metadata: Mapping[str, str], entries: Mapping[str, bytes]) -> None:
@@ -52,7 +52,7 @@ def write_archive(path: str, key: Key, metadata: Mapping[str, str], entries: Map
     `metadata` is added to the manifest, which is not encrypted.
     """
     if any(len(data) > _MAX_ENTRY for data in entries.values()):
-        raise refusal(path, "would be too large", "plan fewer hosts at a time, with --limit")
+        raise plan_file_error(path, "would be too large", "plan fewer hosts at a time, with --limit")
     file_key = key.derive(_KEY_PURPOSE)
     sealed = {name: file_key.seal(zlib.compress(data, 1), name) for name, data in entries.items()}
     digests = {name: hashlib.sha256(data).hexdigest() for name, data in sealed.items()}
@@ -67,7 +67,7 @@ def write_archive(path: str, key: Key, metadata: Mapping[str, str], entries: Map
     try:
         _write_zip(Path(path), {MANIFEST: manifest, SIGNATURE: file_key.digest(manifest).encode(), **sealed})
     except OSError as error:
-        raise refusal(path, f"cannot be written: {error.strerror}", "choose another location") from error
+        raise plan_file_error(path, f"cannot be written: {error.strerror}", "choose another location") from error
 
 
 def _write_zip(target: Path, entries: Mapping[str, bytes]) -> None:
@@ -88,7 +88,7 @@ def read_archive(path: str, key: Key | None, version: str, names: Sequence[str])
     """
     if not is_plan_file(path):
         problem = "is not a plan file" if os.access(path, os.R_OK) else "does not exist or cannot be read"
-        raise refusal(path, problem, "save a plan with `pyplay plan -o FILE PLAYBOOK`")
+        raise plan_file_error(path, problem, "save a plan with `pyplay plan -o FILE PLAYBOOK`")
     try:
         with zipfile.ZipFile(path) as archive:
             manifest = _entry(archive, MANIFEST, _MAX_MANIFEST)
@@ -99,23 +99,23 @@ def read_archive(path: str, key: Key | None, version: str, names: Sequence[str])
             sealed = _listed_entries(archive, fields["entries"])
         return [_decompress(file_key.unseal(sealed[name], name)) for name in names]
     except BrokenSealError as error:
-        raise refusal(path, "was altered after it was saved") from error
+        raise plan_file_error(path, "was altered after it was saved") from error
     except _ZIP_ERRORS as error:
-        raise refusal(path, "is damaged or incomplete", "copy it again, or make a new plan") from error
+        raise plan_file_error(path, "is damaged or incomplete", "copy it again, or make a new plan") from error
 
 
 def _key_for(path: str, fields: Any, key: Key | None, version: str) -> Key:
     """Check the manifest's `fields`, which are not verified yet, and return the file's key. Raises AuthorError."""
     if not is_map(fields) or fields.get("format") != FORMAT:
-        raise refusal(path, "is not a plan file")
+        raise plan_file_error(path, "is not a plan file")
     made_by, layout = fields.get("pyplay_version"), fields.get("format_version")
     if (made_by, layout) != (version, FORMAT_VERSION):
-        raise refusal(
+        raise plan_file_error(
             path, f"was made by pyplay {made_by!a:.40} in format {layout!a:.10}, but this is pyplay {version}"
         )
     if key is None or fields.get("key") != key.fingerprint:
         problem = "needs a key, but none was found" if key is None else "was made with another key"
-        raise refusal(path, problem, f"provide that key in {KEY_VARIABLE} or {KEY_FILE_VARIABLE}")
+        raise plan_file_error(path, problem, f"provide that key in {KEY_VARIABLE} or {KEY_FILE_VARIABLE}")
     return key.derive(_KEY_PURPOSE)
 
 
@@ -144,6 +144,6 @@ def _decompress(data: bytes) -> bytes:
     return plain
 
 
-def refusal(path: str, problem: str, hint: str = "make a new plan") -> AuthorError:
+def plan_file_error(path: str, problem: str, hint: str = "make a new plan") -> AuthorError:
     """Return the one-line error that rejects a plan file."""
     return AuthorError.of("plan-file", f"{path} {problem}; {hint}")

@@ -13,7 +13,7 @@ from operator import attrgetter
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.drift import cause_of
-from pyplay.ledger.receipts import lasting_arguments
+from pyplay.ledger.receipts import portable_arguments
 from pyplay.plan.model import HostPlan, HostStatus, Plan, Step, Verdict, Versions
 from pyplay.plan.reports import key_of
 from pyplay.resources.model import Change
@@ -58,7 +58,7 @@ def _uses(plan: Plan, scope: str, hosts: Collection[str]) -> Iterator[tuple[Key,
                     yield key, host, position, call, resource
 
 
-def compared(
+def compare_with_ledger(
     plan: Plan, ledger: Ledger, replaced: Collection[str], *, only_causes: bool = False
 ) -> tuple[Plan, dict[str, Versions]]:
     """Return `plan` with the cause of each change filled in, and the ledger versions that it depends on.
@@ -79,7 +79,7 @@ def compared(
             if resource.changes:
                 entry, digest = (
                     entries.get(key),
-                    ledger.codec.arguments_digest(lasting_arguments(call.args), call.secret),
+                    ledger.codec.arguments_digest(portable_arguments(call.args), call.secret),
                 )
                 same = entry is not None and any(claim.arguments == digest for claim in entry.claims)
                 causes[host, position][id(resource)] = cause_of(entry, resource, same_arguments=same)
@@ -105,7 +105,7 @@ def _call_with_causes(call: Call, causes: Mapping[int, str]) -> Call:
     )
 
 
-def staleness(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iterator[str]:
+def stale_reasons(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iterator[str]:
     """Yield the ways in which the ledger has changed since `plan` was made.
 
     Resources that the plan leaves unchanged are normally ignored, because the apply checks them again. They do count if

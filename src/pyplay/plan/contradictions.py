@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 _MAX_COMPARED, _MAX_SHOWN, _WIDTH = 2_000, 20, 200  # lines, lines, characters
 
 
-def both_sides(approved: Call, observed: Sequence[Resource], *, settled: bool) -> list[str]:
+def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: bool) -> list[str]:
     """Return a line for each way in which the resources that a host `observed` differ from the `approved` ones."""
     planned, actual = ({resource.id: resource for resource in side} for side in (approved.resources, observed))
     lines: list[str] = []

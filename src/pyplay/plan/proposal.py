@@ -7,7 +7,7 @@ import os
 import pwd
 from typing import TYPE_CHECKING, Any
 
-from pyplay.plan.archive import read_archive, refusal, write_archive
+from pyplay.plan.archive import plan_file_error, read_archive, write_archive
 from pyplay.plan.codec import decode, encode
 from pyplay.plan.snapshot.environment import secret_variables
 from pyplay.remote.module_utils.no_log import MASK
@@ -70,7 +70,7 @@ def _decode_entry(path: str, data: bytes) -> Any:
     try:
         return decode(data.decode())
     except ValueError as error:
-        raise refusal(path, "was made by another build of pyplay") from error
+        raise plan_file_error(path, "was made by another build of pyplay") from error
 
 
 def _author() -> str:

@@ -8,9 +8,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.claims import Report
-from pyplay.ledger.drift import watched
+from pyplay.ledger.drift import watched_attributes
 from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Key
-from pyplay.ledger.receipts import call_digest, lasting_arguments
+from pyplay.ledger.receipts import call_digest, portable_arguments
 from pyplay.playbook.action_table import traits_of
 from pyplay.resources.model import Change, Resource
 from pyplay.source.prefixes import short_name
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Notes:
+class LedgerNotes:
     """What a worker sends to the controller for the ledger after one task.
 
     `reports` describe the task's resources, and `machines` identifies the machines that the task contacted.
@@ -50,7 +50,7 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
         managed = [item for item in call.resources if item.change is not Change.READ]
         if not managed:
             continue
-        args = lasting_arguments(call.args)
+        args = portable_arguments(call.args)
         if with_blobs:
             digest, blob = codec.arguments(args, call.secret)
         else:
@@ -64,7 +64,9 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
                     "arguments": digest,
                     "receipt": "" if resource.implied else receipt,
                     "present": resource.after is not None,
-                    "watched": _not_ignored(watched(resource, short_name(call.module), args, edits=edits), step),
+                    "watched": _not_ignored(
+                        watched_attributes(resource, short_name(call.module), args, edits=edits), step
+                    ),
                     "implied": resource.implied,
                     "along": direct if resource.implied else (),
                     "secret": step.secret or (resource.implied and _has_secret_identity(call)),

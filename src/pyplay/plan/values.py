@@ -20,7 +20,7 @@ class Pending:
     text: str
 
 
-def stored(value: Any) -> Any:
+def to_stored(value: Any) -> Any:
     """Return `value` as a plan keeps it: JSON data, with `Pending` for unknowns."""
     if isinstance(value, str):
         return str.__str__(value)
@@ -28,11 +28,11 @@ def stored(value: Any) -> Any:
         return Pending(value.reason, value.text)
     if is_map(value):
         return {
-            str.__str__(str(key)): member if member.__class__ in _SCALARS else stored(member)
+            str.__str__(str(key)): member if member.__class__ in _SCALARS else to_stored(member)
             for key, member in value.items()
         }
     if isinstance(value, (list, tuple)):
-        return [stored(member) for member in cast("list[Any]", value)]
+        return [to_stored(member) for member in cast("list[Any]", value)]
     if isinstance(value, (dt.date, dt.time)):
         return value.isoformat()
     if isinstance(value, bytes):

@@ -23,7 +23,7 @@ _NOT_OPTIONS = frozenset({
 """Keywords of tasks that no module has as an option."""
 
 
-def objections(node: Any) -> float:
+def implausibility(node: Any) -> float:
     """Return a penalty for the root node of a file; 0 for well-formed plays, tasks or variables."""
     penalty = _syntax_penalty(node)
     if not isinstance(node, yaml.SequenceNode):

@@ -159,9 +159,9 @@ class Workspace:
 
 
 def _implausibility(node: Any) -> float:
-    from pyplay.playbook.plausible import objections  # noqa: PLC0415  # only needed for invalid YAML
+    from pyplay.playbook.plausible import implausibility  # noqa: PLC0415  # only needed for invalid YAML
 
-    return objections(node)
+    return implausibility(node)
 
 
 def is_template(value: Any) -> bool:

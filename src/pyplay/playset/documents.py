@@ -9,7 +9,7 @@ from pyplay.playset.rollout.gates import RolloutStatus, survey
 from pyplay.playset.rollout.state import Health, Member, Phase, Rollout
 from pyplay.playset.rollout.verdict import verdict
 from pyplay.playset.sync.events import timestamp
-from pyplay.playset.values import shown
+from pyplay.playset.values import for_display
 
 if TYPE_CHECKING:
     from pyplay.playset.application import Application
@@ -25,7 +25,7 @@ def application_document(application: Application, playset: Playset) -> dict[str
         "step": None if step is None else step + 1,
         "revision": application.revision,
         **({"commit": application.commit} if application.commit else {}),
-        **{key: shown(value) for key, value in application.spec.items() if value and key != "health"},
+        **{key: for_display(value) for key, value in application.spec.items() if value and key != "health"},
         "host_names": list(application.hosts),
     }
 

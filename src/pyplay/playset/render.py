@@ -15,7 +15,7 @@ from pyplay.playset.definition.selector import as_list
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.generate import describe, kind_of
 from pyplay.playset.templates import contains_template
-from pyplay.playset.values import encode, shown
+from pyplay.playset.values import encode, for_display
 from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
@@ -97,7 +97,7 @@ def _spec(
         hint = "rename it; variables that control the run belong in the template's `vars` or in the inventory"
         raise PlaysetError.of("playset-parameter", f"a parameter cannot be named `{key}`", help=hint)
     return {
-        "labels": shown(encode(templates.value(template.get("labels", {}), parameters))),
+        "labels": for_display(encode(templates.value(template.get("labels", {}), parameters))),
         "playbook": playbook,
         "inventory": [templates.path(item, parameters) for item in as_list(template.get("inventory", []))],
         "hosts": [templates.pattern(item, parameters) for item in as_list(template["hosts"])],

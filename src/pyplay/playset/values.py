@@ -60,17 +60,17 @@ def contains_decrypted(value: Any) -> bool:
     return any(map(contains_decrypted, value)) if is_list(value) else isinstance(value, _DECRYPTED)
 
 
-def shown(stored: Any) -> Any:
+def for_display(stored: Any) -> Any:
     """Return a stored value as plain JSON for output."""
     if is_list(stored):
-        return [shown(member) for member in stored]
+        return [for_display(member) for member in stored]
     if not is_map(stored):
         return stored
     if _PAIRS in stored:
-        return {str(shown(key)): shown(member) for key, member in stored[_PAIRS]}
+        return {str(for_display(key)): for_display(member) for key, member in stored[_PAIRS]}
     if is_tagged(stored):
         return "(vault)" if _VAULT in stored else next(iter(stored.values()))
-    return {key: shown(member) for key, member in stored.items()}
+    return {key: for_display(member) for key, member in stored.items()}
 
 
 def is_tagged(stored: dict[str, Any]) -> bool:

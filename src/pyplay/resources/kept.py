@@ -69,7 +69,7 @@ def has_lost_original(kept: Mapping[str, Any]) -> bool:
     return not {"content", "edits"}.isdisjoint(kept.get("lost", ()))
 
 
-def merged(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[str, Any]:
+def merge_undo_data(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[str, Any]:
     """Merge the undo data of two changes, so that it restores the state before the older one."""
     kept = {**newer, **older}
     if "written" in older and "content" not in older:  # pyplay created the file, so there is no content to restore

@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.plan.values import Pending, agrees, stored
+from pyplay.plan.values import Pending, agrees, to_stored
 from pyplay.source.text import Trusted
 from pyplay.templating.environment import TemplateEnvironment
 from pyplay.templating.plugins.standard import standard_environment
@@ -69,7 +69,7 @@ TEMPLAR = Templar(
     ],
 )
 def test_expression(expression: str, expected: Any) -> None:
-    assert stored(TEMPLAR.evaluate(expression)) == expected
+    assert to_stored(TEMPLAR.evaluate(expression)) == expected
 
 
 @pytest.mark.parametrize(
@@ -97,7 +97,7 @@ def test_a_text_shows_its_known_parts(template: str, shown: str) -> None:
     [(["u", "false"], False), (["false", "u"], False), (["u", "true"], U), (["u", "nope"], U), (["true"], True)],
 )
 def test_a_list_of_conditions_has_three_values(conditions: list[str], expected: Any) -> None:
-    assert stored(truth_of(TEMPLAR, [Trusted(each) for each in conditions], "when")) == expected
+    assert to_stored(truth_of(TEMPLAR, [Trusted(each) for each in conditions], "when")) == expected
 
 
 def test_a_mistake_beside_an_unknown_stays_a_mistake() -> None:
@@ -127,7 +127,7 @@ EXPRESSIONS = st.recursive(
 def test_what_a_plan_knows_is_what_every_run_finds(expression: str) -> None:
     for value in (0, 2, "", "a", None, [1, [2]], {"k": 1}):
         try:
-            actual = stored(Templar(RUN, MapScope({"u": value})).evaluate(expression))
+            actual = to_stored(Templar(RUN, MapScope({"u": value})).evaluate(expression))
         except AuthorError:
             continue
-        assert agrees(stored(TEMPLAR.evaluate(expression)), actual)
+        assert agrees(to_stored(TEMPLAR.evaluate(expression)), actual)

@@ -216,7 +216,7 @@ class _Plays:
 
 def _refuse_plan_files(paths: Sequence[str]) -> None:
     """Raise AuthorError if one of the playbooks, which could not be read, is a saved plan."""
-    from pyplay.plan.archive import is_plan_file, refusal  # noqa: PLC0415  # only needed for errors
+    from pyplay.plan.archive import is_plan_file, plan_file_error  # noqa: PLC0415  # only needed for errors
 
     for path in filter(is_plan_file, paths):
-        raise refusal(path, "is a saved plan, not a playbook", "use `pyplay show` or `pyplay apply`")
+        raise plan_file_error(path, "is a saved plan, not a playbook", "use `pyplay show` or `pyplay apply`")

@@ -13,7 +13,7 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.graph.names import TaskNames
 from pyplay.graph.preview import UNKNOWN, texts_on_any_host
 from pyplay.graph.profiles import names_set_by
-from pyplay.graph.units import Unit, is_include, rewritten, tasks_of
+from pyplay.graph.units import Unit, is_include, rewrite_tasks, tasks_of
 from pyplay.playbook.arguments import RAW
 from pyplay.playbook.compile import compile_play
 from pyplay.playbook.model import Block, Play, Task, TaskKind
@@ -40,7 +40,7 @@ class ExpandedPlay:
         self.names = TaskNames(blocks)
         self.included_blocks: dict[Task, list[Block]] = {}
         self.unexpanded: list[Task] = []
-        self.items = rewritten(blocks, self._expand)
+        self.items = rewrite_tasks(blocks, self._expand)
 
     def with_included(self, task: Task) -> list[Task]:
         """Return `task` and everything that it includes, at any depth."""
@@ -63,7 +63,7 @@ class ExpandedPlay:
             return [task]
         self.names.add(blocks, task)
         self.included_blocks[task] = blocks
-        return [task, *rewritten(blocks, lambda inner: self._expand(inner, task, *outer_includes))]
+        return [task, *rewrite_tasks(blocks, lambda inner: self._expand(inner, task, *outer_includes))]
 
     def _load(self, task: Task) -> list[Block] | None:
         profiles = self._profiles

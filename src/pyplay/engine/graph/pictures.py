@@ -15,7 +15,7 @@ from pyplay.graph.build import Draft, Orphan, build
 from pyplay.graph.document import Picture
 from pyplay.graph.model import Dependency, Reason
 from pyplay.graph.planned import items_of, orphans_of, steps_by_task
-from pyplay.graph.units import Unit, rewritten, tasks_of
+from pyplay.graph.units import Unit, rewrite_tasks, tasks_of
 from pyplay.plan.model import HostPlan, Plan
 from pyplay.playbook.arguments import RAW
 from pyplay.playbook.model import Play, Task, TaskKind
@@ -68,9 +68,9 @@ def _play_pictures(
         if expanded is None or task not in expanded.included_blocks:
             return [task]
         end = replace(task, name=f"end of {task.label}", address="", depends_on=(), notify=())
-        return [task, *rewritten(survey.blocks(play, expanded.included_blocks[task]), with_included), end]
+        return [task, *rewrite_tasks(survey.blocks(play, expanded.included_blocks[task]), with_included), end]
 
-    items = _strip_flushes(rewritten(rewritten(survey.blocks(play), with_included), flushes.rewrite))
+    items = _strip_flushes(rewrite_tasks(rewrite_tasks(survey.blocks(play), with_included), flushes.rewrite))
     analysis = survey.analysis(play, items, expanded and expanded.names)
     unexpanded = [task for task in analysis.tasks if task in expanded.unexpanded] if expanded else []
     title = str(play.name or ",".join(map(str, flattened(play.hosts))))

@@ -11,7 +11,7 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.engine.graph.opening import ExpandedPlay
 from pyplay.graph.profiles import Profiles, loads_variables, names_set_by
 from pyplay.graph.units import is_include, members_of, tasks_of
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.playbook.addresses import SEPARATOR
 from pyplay.playbook.model import Block, Play, Task, TaskKind
 
@@ -48,11 +48,13 @@ class Targets:
                 message = f"--target skips '{task.label}', whose tasks are known only at run time"
                 hint = "if it sets variables that a target reads, add it as a target"
                 warn(Diagnostic("target-include", message, task.origin, help=hint, severity=Severity.WARNING))
-        addresses = {lasting(each.address) for task in selected for each in (task, *self._enclosing_includes(task))}
-        include_prefixes = tuple(lasting(task.address) + SEPARATOR for task in selected if is_include(task))
+        addresses = {
+            stable_address(each.address) for task in selected for each in (task, *self._enclosing_includes(task))
+        }
+        include_prefixes = tuple(stable_address(task.address) + SEPARATOR for task in selected if is_include(task))
 
         def selects(task: Task) -> bool:
-            address = lasting(task.address)
+            address = stable_address(task.address)
             return (
                 address in addresses
                 or address.startswith(include_prefixes)

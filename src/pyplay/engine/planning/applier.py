@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.engine.context import Observer
 from pyplay.engine.planning.unforeseen import UnplannedTasks
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.plan.model import HostStatus, Plan, Step, Verdict
 from pyplay.plan.replacements.history import History
 from pyplay.playbook.action_table import traits_of
@@ -32,7 +32,7 @@ class ReplacementProgress:
 
     Attributes:
         history: What the tasks changed on each host.
-        started: The replacements that have started, by host, task address (see `lasting`) and loop item.
+        started: The replacements that have started, by host, task address (see `stable_address`) and loop item.
         failed_hosts: The hosts that became unreachable or had a failed task, even a rescued one. A failure covered by
         `ignore_errors` does not count if the task manages no resource, as with a command.
     """
@@ -51,7 +51,7 @@ class ReplacementProgress:
             self.failed_hosts.add(result.host)
         for step in result.steps:
             if step.replacement is not None:
-                self.started[result.host, lasting(step.address), step.item] = step.replacement
+                self.started[result.host, stable_address(step.address), step.item] = step.replacement
 
 
 class Applier(Observer):
@@ -98,26 +98,30 @@ class Applier(Observer):
             elif step.replacement.removes_first:
                 self.actions += step.replacement.actions
             ran = result.ignored if step.verdict is Verdict.FAILURE else not step.open_ended
-            self._done[result.host][lasting(step.address)] += ran
+            self._done[result.host][stable_address(step.address)] += ran
 
     def needs_planned_order(self, task: Task) -> bool:
         """Whether the plan expects `task` to fail or to remove an old resource.
 
         The dependency graph accounts for neither, so the graph strategy must run such a stage one task at a time.
         """
-        address = lasting(task.address)
+        address = stable_address(task.address)
         return address in self._removing_addresses or (
             task.ignore_errors is not True and address in self._failing_addresses
         )
 
     @cached_property
     def _removing_addresses(self) -> set[str]:
-        return {lasting(step.address) for _, step, replacement in self.plan.replacements if replacement.removes_first}
+        return {
+            stable_address(step.address) for _, step, replacement in self.plan.replacements if replacement.removes_first
+        }
 
     @cached_property
     def _failing_addresses(self) -> set[str]:
         hosts = (host for host in self.plan.hosts.values() if host.status is HostStatus.PLANNED)
-        return {lasting(step.address) for host in hosts for step in host.steps if step.verdict is Verdict.FAILURE}
+        return {
+            stable_address(step.address) for host in hosts for step in host.steps if step.verdict is Verdict.FAILURE
+        }
 
     def not_applied(self, host: str) -> list[Step]:
         """Return the planned changes and actions that `host` did not reach."""
@@ -125,7 +129,7 @@ class Applier(Observer):
         remaining: list[Step] = []
         for step in self.plan.hosts[host].steps:
             if step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION):
-                task = lasting(step.address)
+                task = stable_address(step.address)
                 done[task] -= 1
                 if done[task] < 0 and step.is_work:
                     remaining.append(step)

@@ -138,7 +138,7 @@ class Bookkeeper(Follower):
         """Write the pending reports. Raises LedgerError, also if the locks are gone."""
         if self._unwritten:
             met = {name: self.machines[name] for name in self._unwritten}
-            update(self._ledger, lambda: machines.recorded(self._ledger, met))
+            update(self._ledger, lambda: machines.recording_batch(self._ledger, met))
             self._unwritten.clear()
         waiting, self._waiting = self._waiting, []
         self._writer.write(waiting)

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.engine.state import Phase
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import update
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.playbook.model import Play, Task
 from pyplay.startup.dataclass import replace
 
@@ -101,7 +101,7 @@ class OwedHandlers:
         """Record that a notifying task was reached, or that a handler has run."""
         host, self._address = result.host, task.address
         if self._carried_over.get(host):
-            self._reached_tasks[host].add(_digest(lasting(task.address)))
+            self._reached_tasks[host].add(_digest(stable_address(task.address)))
         is_handler = self._owed.get(host) and iterator.state(host).phase is Phase.HANDLERS
         if is_handler and (result.ignored or not (result.failed or result.unreachable)):
             self._carried_over.get(host, {}).pop(_name_of(task), None)
@@ -111,7 +111,7 @@ class OwedHandlers:
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Record the host's newly pending handlers."""
-        self._owed[result.host].update(dict.fromkeys(map(_name_of, handlers), _digest(lasting(self._address))))
+        self._owed[result.host].update(dict.fromkeys(map(_name_of, handlers), _digest(stable_address(self._address))))
         self._unsaved_hosts.add(result.host)
         self._observer.notified(result, handlers)
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import SEPARATOR
 from pyplay.source.booleans import read_boolean
@@ -72,7 +72,7 @@ class UnplannedTasks:
 
 def _prefix(address: str) -> str:
     """Return the address prefix of the tasks that the task at `address` includes."""
-    return lasting(address + SEPARATOR)
+    return stable_address(address + SEPARATOR)
 
 
 def _is_unguarded(result: TaskResult) -> bool:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.base import Batch
 from pyplay.ledger.documents import MACHINE, update
-from pyplay.ledger.moves import Move, joined, moved, renamed
+from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
 from pyplay.ledger.store.sql import SqlLedger
 from pyplay.startup.dataclass import replace
 
@@ -29,12 +29,12 @@ class MovedLedger(SqlLedger):
     def _stored_names(self, name: str, sort: str) -> list[str]:
         """Return the stored names that map to `name`, ending with `name` itself."""
         names = dict.fromkeys((*(move.old for move in self._moves if move.sort == sort), name))
-        return [item for item in names if renamed(item, sort, self._moves) == name]
+        return [item for item in names if apply_moves(item, sort, self._moves) == name]
 
     def scopes(self, stack: str | None = None) -> list[str]:
         """Return the scopes under their new names."""
         scopes = (scope for name in self._stored_names(stack or "", "stack") for scope in self._stored.scopes(name))
-        return sorted({renamed(scope, "host", self._moves) for scope in scopes})
+        return sorted({apply_moves(scope, "host", self._moves) for scope in scopes})
 
     def entries(self, scope: str) -> dict[Key, Entry]:
         """Return the entries of a scope, including those that move into it."""
@@ -45,10 +45,10 @@ class MovedLedger(SqlLedger):
         stored = {
             key: item for name in self._stored_names(scope, "host") for key, item in self._stored.entries(name).items()
         }
-        pairs = [(key, moved(entry, self._moves)) for key, entry in stored.items()]
+        pairs = [(key, move_entry(entry, self._moves)) for key, entry in stored.items()]
         entries: dict[Key, Entry] = {}
         for _, entry in sorted(pairs, key=lambda pair: pair[0] == pair[1].key):
-            entries[entry.key] = joined(entries[entry.key], entry) if entry.key in entries else entry
+            entries[entry.key] = merge_entries(entries[entry.key], entry) if entry.key in entries else entry
         for key, entry in entries.items():
             if entry != stored.get(key):
                 entries[key] = replace(entry, version=stored[key].version + 1 if key in stored else 1)
@@ -69,7 +69,9 @@ class MovedLedger(SqlLedger):
         """Return what a run changed, under the new names."""
         moves = self._moves
         return [
-            replace(item, entry=moved(item.entry, moves), previous=item.previous and moved(item.previous, moves))
+            replace(
+                item, entry=move_entry(item.entry, moves), previous=item.previous and move_entry(item.previous, moves)
+            )
             for item in self._stored.changes(run)
         ]
 
@@ -86,7 +88,7 @@ class MovedLedger(SqlLedger):
         documents = self._stored.documents(kind, prefix)
         if kind != MACHINE:
             return documents
-        names = {renamed(item.name, "host", self._moves) for item in documents}
+        names = {apply_moves(item.name, "host", self._moves) for item in documents}
         return [self.document(kind, name) for name in sorted(names)]
 
     def write(self, batch: Batch) -> None:
@@ -98,7 +100,7 @@ class MovedLedger(SqlLedger):
     def make_moves(self) -> bool:
         """Store the moves, with one transaction per scope. Return whether anything was renamed."""
         serial = self.serial()
-        hosts = (renamed(move.old, "host", self._moves) for move in self._moves if move.sort == "host")
+        hosts = (apply_moves(move.old, "host", self._moves) for move in self._moves if move.sort == "host")
         for scope in {*self.scopes(), *hosts}:
             update(self._stored, lambda scope=scope: self._batch(scope))
         self._moves_stored = True

@@ -28,7 +28,7 @@ _UNIT_FOLDERS = ("/systemd/system", "/etc/init.d")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Wanted:
+class PlannedResources:
     """What a plan still needs on one machine or endpoint.
 
     Attributes:
@@ -43,7 +43,12 @@ class Wanted:
 
 
 def decide(
-    entries: Iterable[Entry], ends: Callable[[Entry, Claim], bool], wanted: Wanted, rules: Rules, *, with_data: bool
+    entries: Iterable[Entry],
+    ends: Callable[[Entry, Claim], bool],
+    wanted: PlannedResources,
+    rules: Rules,
+    *,
+    with_data: bool,
 ) -> list[Removal]:
     """Return the removals for `entries`, in execution order. `ends` returns whether a claim has ended.
 
@@ -135,7 +140,7 @@ def describe(entry: Entry) -> str:
     return f"{entry.key.kind} {entry.shown.identity}"
 
 
-def handed_over(removal: Removal, user: ResourceId, stack: str, reason: str) -> Removal:
+def hand_over(removal: Removal, user: ResourceId, stack: str, reason: str) -> Removal:
     """Return a removal that keeps the resource, because the resource `user` needs it.
 
     The claim passes to `stack` as a claim that `user` implies, so it ends when `user` is removed.
@@ -151,7 +156,10 @@ class _ScopeDecider:
     """
 
     def __init__(
-        self, entries: Mapping[ResourceId, Entry], ending: Mapping[ResourceId, tuple[Claim, ...]], wanted: Wanted
+        self,
+        entries: Mapping[ResourceId, Entry],
+        ending: Mapping[ResourceId, tuple[Claim, ...]],
+        wanted: PlannedResources,
     ) -> None:
         self._entries, self._ending, self._wanted = entries, ending, wanted
         self.holders = {
@@ -219,7 +227,7 @@ class _ScopeDecider:
 
     def _hand_over_to(self, removal: Removal, user: ResourceId) -> Removal:
         entry = self._entries.get(user)
-        return handed_over(removal, user, self.holders[user], f"{describe(entry) if entry else 'a new task'} needs it")
+        return hand_over(removal, user, self.holders[user], f"{describe(entry) if entry else 'a new task'} needs it")
 
     def _needed_by(self, user: ResourceId, orphans: Mapping[ResourceId, Removal]) -> list[ResourceId]:
         if not self._is_present(user):

@@ -11,9 +11,9 @@ from collections import defaultdict
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.plan.model import HostPlan, Plan, Step, Verdict
-from pyplay.plan.removals.fates import Wanted
+from pyplay.plan.removals.fates import PlannedResources
 from pyplay.plan.removals.order import users_of
 from pyplay.plan.removals.protection import RULE
 from pyplay.playbook.action_table import TABLE, traits_of
@@ -94,9 +94,9 @@ class ScopeView:
         return any(self.ends(entry, claim) for entry in self._entries for claim in entry.claims)
 
     @cached_property
-    def wanted(self) -> Wanted:
+    def wanted(self) -> PlannedResources:
         """The resources that the steps manage or rely on."""
-        wanted, replacing = Wanted(), self._coverage.replacing
+        wanted, replacing = PlannedResources(), self._coverage.replacing
         for step in self._local_steps:
             wanted.used.update(dict.fromkeys(_used_by(step), step.name))
         for _, step, resource in self._managed:
@@ -104,7 +104,7 @@ class ScopeView:
             if traits_of(step.action).whole_file and read_boolean((step.arguments or {}).get("force")) is not False:
                 wanted.whole.add(resource.id.identity)
         for entry in self._entries if replacing else ():
-            if any(lasting(claim.address) in replacing for claim in entry.claims):
+            if any(stable_address(claim.address) in replacing for claim in entry.claims):
                 wanted.used.pop(entry.key.id, None)
         return wanted
 
@@ -126,15 +126,15 @@ class ScopeView:
             return False  # `prevent_destroy` stays in force after its task is deleted
         if claim.along:
             return True
-        address = lasting(claim.address)
+        address = stable_address(claim.address)
         if claim.implied:  # reported only once, so it lasts as long as its task exists
-            return all(lasting(step.address) != address for step in self._steps(claim.host))
+            return all(stable_address(step.address) != address for step in self._steps(claim.host))
         if (claim.handler and claim.action in coverage.handler_actions) or any(
             _is_in(address, other) for other in coverage.dormant
         ):
             return False
         candidates = [step for step in self._uncertain_steps(claim.host) if self._may_be_claimant(step, entry, claim)]
-        self.undecided.update(step.name for step in candidates if not _is_in(address, lasting(step.address)))
+        self.undecided.update(step.name for step in candidates if not _is_in(address, stable_address(step.address)))
         return not candidates
 
     def _is_managed_elsewhere(self, entry: Entry, claim: Claim) -> bool:
@@ -156,12 +156,12 @@ class ScopeView:
         """By host, the addresses that have claims."""
         addresses: defaultdict[str, set[str]] = defaultdict(set)
         for claim in (claim for entry in self._entries for claim in entry.claims):
-            addresses[claim.host].add(lasting(claim.address))
+            addresses[claim.host].add(stable_address(claim.address))
         return addresses
 
     def _has_lost_its_include(self, claim: Claim) -> bool:
         """Whether the task of `claim` was in an include that the playbook no longer has under that address."""
-        steps = lasting(claim.address).split(SEPARATOR)
+        steps = stable_address(claim.address).split(SEPARATOR)
         includes = [end for end, step in enumerate(steps[:-1], 1) if "@" in step or step.startswith("id:")]
         return bool(includes) and all(
             SEPARATOR.join(steps[:end]) not in self._coverage.addresses for end in (includes[-1], len(steps))
@@ -169,7 +169,7 @@ class ScopeView:
 
     def _may_be_claimant(self, step: Step, entry: Entry, claim: Claim) -> bool:
         """Whether `step`, whose resources are unknown, may be the task that made `claim`, possibly renamed."""
-        if step.open_ended or _is_in(lasting(claim.address), lasting(step.address)):
+        if step.open_ended or _is_in(stable_address(claim.address), stable_address(step.address)):
             return True
         if step.action == UNREAD_INCLUDE:
             return self._has_lost_its_include(claim)
@@ -183,10 +183,10 @@ class ScopeView:
             and entry.key.identity.endswith("/" + subject.lstrip("/"))
         ):
             return True
-        renumbered = _DUPLICATE_SUFFIX.sub("", lasting(step.address)) == _DUPLICATE_SUFFIX.sub(
-            "", lasting(claim.address)
+        renumbered = _DUPLICATE_SUFFIX.sub("", stable_address(step.address)) == _DUPLICATE_SUFFIX.sub(
+            "", stable_address(claim.address)
         )
-        if not is_similar or (not renumbered and lasting(step.address) in self._recorded_addresses[claim.host]):
+        if not is_similar or (not renumbered and stable_address(step.address) in self._recorded_addresses[claim.host]):
             return False
         return not isinstance(subject, str) or subject.rpartition("/")[2].partition("=")[0] in entry.key.identity
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.base import Batch
 from pyplay.ledger.model import Entry, Key, Ownership
-from pyplay.plan.removals.fates import handed_over
+from pyplay.plan.removals.fates import hand_over
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
 from pyplay.startup.dataclass import replace
 
@@ -20,7 +20,7 @@ def users_named(removal: Removal, outcome: Outcome) -> list[Key]:
     return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
 
 
-def probed(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> Removal:
+def apply_probe(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> Removal:
     """Return `removal` updated with the `outcome` of trying it in check mode.
 
     `entries` are the entries that remain in the same scope.
@@ -33,9 +33,9 @@ def probed(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> 
     for key in users_named(removal, outcome):
         user = entries.get(key)
         if user is not None and user.claims:
-            return handed_over(removal, user.key.id, user.claims[0].stack, outcome.reason)
+            return hand_over(removal, user.key.id, user.claims[0].stack, outcome.reason)
         if key.id in removal.neighbours:  # managed by a new task, so not in the ledger yet
-            return handed_over(removal, key.id, "", outcome.reason)
+            return hand_over(removal, key.id, "", outcome.reason)
     return replace(removal, fate=Fate.FORGET if outcome.status is Status.LEFT else Fate.FAIL, reason=outcome.reason)
 
 

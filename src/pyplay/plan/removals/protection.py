@@ -82,7 +82,7 @@ def _becomes_link(resource: Resource) -> bool:
     return before.get("type") in ("file", "directory") and after.get("type") == "link"
 
 
-def against_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, Entry]], stack: str) -> Iterator[Diagnostic]:
+def check_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, Entry]], stack: str) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that a task of `plan` removes or replaces."""
     attempts: defaultdict[str, list[tuple[Key, str]]] = defaultdict(list)
     written: defaultdict[str, defaultdict[Key, list[Mapping[str, Any]]]] = defaultdict(lambda: defaultdict(list))
@@ -100,7 +100,7 @@ def against_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, Entry]], sta
         yield from (error for key, attempt in destroyed for error in protections.against(key, attempt))
 
 
-def against_removals(removals: Iterable[Removal], entries: Mapping[Key, Entry], command: str) -> Iterator[Diagnostic]:
+def check_removals(removals: Iterable[Removal], entries: Mapping[Key, Entry], command: str) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that `command` would remove, revert or forget."""
     protections = Protections(entries, {}, "")
     verbs = {Fate.REMOVE: "remove", Fate.RESTORE: "revert", Fate.FORGET: "forget"}

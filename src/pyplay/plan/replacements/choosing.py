@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.resources.model import Change
 
 
-def with_chosen(
+def choose_replacements(
     inputs: ReplacementInputs, host: str, steps: Sequence[Step], taken: dict[Key, Change]
 ) -> Iterator[Step]:
     """Yield `steps` with their `replacement` filled in. The removals have not been checked on the host yet.

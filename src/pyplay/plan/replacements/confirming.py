@@ -9,7 +9,7 @@ from pyplay.plan.removals.document import shown_reason
 from pyplay.plan.removals.fates import describe
 from pyplay.plan.removals.model import Fate, Removal
 from pyplay.plan.removals.protection import RULE, Protections
-from pyplay.plan.replacements.renewals import applied_again
+from pyplay.plan.replacements.renewals import downgrade_to_reapply
 from pyplay.resources.model import Change
 from pyplay.startup.dataclass import replace
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pyplay.plan.replacements.model import Replacement
 
 
-def confirmed(replacement: Replacement, probed: Mapping[Key, Removal], *, runs_actions: bool) -> Replacement:
+def confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal], *, runs_actions: bool) -> Replacement:
     """Return `replacement` updated with `probed`, the results of trying its removals in check mode.
 
     If a forced replacement cannot remove everything, it removes nothing and the step is simply applied again.
@@ -31,7 +31,7 @@ def confirmed(replacement: Replacement, probed: Mapping[Key, Removal], *, runs_a
     removals = with_actions(removals) if runs_actions else removals
     blocked = [removal for removal in removals if not removal.changes and not removal.gone]
     if replacement.forced and replacement.removes_first and blocked:
-        return applied_again(replacement, _explain_kept(blocked[0]))
+        return downgrade_to_reapply(replacement, _explain_kept(blocked[0]))
     if stuck := [removal for removal in blocked if removal.fate is not Fate.FORGET]:
         notes = (*replacement.notes, f"nothing is replaced: {_explain_kept(stuck[0])}")
         resources = replacement.resources if replacement.forced else ()
@@ -45,7 +45,7 @@ def _explain_kept(removal: Removal) -> str:
     return f"{describe(removal.entry)} is kept: {shown_reason(removal, removal.reason)}"
 
 
-def against_replacement(
+def check_replacement(
     step: Step, replacement: Replacement, rules: Mapping[tuple[str, str, str, str], Any]
 ) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that `step` would remove.

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.plan.model import WHOLE_TASK, Step, Verdict
 from pyplay.resources.model import Change
 
@@ -58,7 +58,9 @@ class History:
         if not exact:
             pairs = ((watch, address) for watch in watches for address in self._events[host])
             watches = [
-                watch._replace(address=other) for watch, other in pairs if lasting(other) == lasting(watch.address)
+                watch._replace(address=other)
+                for watch, other in pairs
+                if stable_address(other) == stable_address(watch.address)
             ]
         return any(self.events(host, watch) for watch in watches)
 

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from pyplay.plan.replacements.inputs import ReplacementInputs
 
 
-def applied_again(replacement: Replacement, why: str) -> Replacement:
+def downgrade_to_reapply(replacement: Replacement, why: str) -> Replacement:
     """Downgrade a forced replacement, so that the step is applied again without removing anything first."""
     notes = (*replacement.notes, f"it is reapplied without being removed first: {why}")
     return replace(replacement, change=Change.UPDATE, removals=(), notes=notes)
@@ -50,12 +50,12 @@ class Renewals:
             return replace(requested, change=Change.REPLACE)
         if step.lifecycle.get(CREATE_FIRST):
             source = f" (from '{step.lifecycle[SPREAD_FROM]}')" if SPREAD_FROM in step.lifecycle else ""
-            return applied_again(requested, f"it has {CREATE_FIRST}{source}, but cannot exist twice")
+            return downgrade_to_reapply(requested, f"it has {CREATE_FIRST}{source}, but cannot exist twice")
         if step.lifecycle.get("destroy") is False:
-            return applied_again(requested, "its task has `destroy: false`")
+            return downgrade_to_reapply(requested, "its task has `destroy: false`")
         roots = [key.id for key in keys if key in entries and self._can_recreate(number, entries[key])]
         if not roots:
-            return applied_again(requested, "this task did not create it")
+            return downgrade_to_reapply(requested, "this task did not create it")
         present = [item for item in entries.values() if item.attributes is not None and item.key not in self._taken]
         extent = extent_of(roots, present)
         removals = [
@@ -67,7 +67,7 @@ class Renewals:
         obstacles = [self._obstacle(number, item, extent) for item in removals]
         obstacles += [f"{describe(e)} needs it" for e in present if e.key.id not in extent and needed & set(e.needs)]
         if why := next(filter(None, obstacles), ""):
-            return applied_again(requested, why)
+            return downgrade_to_reapply(requested, why)
         change = change_for(exists=True, replaces=True, create_first=False, differs=False)
         return replace(requested, resources=tuple(roots), change=change, removals=tuple(in_order(removals)))
 

@@ -17,7 +17,7 @@ from pyplay.playset.generators.plugin import from_plugin
 from pyplay.playset.generators.scm import from_pull_requests, from_scm
 from pyplay.playset.limits import Limits
 from pyplay.playset.templates import contains_template
-from pyplay.playset.values import encode, shown
+from pyplay.playset.values import encode, for_display
 from pyplay.source.combining import merge
 from pyplay.source.shapes import is_map
 from pyplay.source.text import origin_of
@@ -52,7 +52,7 @@ def generate(generator: Mapping[str, Any], context: Context) -> list[Parameters]
 
 def describe(value: Any) -> str:
     """Return parameters as one line for a message."""
-    return json.dumps(shown(encode(value)))[:400]
+    return json.dumps(for_display(encode(value)))[:400]
 
 
 def _check_count(kind: str, sets: Sequence[Parameters]) -> None:
@@ -102,7 +102,7 @@ def _index_by_keys(generator: Mapping[str, Any], keys: Sequence[str], context: C
     sets: dict[str, Parameters] = {}
     for params in generate(generator, context):
         values = {key: value_at(params, key) for key in keys}
-        identity = json.dumps(shown(encode(values)), sort_keys=True)
+        identity = json.dumps(for_display(encode(values)), sort_keys=True)
         if None in values.values() or identity in sets:
             message = f"the merge keys {describe(values)} are {'not unique' if identity in sets else 'incomplete'}"
             hint = "each parameter set of a generator needs all merge keys, with a unique combination of values"

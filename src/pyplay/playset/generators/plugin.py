@@ -9,7 +9,7 @@ from pyplay.playset.definition.selector import value_at
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context, Parameters, validate_sets
 from pyplay.playset.limits import Limits
-from pyplay.playset.values import encode, shown
+from pyplay.playset.values import encode, for_display
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -21,7 +21,7 @@ def from_plugin(options: Mapping[str, Any], context: Context) -> list[Parameters
     stored = encode(arguments)
     if '{"!vault":' in json.dumps(stored):
         raise PlaysetError.of("playset-secret", "`parameters` cannot contain vault values", help="use `token`")
-    request = {"applicationSetName": context.playset, **shown(stored)}
+    request = {"applicationSetName": context.playset, **for_display(stored)}
     answer = context.endpoint(options).send(request, "/api/v1/getparams.execute")
     try:
         document = json.loads(answer)

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.plan.model import Step
-    from pyplay.plan.reports import Notes
+    from pyplay.plan.reports import LedgerNotes
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,7 +132,7 @@ class TaskResult:
     upstream: str = ""  # the name of the task whose failure skipped this one, under the graph strategy
     halts: bool = False  # the failure ends the host's run: no rescue, always or handler follows
     steps: tuple[Step, ...] = ()  # what was planned or applied; a plain run has none
-    notes: Notes | None = None  # what the controller must record in the ledger
+    notes: LedgerNotes | None = None  # what the controller must record in the ledger
 
     def without_requests(self) -> TaskResult:
         """Return a copy without the values that only the engine acts on."""

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.registry import action_of
-from pyplay.plan.approvals import Approvals, lasting
-from pyplay.plan.contradictions import both_sides, edited_lines
+from pyplay.plan.approvals import Approvals, stable_address
+from pyplay.plan.contradictions import describe_mismatch, edited_lines
 from pyplay.plan.model import Call, HostStatus, Plan, Step, Verdict
 from pyplay.plan.removals.model import Status
-from pyplay.plan.values import differences, is_known, stored
+from pyplay.plan.values import differences, is_known, to_stored
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.workers.contract import outcome
@@ -66,10 +66,10 @@ class ApplyMode(RunMode):
     @cached_property
     def _replacing(self) -> set[str]:
         steps = (step for host in self._plan.hosts.values() for step in host.steps)
-        return {lasting(step.address) for step in steps if step.replacement or step.lifecycle}
+        return {stable_address(step.address) for step in steps if step.replacement or step.lifecycle}
 
     def _replaces(self, task: Task) -> bool:
-        return bool(self._replacing) and lasting(task.address) in self._replacing
+        return bool(self._replacing) and stable_address(task.address) in self._replacing
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
         """Return the guarded run of `task` on `host`."""
@@ -171,10 +171,10 @@ class AppliedItem(RecordedItem):
         if step.replacement or step.lifecycle:
             step = await self._make_way(step)
         if step.answer is not None and is_known(step.answer):
-            return stored(step.answer)  # a copy
+            return to_stored(step.answer)  # a copy
         if self._how.no_refresh and step.verdict is Verdict.NONE and step.settled and not step.detached:
             self._calls, self._route = list(step.calls), step.route
-            return stored(step.result or {"changed": False})
+            return to_stored(step.result or {"changed": False})
         if step.verdict is Verdict.NONE and self._settled and not step.calls:
             return await self._unchanged(call)
         self._held_to = step
@@ -208,7 +208,7 @@ class AppliedItem(RecordedItem):
         if status is not HostStatus.PLANNED and not (steps and steps[0].verdict is Verdict.READ):
             ended = outcome.unreachable if status is HostStatus.UNREACHABLE else outcome.failure
             raise _HaltError(ended(f"The host is skipped because it is {status} in the plan."))
-        actual = stored(args)
+        actual = to_stored(args)
         fitting = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
         if self._leeway.granted or (not steps and self._approvals.allows_unplanned(self._host, self._play.address)):
             return None
@@ -274,7 +274,7 @@ class AppliedItem(RecordedItem):
     def _both_sides(self, planned: Call | None, finding: Finding) -> list[str]:
         if planned is None:
             return ["the job did nothing, because the host no longer matches the plan"]
-        lines, step = both_sides(planned, finding.resources, settled=self._settled), self._held_to
+        lines, step = describe_mismatch(planned, finding.resources, settled=self._settled), self._held_to
         shows_diffs = self._task.diff in (None, True) and not self._outcome.private
         if shows_diffs and step and step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed):
             lines += edited_lines(step.diffs, finding.result.get("diff"), self._base.environment.secrets.mask)

@@ -21,7 +21,7 @@ from pyplay.plan.forecast import (
     Forecast,
 )
 from pyplay.plan.model import CONTROLLER, WHOLE_TASK, Step, Verdict
-from pyplay.plan.values import stored
+from pyplay.plan.values import to_stored
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
@@ -66,8 +66,8 @@ class PlannedItem(ProbedItem):
     def _steps(self) -> tuple[Step, ...]:
         result, planned = self._outcome.result, self._planned
         if result.get("failed") or result.get("unreachable"):
-            answer = stored(result) if planned is None else planned.answer
-            return (self._step(Verdict.FAILURE, reason=str(stored(result.get("msg"))), answer=answer),)
+            answer = to_stored(result) if planned is None else planned.answer
+            return (self._step(Verdict.FAILURE, reason=str(to_stored(result.get("msg"))), answer=answer),)
         return () if planned is None else (planned,)
 
     @property
@@ -230,7 +230,7 @@ class PlannedItem(ProbedItem):
             Unknown(f"what '{cause}' does; currently: {answer.get('msg')}").refuse()
         if verdict is Verdict.FAILURE:
             failure = {**answer, "failed": True, "changed": False, "msg": judgement.problem}
-            self._planned = self._step(verdict, reason=judgement.problem, answer=stored(failure))
+            self._planned = self._step(verdict, reason=judgement.problem, answer=to_stored(failure))
             return failure
         if verdict is Verdict.READ:
             return self._read(args, answer, cause)
@@ -259,7 +259,7 @@ class PlannedItem(ProbedItem):
             self._effects.add_planned(step, args)
         if verdict is Verdict.NONE and step.settled and not self._detached:
             if uses_result(self._task) or fact_names_in(answer):
-                self._planned = replace(step, result=stored(answer))
+                self._planned = replace(step, result=to_stored(answer))
             return answer
         unknown = self._shape.after(step, args, answer, could_run=not self._forecast.first)
         if not traits_of(self._task.resolved_action).name:
@@ -281,7 +281,7 @@ class PlannedItem(ProbedItem):
             names = fact_names_in(answer)
             self._set_unknown([*names, *traits.fact_names(self._task, args)], unknown.derived(defined=True))
             return {FORESEEN: unknown}
-        self._planned = self._step(Verdict.READ, answer=stored(answer), calls=())
+        self._planned = self._step(Verdict.READ, answer=to_stored(answer), calls=())
         return answer
 
     def _still_waiting(self) -> dict[str, Any]:

@@ -19,7 +19,7 @@ from pyplay.plan.forecast import (
     first_cause,
 )
 from pyplay.plan.model import CONTROLLER, Call, Step, Verdict
-from pyplay.plan.values import stored
+from pyplay.plan.values import to_stored
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.prefixes import short_name
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
@@ -95,7 +95,7 @@ class ProbedItem(RecordedItem):
         if args.get("state") in ("restarted", "reloaded", "touch") or (how.get("blobs") and "checksum" not in args):
             return ()
         claimant = witness.stack, self._host, self._task.address, self._key()
-        resources = witness.remembered(self._machine(), claimant, stored(args))
+        resources = witness.remembered(self._machine(), claimant, to_stored(args))
         return () if any(map(self._forecast.disturbs, resources)) else resources
 
     def _predicted(self, args: Mapping[str, Any], reached: tuple[Resource, ...] = ()) -> dict[str, Any]:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.plan.forecast import OPAQUE, Forecast, first_cause
 from pyplay.plan.model import Call, Verdict
-from pyplay.plan.values import stored
+from pyplay.plan.values import to_stored
 from pyplay.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
@@ -93,7 +93,7 @@ def content_diffs(diff: Any) -> tuple[Mapping[str, Any], ...]:
     """Return those parts of a result's `diff` whose two sides differ."""
     parts: list[Any] = diff if is_list(diff) else [diff]
     return tuple(
-        [stored(part) for part in parts if part and is_map(part) and part.get("before", 0) != part.get("after")]
+        [to_stored(part) for part in parts if part and is_map(part) and part.get("before", 0) != part.get("after")]
     )
 
 

@@ -11,7 +11,7 @@ from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerError
 from pyplay.ledger.model import ENVIRONMENT
 from pyplay.plan.model import CONTROLLER, Call, Step, Verdict
 from pyplay.plan.snapshot.occasions import Occasion
-from pyplay.plan.values import stored
+from pyplay.plan.values import to_stored
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import loop_key
 from pyplay.playbook.keywords import RESULT_READERS
@@ -115,7 +115,7 @@ class RecordedItem(ItemRun):
 
     def _step(self, verdict: Verdict, **fields: Any) -> Step:
         task, machine = self._task, self._machine()
-        fields.setdefault("arguments", stored(self._arguments))
+        fields.setdefault("arguments", to_stored(self._arguments))
         fields.setdefault("calls", tuple(self._calls))
         if self._witness is not None and "secret" not in fields and any(call.resources for call in fields["calls"]):
             sensitive = [task.address, task.label, self._key(), self._route]
@@ -253,7 +253,7 @@ class RecordedItem(ItemRun):
             return call
         declared = (*call.secret, *finding.secret_options) if traits_of(self._task.resolved_action).name else None
         if declared is None and self._environment:
-            call = replace(call, args={**call.args, ENVIRONMENT: stored(self._environment)})
+            call = replace(call, args={**call.args, ENVIRONMENT: to_stored(self._environment)})
         secrecy = witness.secrecy(self._task.args, self._base.environment.secrets, private=self._outcome.private)
         blobs: Mapping[str, bytes | str] = how.get("blobs") or {}
         return secrecy.marked(call, declared, blobs.get("src"))
@@ -264,7 +264,9 @@ class RecordedItem(ItemRun):
 
 def _call_of(name: str, args: Mapping[str, Any], finding: Finding) -> Call:
     changed, failed = bool(finding.result.get("changed")), bool(finding.result.get("failed"))
-    return Call(module=stored(name), args=stored(args), changed=changed, failed=failed, resources=finding.resources)
+    return Call(
+        module=to_stored(name), args=to_stored(args), changed=changed, failed=failed, resources=finding.resources
+    )
 
 
 class RecordedTask(TaskRun):

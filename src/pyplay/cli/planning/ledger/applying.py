@@ -14,7 +14,7 @@ from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.locks import Locks, scope_lock
-from pyplay.plan.basis import hosts_by_scope, planned_hosts, staleness
+from pyplay.plan.basis import hosts_by_scope, planned_hosts, stale_reasons
 from pyplay.plan.model import Plan, Verdict
 from pyplay.plan.reports import reports_of
 from pyplay.report.shown import printable
@@ -53,7 +53,7 @@ class Applying(Recording):
     def announce(self, plan: Plan) -> None:
         """Write the changes of `plan`, and what they will overwrite, in one durable transaction."""
         if (basis := plan.ledger) is not None:
-            update(self.ledger, lambda: machines.recorded(self.ledger, basis.machines))
+            update(self.ledger, lambda: machines.recording_batch(self.ledger, basis.machines))
         update(self.ledger, lambda: self._announcement(plan))
 
     def _announcement(self, plan: Plan) -> Batch:
@@ -111,7 +111,7 @@ def applying(session: Session, plan: Plan, locks: Locks | None = None) -> Genera
         own.take([scope_lock(scope) for scope in (*dict(planned_hosts(plan)), *hosts_by_scope(plan), *pruned)])
         if locks is None:
             settle_intents(session, ledger)
-        if reasons := list(staleness(plan, ledger, trusts_unchanged=bool(session.words.no_refresh))):
+        if reasons := list(stale_reasons(plan, ledger, trusts_unchanged=bool(session.words.no_refresh))):
             more = f", and {len(reasons) - 1} more" if len(reasons) > 1 else ""
             message = printable(f"the plan is stale, so nothing was applied: {reasons[0]}{more}")
             raise StaleError.of("stale-plan", message, help="make a new plan")

@@ -12,7 +12,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.inventory.patterns import select_names
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.claims import own_attributes
-from pyplay.ledger.drift import EXISTS, drifted
+from pyplay.ledger.drift import EXISTS, drifted_attributes
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead, scope_lock
 from pyplay.ledger.machines import is_unproven
@@ -101,7 +101,7 @@ def _machine(
     for entry in sorted(entries, key=lambda entry: entry.shown):
         observed = own_attributes(answer.observed.get(entry.key))
         comparable = entry.key in answer.observed and entry.version == answer.versions[entry.key]
-        names = drifted(entry, observed) if comparable else []
+        names = drifted_attributes(entry, observed) if comparable else []
         if names or (comparable and entry.key in answer.unmet and not entry.accepted):
             part["drifted"].append(_drift(entry, observed, names))
             batch.put.append(_accepted(entry, observed, names))

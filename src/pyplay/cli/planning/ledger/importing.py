@@ -37,7 +37,7 @@ def import_existing(session: Session, ledger: Ledger, plan: Plan, basis: Basis, 
     join_stack(session, ledger, basis.stack, basis.project)
     recording = Recording(session, ledger, basis.stack, "import")
     recording.begin()
-    update(ledger, lambda: machines.recorded(ledger, basis.machines))
+    update(ledger, lambda: machines.recording_batch(ledger, basis.machines))
     claimed = {
         key for scope in scopes for key, entry in ledger.entries(scope).items() if matches(entry, (), basis.stack)
     }

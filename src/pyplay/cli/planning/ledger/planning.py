@@ -10,10 +10,10 @@ from pyplay.cli.planning.ledger.opening import check_stack, open_ledger, project
 from pyplay.cli.planning.removing.pruning import check_options, with_removals
 from pyplay.engine.planning.bookkeeper import Follower
 from pyplay.engine.planning.owed import read_owed
-from pyplay.ledger.machines import is_another
-from pyplay.plan.basis import compared
+from pyplay.ledger.machines import is_other_machine
+from pyplay.plan.basis import compare_with_ledger
 from pyplay.plan.model import Basis, Plan
-from pyplay.plan.removals.protection import against_tasks, refuse
+from pyplay.plan.removals.protection import check_tasks, refuse
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.ledger.witness import StackObserver
 
@@ -37,10 +37,10 @@ def plan_with_ledger(session: Session, walk: Callable[[Follower | None, Mapping[
         follower = Follower(StackObserver(ledger, stack, records=False, trusts=bool(session.words.no_refresh)))
         owed = read_owed(ledger, stack)
         plan, met, known = walk(follower, owed), follower.machines, known_machines(ledger)
-        replaced = {name for name in met if is_another(known.get(name), met[name])}
+        replaced = {name for name in met if is_other_machine(known.get(name), met[name])}
         void = tuple(sorted(replaced | review_machines(session, known, met)))
-        plan, versions = compared(plan, ledger, replaced, only_causes=bool(session.words.only_shown))
+        plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=bool(session.words.only_shown))
         where = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack, "project": project}
         basis = Basis(versions=versions, machines=met, void=void, **where)
-        refuse(against_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
+        refuse(check_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
         return with_removals(session, ledger, replace(plan, ledger=basis, owed=owed), basis)

@@ -22,9 +22,9 @@ from pyplay.ledger.locks import scope_lock
 from pyplay.ledger.projects import other_projects, project_name
 from pyplay.plan.removals.actions import with_actions
 from pyplay.plan.removals.document import orphans_document
-from pyplay.plan.removals.fates import Wanted, decide
+from pyplay.plan.removals.fates import PlannedResources, decide
 from pyplay.plan.removals.model import Fate, Orphans, Removal
-from pyplay.plan.removals.protection import RULE, against_removals, refuse
+from pyplay.plan.removals.protection import RULE, check_removals, refuse
 from pyplay.plan.removals.runs import RunUndo
 from pyplay.report.masking import mask_value
 from pyplay.report.names import ReporterChoice
@@ -64,9 +64,11 @@ def destroy(params: Mapping[str, Any]) -> int:
             removals, faults = list[Removal](), list["Diagnostic"]()
             edges = edges_of(session)
             for entries in map(ledger.entries, covered):
-                decided = decide(entries.values(), ends, Wanted(), remover.rule, with_data=params["with_data"])
+                decided = decide(
+                    entries.values(), ends, PlannedResources(), remover.rule, with_data=params["with_data"]
+                )
                 removals += map(_with_absence_shown, in_reverse(decided, edges) if edges else decided)
-                faults += against_removals(decided, entries, "destroy")
+                faults += check_removals(decided, entries, "destroy")
             refuse(faults)
             code = _show_and_do(remover, remover.probe(remover.unless_shared(removals)), stack, "destroy")
             if not code and not params["check"]:
@@ -97,7 +99,7 @@ def undo(params: Mapping[str, Any]) -> int:
                 decided = changes.decide(scope, entries, remover.rule, with_data=params["with_data"])
                 decided = [each for each in decided if remover.covers(each.claim)]
                 removals += decided
-                faults += against_removals((each for each in decided if each.fate is Fate.REMOVE), entries, "undo")
+                faults += check_removals((each for each in decided if each.fate is Fate.REMOVE), entries, "undo")
             refuse(faults)
             remover.say(f"Run {run.name} of {stack}, by {run.body['who']}. Commands and handlers cannot be undone.")
             probed = [  # a resource that stays on its host stays in the ledger, since the playbook still wants it

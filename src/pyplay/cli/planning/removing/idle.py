@@ -15,7 +15,7 @@ from pyplay.engine.render import flattened
 from pyplay.engine.selection import walk
 from pyplay.graph.profiles import names_set_by
 from pyplay.graph.variables import PlayVariables, Reads, templates_in
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.plan.model import HostPlan, Plan, Step
 from pyplay.plan.removals.orphans import UNREAD_INCLUDE
 from pyplay.playbook.action_table import traits_of
@@ -58,7 +58,7 @@ class IdleTasks:
         reached = _reached(planned)
         idle = [task for task in self._guarded if task.loop is not None]
         idle += self._chosen_includes
-        idle += [task for task in (*self._guarded, *self._occasional) if lasting(task.address) not in reached]
+        idle += [task for task in (*self._guarded, *self._occasional) if stable_address(task.address) not in reached]
         plays = {number for number, play in self._loader.plays.items() if play.address in planned.plays}
         idle = [task for task in idle if task.play_id in plays or (task.run_once and task.delegate_to)]
         idle += [task for task in self._regrouped if task.play_id not in plays]
@@ -122,7 +122,7 @@ class IdleTasks:
         once = [task for task in self._tasks if task.run_once]
         if once and not self._session.options.limit:
             reached = {address for planned in self._plan.hosts.values() for address in _reached(planned)}
-            once = [task for task in once if lasting(task.address) in reached]
+            once = [task for task in once if stable_address(task.address) in reached]
         return tasks + once
 
     @cached_property
@@ -159,7 +159,7 @@ def _meets(reads: set[str], results: set[str]) -> bool:
 
 def _reached(planned: HostPlan) -> set[str]:
     """Return the addresses of a host's steps and of their enclosing plays, roles and includes."""
-    paths = {tuple(lasting(step.address).split(SEPARATOR)) for step in planned.steps}
+    paths = {tuple(stable_address(step.address).split(SEPARATOR)) for step in planned.steps}
     return {SEPARATOR.join(path[: end + 1]) for path in paths for end in range(len(path))}
 
 

@@ -9,7 +9,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.graph.opening import ExpandedPlay
 from pyplay.graph.model import Reason
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -39,7 +39,7 @@ def _edges(session: Session) -> Iterator[tuple[str, str]]:
             for each in survey.analysis(play, opened.items, opened.names).dependencies():
                 if each.reason in reasons:
                     yield from (
-                        (lasting(task.address), lasting(needed.address))
+                        (stable_address(task.address), stable_address(needed.address))
                         for task in opened.with_included(each.task)
                         for needed in opened.with_included(each.needs)
                     )

@@ -11,14 +11,14 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.engine.render import flattened
 from pyplay.engine.selection import walk
 from pyplay.ledger.errors import LedgerError
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.plan.basis import hosts_by_scope, planned_hosts
 from pyplay.plan.removals.actions import with_actions
 from pyplay.plan.removals.fates import decide, describe
 from pyplay.plan.removals.model import Fate, Orphans, Removal
 from pyplay.plan.removals.order import needs_of
 from pyplay.plan.removals.orphans import PlanCoverage, ScopeView
-from pyplay.plan.removals.protection import against_removals, refuse
+from pyplay.plan.removals.protection import check_removals, refuse
 from pyplay.playbook.compile import compile_handlers, role_handlers
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
 from pyplay.startup.dataclass import replace
@@ -76,7 +76,7 @@ def _probed(remover: Remover, orphans: Orphans, replaced: Sequence[Removal]) -> 
         return replace(orphans, removals=others), remover.probe(replaced) if replaced else ()
     by_scope = grouped(others, lambda each: each.key.scope).items()
     entries = remover.ledger.entries
-    refuse(fault for scope, each in by_scope for fault in against_removals(each, entries(scope), "--prune"))
+    refuse(fault for scope, each in by_scope for fault in check_removals(each, entries(scope), "--prune"))
     _check_number(remover.session, others)
     probed = remover.probe([*replaced, *others])
     return replace(orphans, removals=tuple(with_actions(probed[len(replaced) :]))), probed[: len(replaced)]
@@ -122,7 +122,8 @@ def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
     sections = (*map(compile_handlers, loader.plays.values()), *map(role_handlers, loader.roles.values()))
     tasks, handlers = loader.tasks.values(), [task for blocks in sections for task in walk(blocks)]
     dormant = {
-        lasting(task.address) for task in (*handlers, *(each for each in tasks if "never" in flattened(each.tags)))
+        stable_address(task.address)
+        for task in (*handlers, *(each for each in tasks if "never" in flattened(each.tags)))
     }
     actions = {task.resolved_action for task in handlers}
 
@@ -137,10 +138,10 @@ def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
         stack=stack,
         covers=remover.covers,
         idle=lambda host: idle_tasks().steps(host),
-        addresses={lasting(task.address) for task in tasks},
+        addresses={stable_address(task.address) for task in tasks},
         dormant=dormant,
         handler_actions=actions,
-        replacing={lasting(task.address) for task in tasks if asks_for_replacement(task)},
+        replacing={stable_address(task.address) for task in tasks if asks_for_replacement(task)},
     )
 
 

@@ -18,7 +18,7 @@ from pyplay.plan.removals.aliases import keep_shared
 from pyplay.plan.removals.document import shown_reason
 from pyplay.plan.removals.fates import describe
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
-from pyplay.plan.removals.outcomes import batch_of, probed, users_named, without_claims
+from pyplay.plan.removals.outcomes import apply_probe, batch_of, users_named, without_claims
 from pyplay.report.removals_text import one_line
 from pyplay.resources.declarations import Declarations
 from pyplay.resources.kept import has_lost_original
@@ -127,7 +127,7 @@ class Remover:
         }
         users = {user for each in named.values() for user in each} - leaving
         staying = self.ledger.find(list(users)) if users else {}
-        return tuple(probed(each, outcomes[each.key], staying) if each.changes else each for each in removals)
+        return tuple(apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals)
 
     def _visit(
         self, removals: Iterable[Removal], take: Callable[[Sequence[Removal], Sequence[Outcome]], None], *, check: bool

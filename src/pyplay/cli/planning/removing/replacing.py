@@ -11,11 +11,11 @@ from pyplay.diagnostics.model import Diagnostic
 from pyplay.ledger.model import Key
 from pyplay.plan.basis import planned_hosts
 from pyplay.plan.removals.protection import RULE, refuse
-from pyplay.plan.replacements.choosing import with_chosen
-from pyplay.plan.replacements.confirming import against_replacement, confirmed
+from pyplay.plan.replacements.choosing import choose_replacements
+from pyplay.plan.replacements.confirming import check_replacement, confirm_replacement
 from pyplay.plan.replacements.inputs import ReplacementInputs
 from pyplay.plan.replacements.model import CREATE_FIRST
-from pyplay.plan.replacements.renewals import applied_again
+from pyplay.plan.replacements.renewals import downgrade_to_reapply
 from pyplay.plan.replacements.spreading import spread
 from pyplay.plan.reports import claimant_of
 from pyplay.playbook.lifecycle.rules import asks_for_replacement
@@ -96,7 +96,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     for name, host in planned_hosts(plan):
         spreads = any(step.lifecycle.get(CREATE_FIRST) for step in host.steps)
         steps = spread(host.steps, tasks.needed_by) if spreads else host.steps
-        hosts[name] = replace(host, steps=tuple(with_chosen(grounds, name, steps, taken)))
+        hosts[name] = replace(host, steps=tuple(choose_replacements(grounds, name, steps, taken)))
     return replace(plan, hosts=hosts)
 
 
@@ -109,13 +109,15 @@ def as_probed(plan: Plan, stack: str, removals: Sequence[Removal]) -> Plan:
         for number, step in enumerate(steps):
             if step.replacement is None:
                 continue
-            replacement = confirmed(step.replacement, probed, runs_actions=not step.lifecycle.get(CREATE_FIRST))
+            replacement = confirm_replacement(
+                step.replacement, probed, runs_actions=not step.lifecycle.get(CREATE_FIRST)
+            )
             inside_another = replacement.forced and replacement.removes_first and not replacement.removals
             if inside_another and not going.issuperset(replacement.resources):
-                replacement = applied_again(replacement, "it is removed only together with its parent")
-            against = list(against_replacement(step, replacement, rules))
+                replacement = downgrade_to_reapply(replacement, "it is removed only together with its parent")
+            against = list(check_replacement(step, replacement, rules))
             if against and not replacement.sure:
-                replacement, against = applied_again(replacement, f"it is protected by {RULE}"), []
+                replacement, against = downgrade_to_reapply(replacement, f"it is protected by {RULE}"), []
             faults += against
             going.update(each.key.id for each in replacement.removals if replacement.sure)
             steps[number] = replace(step, replacement=replacement)

@@ -10,7 +10,7 @@ from pyplay.cli.planning.removing.remover import Remover, grouped
 from pyplay.engine.planning.applier import Applier, ReplacementProgress
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import RUN, update
-from pyplay.plan.approvals import lasting
+from pyplay.plan.approvals import stable_address
 from pyplay.plan.model import Plan, Verdict
 from pyplay.plan.removals.order import in_order
 from pyplay.plan.reports import key_of
@@ -62,7 +62,7 @@ def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) ->
     missed = {
         key_of(host, step, resource)
         for host, step, replacement in plan.replacements
-        if (host, lasting(step.address), step.item) not in replacing.started
+        if (host, stable_address(step.address), step.item) not in replacing.started
         and replacing.history.has_fired(host, replacement.watches)
         for resource in step.managed
         if resource.id in replacement.resources

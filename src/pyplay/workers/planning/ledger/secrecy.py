@@ -10,7 +10,7 @@ import re
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.ledger.model import IDENTITY, SELECTOR
-from pyplay.ledger.receipts import lasting_arguments
+from pyplay.ledger.receipts import portable_arguments
 from pyplay.resources.model import DIGESTS, Resource
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
@@ -54,7 +54,7 @@ class Secrecy:
         known = [name for name in call.args if name in (declared or ()) or _SECRET_NAME.search(name)]
         sealed = tuple(
             name
-            for name, value in lasting_arguments(call.args).items()
+            for name, value in portable_arguments(call.args).items()
             if self._private
             or (name in known and not isinstance(value, bool))
             or not self._is_plain(name, value, content, declares=declared is not None)

@@ -11,10 +11,10 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.machines import is_another
+from pyplay.ledger.machines import is_other_machine
 from pyplay.ledger.model import Unreadable
-from pyplay.ledger.receipts import call_digest, lasting_arguments
-from pyplay.plan.reports import Notes, reports_of
+from pyplay.ledger.receipts import call_digest, portable_arguments
+from pyplay.plan.reports import LedgerNotes, reports_of
 from pyplay.resources.model import Change, Resource
 from pyplay.workers.contract.values import variable
 from pyplay.workers.planning.ledger.routes import route_of, words_of
@@ -83,7 +83,7 @@ class StackObserver:
         self._unreported[machine] = {**marks, "words": words_of(connection, secrets, known.get("words"))}
         if marks:
             self._identified.add(machine)
-        if self.records and is_another(known, marks):
+        if self.records and is_other_machine(known, marks):
             self._known[machine], self._calls[machine] = {}, set()
 
     def has_receipt(self, machine: str, caller: Sequence[Any], module: str, args: Mapping[str, Any]) -> bool:
@@ -99,7 +99,7 @@ class StackObserver:
         """Whether `machine` has yet to be reported to the controller."""
         return machine in self._unreported
 
-    def notes(self, host: str, steps: Sequence[Step]) -> Notes | None:
+    def notes(self, host: str, steps: Sequence[Step]) -> LedgerNotes | None:
         """Return what the controller must record of the `steps` of one task."""
         news: list[Report] = []
         for step in steps if self.records else ():
@@ -110,7 +110,7 @@ class StackObserver:
         machines = {
             name: self._unreported.pop(name) for step in steps if (name := step.scope or host) in self._unreported
         }
-        return Notes(reports=tuple(news), machines=machines) if news or machines else None
+        return LedgerNotes(reports=tuple(news), machines=machines) if news or machines else None
 
     def is_recorded(self, host: str, step: Step) -> bool:
         """Whether the ledger can learn nothing from `step`."""
@@ -146,7 +146,7 @@ class StackObserver:
             for entry in self._entries(machine):
                 for claim in entry.claims:
                     index[claim.claimant].append((entry, claim))
-        wanted, claims = lasting_arguments(args), self._claims[machine].get(claimant, ())
+        wanted, claims = portable_arguments(args), self._claims[machine].get(claimant, ())
         same = [(entry, claim) for entry, claim in claims if self.ledger.arguments(claim.arguments) == wanted]
         if not all(_is_sound(entry) and _has_last_word(entry, claim) for entry, claim in same):
             return ()

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import ActionRefused
 from pyplay.ledger.codec import dumps
 from pyplay.plan.replacements.model import change_for
-from pyplay.plan.values import stored
+from pyplay.plan.values import to_stored
 from pyplay.resources.model import Resource, ResourceId
 from pyplay.workers.planning.examine import Finding
 
@@ -27,7 +27,7 @@ def data_finding(value: Any, name: str, recorded: Iterable[Entry]) -> Finding:
     if entry is not None and not entry.is_readable:
         raise ActionRefused("the last applied value is encrypted with another key")
     before = entry.attributes if entry else None
-    after = {"content": hashlib.sha256(dumps(stored(value)).encode()).hexdigest()}
+    after = {"content": hashlib.sha256(dumps(to_stored(value)).encode()).hexdigest()}
     change = change_for(exists=before is not None, replaces=False, create_first=False, differs=before != after)
     resource = Resource(
         id=entry.key.id if entry else ResourceId("data", name), change=change, before=before, after=after

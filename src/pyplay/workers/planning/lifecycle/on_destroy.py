@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.plan.values import stored
+from pyplay.plan.values import to_stored
 from pyplay.playbook.lifecycle.rules import check_recordable
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.lifecycle import triggers
@@ -50,5 +50,5 @@ async def _rendered(context: TaskContext, request: RemoteRequest) -> dict[str, A
         "route": witness.route_of(task, *await context.remote(replace(request, target=target)).route()),
         "goes_on": flag(templar, task.ignore_errors, "ignore_errors"),
     }
-    secret = witness.holds_secret(stored(action), templar.environment.secrets)
-    return stored({**action, "private": secret or request.private or flag(templar, task.no_log, "no_log")})
+    secret = witness.holds_secret(to_stored(action), templar.environment.secrets)
+    return to_stored({**action, "private": secret or request.private or flag(templar, task.no_log, "no_log")})

@@ -6,7 +6,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.tables import read_table
-from pyplay.plan.values import stored
+from pyplay.plan.values import to_stored
 from pyplay.playbook.action_table import DATA
 from pyplay.resources.undo import UndoRule
 from pyplay.shipping.search import builtin_directory
@@ -60,7 +60,7 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: Entry, claim: Cla
 
 def _declared(declared: Declaration, entry: Entry, arguments: Mapping[str, Any]) -> UndoRule:
     """Return a declared rule. If one option names several resources, the call names only this one."""
-    rule = UndoRule(**stored(declared.undo or {}))
+    rule = UndoRule(**to_stored(declared.undo or {}))
     if not declared.each or isinstance(rule.remove, bool):
         return rule
     for option in arguments.keys() & declared.each.partition("=")[0].split("|"):

@@ -12,7 +12,7 @@ import pyplay
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.ledger.machines import is_unproven
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
-from pyplay.resources.kept import merged
+from pyplay.resources.kept import merge_undo_data
 from pyplay.resources.observation import request
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
@@ -118,7 +118,7 @@ class RemovalVisit:
         contents = [self._ledger.content(digest) for digest in removal.kept]
         if None in contents:
             return {"written": False, "content": False, "configured": True, "directory": "used"}
-        kept = reduce(merged, (json.loads(each) for each in contents if each), dict[str, Any]())
+        kept = reduce(merge_undo_data, (json.loads(each) for each in contents if each), dict[str, Any]())
         lost = {name: False for name in ("content", "written") if name in kept.get("lost", ())}
         if _is_copied(removal):
             lost.pop("written", None)
