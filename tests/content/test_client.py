@@ -15,10 +15,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 from tls_site import Answer, TlsSite, certificate, serving
 
-from pyplay.content.faults import ContentError, NotFoundError
+from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.network.credentials import Credentials, read_credentials
 from pyplay.content.network.retries import ATTEMPTS, LONGEST_WAIT
-from pyplay.content.network.urls import checked_url, host_key, shown
+from pyplay.content.network.urls import checked_url, display_url, host_key
 from pyplay.content.network.web import MAX_JSON, HttpWeb
 
 if TYPE_CHECKING:
@@ -106,7 +106,7 @@ def test_urls_as_they_are_requested(url: str, asked: str) -> None:
 def test_any_text_is_a_url_or_an_error(text: str) -> None:
     with contextlib.suppress(ContentError):
         assert checked_url(text, https_only=True).isascii()
-    assert "\x1b" not in shown(text)
+    assert "\x1b" not in display_url(text)
 
 
 @pytest.mark.parametrize(

@@ -13,7 +13,7 @@ from galaxy_site import make_collection
 from install_project import InProcess, make_role, role_archive
 from tls_site import TlsSite, certificate, serving
 
-from pyplay.content.metadata import tree
+from pyplay.content.metadata import list_files
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -91,7 +91,7 @@ def test_the_same_files_are_packed_as_by_ansible_galaxy(project: InProcess) -> N
     project.run([f"{oracle}/ansible-galaxy", "collection", "build", str(source)])
     project("./acme-own-1.0.0.tar.gz", "-p", "theirs")
     project(str(source), "-p", "ours")
-    assert tree(project.root / "ours") == tree(project.root / "theirs")
+    assert list_files(project.root / "ours") == list_files(project.root / "theirs")
     project("verify", "-p", "ours")
 
 

@@ -9,9 +9,9 @@ import pytest
 from galaxy_site import make_collection
 from install_project import COLLECTIONS, InProcess, make_role, role_archive
 
-from pyplay.content.lock import Locked, read_lock, write_lock
-from pyplay.content.metadata import tree
-from pyplay.content.names import Kind
+from pyplay.content.lock import LockEntry, read_lock, write_lock
+from pyplay.content.metadata import list_files
+from pyplay.content.names import ContentKind
 from pyplay.content.pack import pack_role
 
 if TYPE_CHECKING:
@@ -130,19 +130,19 @@ def test_a_repacked_archive_adds_its_hash_and_cannot_add_bytecode(project: InPro
     pack_role(source, project.galaxy.root / "files/web2.0.0.tar.gz")
     project(*FILE, "--force")
     assert (project.lock.count(" h1:"), project.lock.count(" zh:")) == (1, 2)
-    assert not [name for name in tree(project.root / ".ansible") if "__pycache__" in name]
+    assert not [name for name in list_files(project.root / ".ansible") if "__pycache__" in name]
 
 
 @pytest.mark.parametrize("word", ["a b", "a%20b", "a\nrole x 1 s h1:x", "a\u2028b", "\x1b[2J"])
 def test_any_text_survives_the_lock(tmp_path: Path, word: str) -> None:
-    entry = Locked(Kind.ROLE, "a.b", word, word, ("h1:x",))
+    entry = LockEntry(ContentKind.ROLE, "a.b", word, word, ("h1:x",))
     write_lock(tmp_path / "lock", [entry])
     assert list(read_lock(tmp_path / "lock").content.values()) == [entry]
 
 
 def test_locks_of_two_branches_merge(tmp_path: Path) -> None:
     def lock(file: str, **versions: str) -> Path:
-        write_lock(tmp_path / file, [Locked(Kind.ROLE, *each, "s/", ("h1:x",)) for each in versions.items()])
+        write_lock(tmp_path / file, [LockEntry(ContentKind.ROLE, *each, "s/", ("h1:x",)) for each in versions.items()])
         return tmp_path / file
 
     ours, theirs = lock("ours", a="1", b="2", c="1"), lock("theirs", b="1", c="2", d="1")

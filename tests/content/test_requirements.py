@@ -4,8 +4,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from pyplay.content.faults import ContentError
-from pyplay.content.names import Kind, Origins, Requirement
+from pyplay.content.errors import ContentError
+from pyplay.content.names import ContentKind, Requirement, SourceType
 from pyplay.content.requirements import read_requirements
 
 if TYPE_CHECKING:
@@ -18,7 +18,7 @@ def read(tmp_path: Path, text: str) -> list[Requirement]:
     return read_requirements(path)
 
 
-GIT, URL, FILE, GALAXY = Origins.GIT, Origins.URL, Origins.FILE, Origins.GALAXY
+GIT, URL, FILE, GALAXY = SourceType.GIT, SourceType.URL, SourceType.FILE, SourceType.GALAXY
 FORMS: list[tuple[str, dict[str, Any]]] = [
     ("collections: [a.b]", {"name": "a.b", "type": GALAXY}),
     ("collections: ['a.b:>=1.0.0']", {"name": "a.b", "version": ">=1.0.0"}),
@@ -26,22 +26,22 @@ FORMS: list[tuple[str, dict[str, Any]]] = [
     ("collections: [{name: a.b, version: 1.0.0, signatures: [/x.asc]}]", {"signatures": ("/x.asc",)}),
     ("collections: [{name: git+https://g.example/r.git, version: main}]", {"type": GIT, "version": "main"}),
     ("collections: ['git+https://g.example/r.git#/sub/x,v1']", {"subdirectory": "sub/x", "version": "v1"}),
-    ("collections: ['git@g.example:o/r.git,v1']", {"place": "git@g.example:o/r.git", "version": "v1"}),
-    ("collections: [{name: https://g.example/r.git, type: git}]", {"type": GIT, "place": "https://g.example/r.git"}),
+    ("collections: ['git@g.example:o/r.git,v1']", {"location": "git@g.example:o/r.git", "version": "v1"}),
+    ("collections: [{name: https://g.example/r.git, type: git}]", {"type": GIT, "location": "https://g.example/r.git"}),
     ("collections: [{source: https://g.example/r.git, type: git}]", {"type": GIT}),
     ("collections: [https://g.example/a-b-1.0.0.tar.gz]", {"type": URL}),
     ("collections: [./a-b-1.0.0.tar.gz]", {"type": FILE}),
-    ("collections: [{name: ./d, type: dir}]", {"type": Origins.DIR}),
-    ("collections: [{name: ./d, type: subdirs}]", {"type": Origins.SUBDIRS}),
-    ("roles: [o.r]", {"kind": Kind.ROLE, "name": "o.r", "type": GALAXY}),
-    ("- o.r", {"kind": Kind.ROLE, "name": "o.r"}),
-    ("- 'o.r,1.0,x'", {"name": "x", "place": "o.r", "version": "1.0"}),
+    ("collections: [{name: ./d, type: dir}]", {"type": SourceType.DIR}),
+    ("collections: [{name: ./d, type: subdirs}]", {"type": SourceType.SUBDIRS}),
+    ("roles: [o.r]", {"kind": ContentKind.ROLE, "name": "o.r", "type": GALAXY}),
+    ("- o.r", {"kind": ContentKind.ROLE, "name": "o.r"}),
+    ("- 'o.r,1.0,x'", {"name": "x", "location": "o.r", "version": "1.0"}),
     ("- {src: o.r, version: '1.0'}", {"version": "1.0"}),
-    ("- {src: o.r, name: short}", {"place": "o.r", "name": "short"}),
+    ("- {src: o.r, name: short}", {"location": "o.r", "name": "short"}),
     ("- src: https://github.com/o/r", {"type": GIT, "name": "r"}),
     ("- {src: https://g.example/o/r, scm: git, name: x}", {"type": GIT, "name": "x"}),
     ("- {src: https://g.example/o/r, scm: hg}", {"type": GIT, "scm": "hg", "name": "r"}),
-    ("- src: file:///srv/r.tar.gz", {"type": FILE, "place": "/srv/r.tar.gz"}),
+    ("- src: file:///srv/r.tar.gz", {"type": FILE, "location": "/srv/r.tar.gz"}),
     ("collections: ['a.b:>=1.5,<2']", {"version": ">=1.5,<2"}),
     ("- src: git+file:///srv/r.git", {"type": GIT, "name": "r"}),
     ("- src: https://g.example/r.tar.gz", {"type": URL, "name": "r"}),

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.network.web import HttpWeb
-from pyplay.content.signatures import Keys, check
+from pyplay.content.signatures import SignatureOptions, verify_signatures
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -60,17 +60,17 @@ def test_too_few_good_signatures_are_refused(
 ) -> None:
     directory = tmp_path / "unpacked"
     shutil.copytree(home / "unpacked", directory)
-    keys = Keys(home / f"{ring}.kbx" if ring else None, required)
+    keys = SignatureOptions(home / f"{ring}.kbx" if ring else None, required)
     named = [str(home / f"{name}.asc") for name in names]
     if not fault:
-        check("acme.app", directory, named, (), keys=keys, web=HttpWeb())
+        verify_signatures("acme.app", directory, named, (), keys=keys, web=HttpWeb())
         return
     with pytest.raises(ContentError, match=fault):
-        check("acme.app", directory, named, (), keys=keys, web=HttpWeb())
+        verify_signatures("acme.app", directory, named, (), keys=keys, web=HttpWeb())
 
 
 def test_signatures_from_a_server_are_checked_and_errors_can_be_ignored(home: Path, tmp_path: Path) -> None:
     shutil.copytree(home / "unpacked", tmp_path / "unpacked")
     served = ((home / "good.asc").read_text(),)
-    unknown = Keys(home / "empty.kbx", "1", frozenset({"NO_PUBKEY", "ERRSIG"}))
-    check("acme.app", tmp_path / "unpacked", (), served, keys=unknown, web=HttpWeb())
+    unknown = SignatureOptions(home / "empty.kbx", "1", frozenset({"NO_PUBKEY", "ERRSIG"}))
+    verify_signatures("acme.app", tmp_path / "unpacked", (), served, keys=unknown, web=HttpWeb())

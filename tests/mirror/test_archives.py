@@ -15,11 +15,11 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.mirror.address import read_address, read_archive_name
 from pyplay.mirror.archives import read_entries
 from pyplay.mirror.hashes import archive_hashes
-from pyplay.mirror.layout import Layout, Source
+from pyplay.mirror.layout import MirrorLayout, ProviderArchive
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -133,7 +133,9 @@ def publish(root: Path, archive: bytes) -> list[str]:
     path.write_bytes(archive)
     name = read_archive_name(path.name)
     assert name is not None
-    Layout(root / "mirror").publish([Source(read_address("example.com/acme/demo"), name, path)], said.append)
+    MirrorLayout(root / "mirror").publish(
+        [ProviderArchive(read_address("example.com/acme/demo"), name, path)], said.append
+    )
     return said
 
 

@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING
 import pytest
 from tls_sites import NGINX, served, served_by_nginx
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.mirror.address import read_address, read_archive_name
 from pyplay.mirror.documents import Package, read_index, read_packages
 from pyplay.mirror.hashes import archive_hashes, check_hashes
-from pyplay.mirror.layout import Layout, mirror_sources, zips_of
+from pyplay.mirror.layout import MirrorLayout, find_zips, verified_archives
 
 if TYPE_CHECKING:
     import ssl
@@ -53,9 +53,9 @@ def quiet(_: str) -> None:
     pass
 
 
-def build(root: Path, zips: Path) -> Layout:
-    layout = Layout(root)
-    layout.publish(zips_of(zips), quiet)
+def build(root: Path, zips: Path) -> MirrorLayout:
+    layout = MirrorLayout(root)
+    layout.publish(find_zips(zips), quiet)
     return layout
 
 
@@ -153,7 +153,7 @@ def test_builds_merge_and_lose_nothing(tmp_path: Path) -> None:
     assert json.loads((tmp_path / "m/example.com/acme/demo/index.json").read_text()) == {
         "versions": {"1.0.0": {}, "1.10.0": {}}
     }
-    assert layout.faults() == []
+    assert layout.find_problems() == []
     before = {path: path.stat().st_mtime_ns for path in (tmp_path / "m").rglob("*.*")}
     build(tmp_path / "m", tmp_path / "b")
     assert {path: path.stat().st_mtime_ns for path in (tmp_path / "m").rglob("*.*")} == before
@@ -171,20 +171,20 @@ def test_a_reader_sees_a_complete_site_at_any_moment(tmp_path: Path) -> None:
     """Whenever a build is killed, every file that the site lists exists."""
     for number in range(3):
         provider(tmp_path / "a", f"1.{number}.0")
-    layout = Layout(tmp_path / "m")
+    layout = MirrorLayout(tmp_path / "m")
     seen: list[list[str]] = []
 
     def stop_at_second(_: str) -> None:
-        seen.append([fault for address in layout.addresses() for fault in layout.faults() if address])
+        seen.append([fault for address in layout.addresses() for fault in layout.find_problems() if address])
         if len(seen) == 2:
             raise KeyboardInterrupt
 
     with pytest.raises(KeyboardInterrupt):
-        layout.publish(zips_of(tmp_path / "a"), stop_at_second)
+        layout.publish(find_zips(tmp_path / "a"), stop_at_second)
     assert seen == [[], []]
     assert not layout.addresses()
     build(tmp_path / "m", tmp_path / "a")
-    assert layout.faults() == []
+    assert layout.find_problems() == []
     assert len(layout.versions(layout.addresses()[0])) == 3
 
 
@@ -196,7 +196,7 @@ def test_verify_names_what_is_wrong(tmp_path: Path) -> None:
     pack(directory / "terraform-provider-demo_1.0.0_linux_amd64.zip")
     (directory / "terraform-provider-demo_1.1.0_linux_amd64.zip").unlink()
     (directory / "1.2.0.json").unlink()
-    faults = "\n".join(layout.faults())
+    faults = "\n".join(layout.find_problems())
     for part in (
         "1.0.0 linux_amd64 has h1:",
         "1.1.0_linux_amd64.zip is missing",
@@ -209,12 +209,12 @@ def test_verify_names_what_is_wrong(tmp_path: Path) -> None:
 def test_mirrors_are_merged_only_if_they_are_intact(tmp_path: Path) -> None:
     path = provider(tmp_path / "a")
     other = build(tmp_path / "one", tmp_path / "a")
-    layout = Layout(tmp_path / "two")
-    layout.publish(mirror_sources(other), quiet)
+    layout = MirrorLayout(tmp_path / "two")
+    layout.publish(verified_archives(other), quiet)
     assert layout.addresses() == other.addresses()
     (tmp_path / "one" / path.relative_to(tmp_path / "a")).write_bytes(b"broken")
     with pytest.raises(ContentError, match="damaged"):
-        mirror_sources(other)
+        verified_archives(other)
 
 
 def test_prune_leaves_the_newest(tmp_path: Path) -> None:
@@ -223,7 +223,7 @@ def test_prune_leaves_the_newest(tmp_path: Path) -> None:
     layout = build(tmp_path / "m", tmp_path / "a")
     layout.prune(2, quiet)
     assert layout.versions(layout.addresses()[0]) == ["1.9.0", "1.10.0"]
-    assert layout.faults() == []
+    assert layout.find_problems() == []
     assert len(list((tmp_path / "m").rglob("*.zip"))) == 2
 
 
@@ -233,12 +233,12 @@ def test_prune_leaves_the_newest(tmp_path: Path) -> None:
 def test_zips_must_say_what_they_are(tmp_path: Path, name: str, message: str) -> None:
     pack(tmp_path / name)
     with pytest.raises(ContentError, match=message):
-        zips_of(tmp_path)
+        find_zips(tmp_path)
 
 
 def test_zips_in_a_flat_directory_belong_to_the_named_provider(tmp_path: Path) -> None:
     pack(tmp_path / "terraform-provider-demo_1.0.0_linux_amd64.zip")
-    assert str(zips_of(tmp_path, "example.com/acme")[0].address) == "example.com/acme/demo"
+    assert str(find_zips(tmp_path, "example.com/acme")[0].address) == "example.com/acme/demo"
 
 
 @pytest.fixture

@@ -16,15 +16,15 @@ from origin_registry import OriginRegistry, Signer
 from provider_zips import packed
 from tls_site import Answer, TlsSite, certificate, serving
 
-from pyplay.content.faults import ContentError, NotFoundError
+from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.network.credentials import Credentials
-from pyplay.content.network.watcher import Watcher
+from pyplay.content.network.watcher import DownloadReporter
 from pyplay.content.network.web import HttpWeb
 from pyplay.mirror.address import read_address
 from pyplay.mirror.build import ProviderBuild
 from pyplay.mirror.constraints import Constraint
 from pyplay.mirror.hashes import archive_hashes
-from pyplay.mirror.layout import Layout
+from pyplay.mirror.layout import MirrorLayout
 from pyplay.mirror.network import NetworkMirror, base_url
 from pyplay.mirror.registry import Registry
 from pyplay.mirror.requirements import own_platform, read_providers
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from pyplay.mirror.provider_source import ProviderSource
-    from pyplay.mirror.requirements import WantedProvider
+    from pyplay.mirror.requirements import ProviderRequirement
 
 DEMO = read_address("example.com/acme/demo")
 AT = f"/m/{DEMO}/"
@@ -315,7 +315,7 @@ def test_hostile_documents_of_a_registry(origin: OriginRegistry, text: str, why:
 @pytest.mark.parametrize(("text", "newest"), CONSTRAINTS)
 def test_constraints_choose_as_terraform_does(text: str, newest: str) -> None:
     """Compared with the real one in `test_real_terraform`."""
-    assert next(iter(Constraint(text).among(VERSIONS)), "") == newest
+    assert next(iter(Constraint(text).select(VERSIONS)), "") == newest
 
 
 @pytest.mark.parametrize(
@@ -332,13 +332,13 @@ def test_any_text_is_a_constraint_or_an_error(text: str) -> None:
         constraint = Constraint(text)
     except ValueError:
         return
-    assert all(each in VERSIONS for each in constraint.among(VERSIONS))
+    assert all(each in VERSIONS for each in constraint.select(VERSIONS))
 
 
 # -- requirements ----------------------------------------------------------------------------------------------------------
 
 
-def wanted(tmp_path: Path, text: str) -> list[WantedProvider]:
+def wanted(tmp_path: Path, text: str) -> list[ProviderRequirement]:
     (tmp_path / "requirements.yml").write_text(text)
     return read_providers(tmp_path / "requirements.yml")
 
@@ -354,13 +354,21 @@ def test_providers_in_every_form(tmp_path: Path) -> None:
         "  - {address: acme/x, newest: all, platforms: all, source: zips}\n"
         "  - {address: acme/x, newest: 3, source: {registry: https://registry.example}}\n",
     )
-    assert (str(short.address), short.newest, short.platforms, short.place.kind) == (
+    assert (str(short.address), short.newest, short.platforms, short.location.kind) == (
         "registry.terraform.io/hashicorp/random", 1, (own_platform(),), "registry",
     )  # fmt: skip
     assert str(short.versions[0]) == "any version"
-    assert (len(whole.versions), whole.place.at, whole.place.unverified) == (2, "https://mirror.example/p/", True)
-    assert (all_of_it.newest, all_of_it.platforms, all_of_it.place.at) == (None, (), str(tmp_path / "zips"))
-    assert (other.newest, other.place.kind, other.place.at) == (3, "registry", "https://registry.example/")
+    assert (len(whole.versions), whole.location.url_or_path, whole.location.unverified) == (
+        2,
+        "https://mirror.example/p/",
+        True,
+    )
+    assert (all_of_it.newest, all_of_it.platforms, all_of_it.location.url_or_path) == (None, (), str(tmp_path / "zips"))
+    assert (other.newest, other.location.kind, other.location.url_or_path) == (
+        3,
+        "registry",
+        "https://registry.example/",
+    )
 
 
 @pytest.mark.parametrize(
@@ -406,7 +414,7 @@ def build(
         tmp_path,
         f'providers:\n  - {{address: example.com/acme/demo, versions: "{versions}", platforms: {text}, newest: {newest}}}\n',
     )
-    ProviderBuild(Layout(root), lambda _: source, Watcher(said.append)).publish(entries)
+    ProviderBuild(MirrorLayout(root), lambda _: source, DownloadReporter(said.append)).publish(entries)
     return said
 
 
@@ -415,9 +423,9 @@ def test_a_mirror_is_built_from_a_registry_and_again_without_a_download(origin: 
         origin.add(version, LINUX, MAC)
     root = tmp_path / "m"
     said = build(root, tmp_path, registry(origin.site), "[linux_amd64, darwin_arm64]", "< 2.0")
-    layout = Layout(root)
+    layout = MirrorLayout(root)
     assert layout.versions(DEMO) == ["1.0.0", "1.1.0"]
-    assert layout.faults() == []
+    assert layout.find_problems() == []
     assert len([line for line in said if line.startswith("added")]) == 4
     assert [path.name for path in root.iterdir() if path.name.startswith(".pyplay-d")] == []
     origin.site.asked.clear()
@@ -435,10 +443,10 @@ def test_a_mirror_is_built_from_another_mirror_and_from_zips(site: TlsSite, tmp_
         name = f"terraform-provider-demo_{version}_{platform}.zip"
         (tmp_path / "zips" / name).write_bytes(packed("demo", version, platform))
     build(tmp_path / "m", tmp_path, ZipDirectory(tmp_path / "zips"), "all")
-    layout = Layout(tmp_path / "m")
+    layout = MirrorLayout(tmp_path / "m")
     assert layout.versions(DEMO) == ["1.0.0", "1.1.0", "1.2.0"]
     assert set(layout.packages(DEMO, "1.2.0")) == {LINUX, MAC}
-    assert layout.faults() == []
+    assert layout.find_problems() == []
 
 
 @pytest.mark.parametrize(
@@ -466,15 +474,15 @@ def test_unavailable_versions_are_not_published_and_the_rest_is(
     platforms = "[linux_amd64, plan9_386]" if change == "platform" else "[linux_amd64]"
     with pytest.raises(ContentError, match=why):
         build(tmp_path / "m", tmp_path, source, platforms, "> 9" if change == "version" else "")
-    layout = Layout(tmp_path / "m")
+    layout = MirrorLayout(tmp_path / "m")
     assert "1.1.0" not in layout.versions(DEMO)
-    assert layout.faults() == []
+    assert layout.find_problems() == []
     if change in {"gone", "wrong"}:
         assert "1.2.0" in layout.versions(DEMO)  # the newest one was fetched before
         origin.add("1.1.0", LINUX)
         build(tmp_path / "m", tmp_path, registry(origin.site))
         assert layout.versions(DEMO) == ["1.0.0", "1.1.0", "1.2.0"]
-        assert layout.faults() == []
+        assert layout.find_problems() == []
 
 
 def test_a_build_resumes_the_partial_downloads_of_an_earlier_one(origin: OriginRegistry, tmp_path: Path) -> None:
@@ -485,7 +493,7 @@ def test_a_build_resumes_the_partial_downloads_of_an_earlier_one(origin: OriginR
     origin.site.answers[at] = Answer(whole.body, headers=whole.headers, cut=20)
     with pytest.raises(ContentError, match="connection was"):
         build(tmp_path / "m", tmp_path, registry(origin.site))
-    assert Layout(tmp_path / "m").addresses() == []
+    assert MirrorLayout(tmp_path / "m").addresses() == []
     origin.site.answers[at], origin.site.asked = whole, []
     build(tmp_path / "m", tmp_path, registry(origin.site))
     assert next(each.headers["Range"] for each in origin.site.asked if each.path == at).startswith("bytes=")
@@ -513,13 +521,13 @@ def test_a_killed_build_leaves_a_complete_site_and_can_be_resumed(origin: Origin
         process.kill()
     dead.set()
     assert "1.1.0" in line
-    layout = Layout(tmp_path / "m")
+    layout = MirrorLayout(tmp_path / "m")
     assert all(layout.published(DEMO, version) for version in layout.versions(DEMO))
     done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, timeout=60, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert "1.1.0" not in done.stdout  # it was there
     assert layout.versions(DEMO) == ["1.0.0", "1.1.0"]
-    assert layout.faults() == []
+    assert layout.find_problems() == []
 
 
 def test_what_is_published_keeps_its_content(site: TlsSite, tmp_path: Path) -> None:
@@ -537,4 +545,4 @@ def test_what_is_published_keeps_its_content(site: TlsSite, tmp_path: Path) -> N
         build(tmp_path / "m", tmp_path, mirror(site))
     publish(site, tmp_path, "1.0.0")
     build(tmp_path / "m", tmp_path, mirror(site))
-    assert Layout(tmp_path / "m").faults() == []
+    assert MirrorLayout(tmp_path / "m").find_problems() == []

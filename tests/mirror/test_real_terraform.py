@@ -17,11 +17,11 @@ from real_terraform import TERRAFORM, Workspace
 from tls_site import Answer, TlsSite, certificate, serving
 from tls_sites import NGINX, served, served_by_nginx
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.network.web import HttpWeb
 from pyplay.mirror.address import read_address
 from pyplay.mirror.hashes import archive_hashes
-from pyplay.mirror.layout import Layout, zips_of
+from pyplay.mirror.layout import MirrorLayout, find_zips
 from pyplay.mirror.network import NetworkMirror
 
 if TYPE_CHECKING:
@@ -62,7 +62,7 @@ def add(root: Path, version: str, *platforms: str, address: str = str(DEMO), **f
     for platform in platforms or (LINUX, MAC):
         path = zips / f"terraform-provider-{type_}_{version}_{platform}.zip"
         path.write_bytes(packed(type_, version, platform, **files))
-    Layout(root).publish(zips_of(zips.parents[2]), lambda _: None)
+    MirrorLayout(root).publish(find_zips(zips.parents[2]), lambda _: None)
 
 
 def change(root: Path, version: str, key: str, value: Any, platform: str = LINUX) -> None:
@@ -98,7 +98,7 @@ def test_first_install_lock_and_upgrade(program: Path, tmp_path: Path, mirror: M
     assert (code, installed(work, "1.0.0")) == (0, True), said
     locks = work.version >= (0, 14)
     if locks:
-        assert Layout(mirror[1]).packages(DEMO, "1.0.0")[LINUX].hashes[0] in work.lock
+        assert MirrorLayout(mirror[1]).packages(DEMO, "1.0.0")[LINUX].hashes[0] in work.lock
     add(mirror[1], "1.1.0")
     shutil.rmtree(work.directory / ".terraform")
     code, said = work.init()
@@ -156,7 +156,7 @@ def test_hashes_of_the_mirror(program: Path, tmp_path: Path, mirror: Mirror, has
 @ALL
 def test_old_versions_know_only_one_hash_scheme(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     """hashicorp/terraform 27984: a list of `zh:` alone is no use to 0.13. A pyplay mirror lists both."""
-    both = Layout(mirror[1]).packages(DEMO, "1.0.0")[LINUX].hashes
+    both = MirrorLayout(mirror[1]).packages(DEMO, "1.0.0")[LINUX].hashes
     assert [each[:3] for each in both] == ["h1:", "zh:"]
     change(mirror[1], "1.0.0", "hashes", [both[1]])
     work = workspace(program, tmp_path, mirror)
@@ -251,7 +251,7 @@ def test_locks_for_all_platforms_come_from_the_mirror(program: Path, tmp_path: P
     assert work.run(*words)[0] != 0  # it asks the registry whatever the settings say
     code, said = work.run(*words[:3], f"-net-mirror={mirror[0]}", *words[3:])
     assert code == 0, said
-    for package in Layout(mirror[1]).packages(DEMO, "1.0.0").values():
+    for package in MirrorLayout(mirror[1]).packages(DEMO, "1.0.0").values():
         assert package.hashes[0] in work.lock
     code, said = work.init()
     assert (code, installed(work, "1.0.0")) == (0, True), said

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 
 from pyplay.content.metadata import sha256_of
 from pyplay.content.pack import pack_collection
-from pyplay.content.site import Archive, api_document, documents, role_answer, role_versions_answer
+from pyplay.content.site import Archive, api_document, documents, role_response, role_versions_response
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -82,8 +82,8 @@ class Galaxy:
             return left.pop(0), b"{}", "application/json"
         way = parts.path.strip("/").split("/")
         if way[:3] == ["api", "v1", "roles"]:
-            versions = role_versions_answer(way[3], self.roles, self.base) if len(way) > 3 else None
-            answer = versions or role_answer(parts.query, self.roles, self.base)
+            versions = role_versions_response(way[3], self.roles, self.base) if len(way) > 3 else None
+            answer = versions or role_response(parts.query, self.roles, self.base)
             return 200, json.dumps(answer).encode(), "application/json"
         path = parts.path.strip("/")
         document = documents(self.collections, self.base).get(f"{path}/index.json")

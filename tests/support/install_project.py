@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from galaxy_site import Galaxy
 
 from pyplay.cli.commands import install, mirror
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -15,7 +15,7 @@ from tls_site import certificate
 from waiting import wait_until
 
 from pyplay.mirror.nginx import DEFAULT_PREFIX, write_snippet
-from pyplay.mirror.serve import Server, tls
+from pyplay.mirror.serve import MirrorHttpServer, make_tls_context
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -30,7 +30,7 @@ Site = tuple[str, ssl.SSLContext, "Path"]
 def served(root: Path, certificates: Path) -> Iterator[Site]:
     """Serve the mirror at `root` by our own server; the certificate goes to the directory `certificates`."""
     cert, key = certificate(certificates)
-    with Server(root, ("127.0.0.1", 0), tls(cert, key), lambda _: None) as server:
+    with MirrorHttpServer(root, ("127.0.0.1", 0), make_tls_context(cert, key), lambda _: None) as server:
         thread = threading.Thread(target=server.serve_forever, args=(0.02,))
         thread.start()
         try:

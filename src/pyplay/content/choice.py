@@ -1,50 +1,57 @@
-"""Choosing and fetching everything that requirements need, before anything is installed or published."""
+"""Choose and fetch everything that the requirements need.
+
+This is the first step of installing and of building a mirror.
+"""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.content.collections import Collections
-from pyplay.content.lock_update import updated_entries
-from pyplay.content.names import Kind
-from pyplay.content.roles import Roles
+from pyplay.content.collections import CollectionSelector
+from pyplay.content.lock_update import merge_with_lock
+from pyplay.content.names import ContentKind
+from pyplay.content.roles import RoleSelector
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
     from pathlib import Path
 
-    from pyplay.content.installed import Installed
-    from pyplay.content.lock import Locked, Locks
+    from pyplay.content.context import FetchContext, StagedContent
+    from pyplay.content.installed import InstalledContent
+    from pyplay.content.lock import LockEntries, LockEntry
     from pyplay.content.names import Requirement
-    from pyplay.content.work import FetchContext, Staged
 
 
 @dataclass(frozen=True, slots=True)
-class Choice:
-    """The fetched content, and the lock entries of both fetched and already installed content."""
+class Selection:
+    """The content that was `fetched`, and the lock `entries` for both fetched and already installed content."""
 
-    fetched: list[Staged]
-    entries: list[Locked]
+    fetched: list[StagedContent]
+    entries: list[LockEntry]
 
 
-def choose(
-    work: FetchContext,
-    wanted: Sequence[Requirement],
-    locks: Locks,
-    scratch: Mapping[Kind, Path],
-    present: Sequence[Installed] = (),
-) -> Choice:
-    """Fetch the requirements that are not `present` into their scratch directories, and check them against `locks`."""
-    options, fetched, entries = work.options, list["Staged"](), list["Locked"]()
-    for kind, chooser in ((Kind.COLLECTION, Collections), (Kind.ROLE, Roles)):
-        parts = [each for each in wanted if each.kind is kind]
-        if not parts:
+def select_content(
+    context: FetchContext,
+    requirements: Sequence[Requirement],
+    locks: LockEntries,
+    scratch: Mapping[ContentKind, Path],
+    present: Sequence[InstalledContent] = (),
+) -> Selection:
+    """Fetch the requirements and their dependencies into the `scratch` directory of their kind.
+
+    Content in `present` is already installed, and is not fetched again if it meets the requirements. Raises
+    ContentError if the result contradicts `locks`.
+    """
+    options, fetched, entries = context.options, list["StagedContent"](), list["LockEntry"]()
+    for kind, selector in ((ContentKind.COLLECTION, CollectionSelector), (ContentKind.ROLE, RoleSelector)):
+        of_kind = [each for each in requirements if each.kind is kind]
+        if not of_kind:
             continue
         locked = {each.name: each for each in locks.values() if each.kind is kind and not options.upgrade}
         installed = {each.name: each for each in reversed(present) if each.kind is kind and not options.force}
-        ready, kept = chooser(work, scratch[kind], locked, installed).choose(parts)
-        fetched += ready
-        entries += [*(each.locked for each in ready), *kept]
+        staged, kept_entries = selector(context, scratch[kind], locked, installed).choose(of_kind)
+        fetched += staged
+        entries += [*(each.locked for each in staged), *kept_entries]
     strict = options.frozen or options.locked
-    return Choice(fetched, updated_entries(entries, locks, strict=strict, upgrade=options.upgrade))
+    return Selection(fetched, merge_with_lock(entries, locks, strict=strict, upgrade=options.upgrade))

@@ -10,8 +10,8 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode, urljoin
 
-from pyplay.content.faults import ContentError, NotFoundError
-from pyplay.content.network.urls import origin_of_url, resolved, shown
+from pyplay.content.errors import ContentError, NotFoundError
+from pyplay.content.network.urls import display_url, origin_of_url, resolve_link
 from pyplay.content.server import Release
 from pyplay.content.versions import newest_role
 from pyplay.source.shapes import is_list, is_map
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from pyplay.content.names import Address
+    from pyplay.content.names import ContentAddress
     from pyplay.content.network.web import Web
     from pyplay.content.server import Progress
 
@@ -28,7 +28,7 @@ _MAX_PAGES = 1000
 
 
 class GalaxyServer:
-    """One server at `url`; `token` is sent only to it."""
+    """The client for the Galaxy server at `url`. `token` is never sent to any other host."""
 
     def __init__(self, url: str, web: Web, *, token: str = "", name: str = "") -> None:
         self.name = name
@@ -36,98 +36,106 @@ class GalaxyServer:
         self._headers = {"Authorization": f"Token {token}"} if token else {}
 
     @cached_property
-    def _interfaces(self) -> dict[str, str]:
-        """The URL of each version of the interface that the server announces."""
+    def _api_urls(self) -> dict[str, str]:
+        """The base URL of each API version that the server offers, keyed by `v1`, `v3` and so on."""
         bases = [self.url] if self.url.endswith("/api/") else [urljoin(self.url, "api/"), self.url]
         for base in bases:
             try:
-                answer, where = self._json(base)
+                response, final_url = self._json(base)
             except NotFoundError:
                 continue
-            known = _table(answer).get("available_versions")
-            if is_map(known):
-                return {str(key): resolved(where, str(way)) for key, way in known.items()}
+            api_versions = _as_mapping(response).get("available_versions")
+            if is_map(api_versions):
+                return {
+                    str(key): resolve_link(final_url, str(relative_url)) for key, relative_url in api_versions.items()
+                }
         message = f"{self.url} does not offer a Galaxy API"
         raise ContentError.of("bad-answer", message, help="use the URL that ends in /api/")
 
-    def versions(self, address: Address) -> list[str]:
+    def versions(self, address: ContentAddress) -> list[str]:
         """Return the versions of a collection. Raises NotFoundError if the server does not have it."""
-        base = self._interfaces.get("v3")
+        base = self._api_urls.get("v3")
         if base is None:
             raise NotFoundError.of("not-found", f"{self.url} does not serve collections (no v3 API)")
         url = urljoin(base, f"collections/{address.namespace}/{address.name}/versions/?limit=100")
         return [str(each.get("version")) for each in self._pages(url)]
 
     def _pages(self, url: str) -> Iterator[dict[Any, Any]]:
-        """Yield the items of a list that comes in pages."""
+        """Yield the items of a paginated list."""
         for _ in range(_MAX_PAGES):
-            answer, where = self._json(url)
-            page = _table(answer)
-            yield from _maps(page.get("data", page.get("results")))
-            following = _table(page.get("links")).get("next") or page.get("next_link") or page.get("next")
-            if not following:
+            response, final_url = self._json(url)
+            page = _as_mapping(response)
+            yield from _mappings_in(page.get("data", page.get("results")))
+            next_url = _as_mapping(page.get("links")).get("next") or page.get("next_link") or page.get("next")
+            if not next_url:
                 return
-            url = resolved(where, str(following))
-        raise ContentError.of("bad-answer", f"{shown(url)} has more than {_MAX_PAGES} pages")
+            url = resolve_link(final_url, str(next_url))
+        raise ContentError.of("bad-answer", f"{display_url(url)} has more than {_MAX_PAGES} pages")
 
     def _json(self, url: str) -> tuple[Any, str]:
         return self._web.json(url, headers=self._headers_for(url))
 
     def _headers_for(self, url: str) -> dict[str, str]:
-        """Return the headers for a URL that the server named. Raises ContentError if it downgrades https to http."""
-        own, other = origin_of_url(self.url), origin_of_url(url)
-        if own[0] == "https" and other[0] != "https":
-            message = f"{shown(self.url)} points from https to {shown(url)}"
-            raise ContentError.of("insecure-redirect", message, help="report this to the server's maintainer")
-        return self._headers if own == other else {}
+        """Return the headers for requesting `url`, a link from the server. Only the server itself gets the token.
 
-    def release(self, address: Address, version: str) -> Release:
+        Raises ContentError if the link downgrades https to http.
+        """
+        server_origin, url_origin = origin_of_url(self.url), origin_of_url(url)
+        if server_origin[0] == "https" and url_origin[0] != "https":
+            message = f"{display_url(self.url)} points from https to {display_url(url)}"
+            raise ContentError.of("insecure-redirect", message, help="report this to the server's maintainer")
+        return self._headers if server_origin == url_origin else {}
+
+    def release(self, address: ContentAddress, version: str) -> Release:
         """Return the metadata of one version of a collection."""
-        url = urljoin(self._interfaces["v3"], f"collections/{address.namespace}/{address.name}/versions/{version}/")
-        answer, where = self._json(url)
-        table = _table(answer)
-        sha256, link = _table(table.get("artifact")).get("sha256"), table.get("download_url")
+        url = urljoin(self._api_urls["v3"], f"collections/{address.namespace}/{address.name}/versions/{version}/")
+        response, final_url = self._json(url)
+        table = _as_mapping(response)
+        sha256, link = _as_mapping(table.get("artifact")).get("sha256"), table.get("download_url")
         if not link or not sha256:
             message = f"{url} is missing download_url or sha256"
             raise ContentError.of("bad-answer", message, help="report this to the server's maintainer")
-        needs = _table(_table(table.get("metadata")).get("dependencies"))
-        signatures = tuple(str(each.get("signature")) for each in _maps(table.get("signatures")))
+        dependencies = _as_mapping(_as_mapping(table.get("metadata")).get("dependencies"))
+        signatures = tuple(str(each.get("signature")) for each in _mappings_in(table.get("signatures")))
         return Release(
             str(address),
             version,
-            resolved(where, str(link)),
+            resolve_link(final_url, str(link)),
             (f"zh:{sha256}",),
-            {str(k): str(v) for k, v in needs.items()},
+            {str(k): str(v) for k, v in dependencies.items()},
             signatures,
         )
 
-    def role(self, address: Address, version: str) -> Release:
-        """Return a role in `version`, "" for its newest. Raises NotFoundError if it is missing."""
-        base = self._interfaces.get("v1")
+    def role(self, address: ContentAddress, version: str) -> Release:
+        """Return `version` of a role, or its newest version if `version` is "". Raises NotFoundError."""
+        base = self._api_urls.get("v1")
         if base is None:
             raise NotFoundError.of("not-found", f"{self.url} does not serve roles (no v1 API)")
         url = urljoin(base, "roles/?" + urlencode({"owner__username": address.namespace, "name": address.name}))
-        answer, _ = self._json(url)
-        for role in _maps(_table(answer).get("results")):
+        response, _ = self._json(url)
+        for role in _mappings_in(_as_mapping(response).get("results")):
             if str(role.get("name")) == address.name:
                 return self._role_release(str(address), role, version)
         raise NotFoundError.of("not-found", f"{self.url} has no role {address}", help="check the name")
 
     def _role_release(self, name: str, role: dict[Any, Any], version: str) -> Release:
-        known = {str(each.get("name")): each for each in _maps(_table(role.get("summary_fields")).get("versions"))}
-        if version not in known:  # the summary may list only some of the versions
-            listing = urljoin(self._interfaces["v1"], f"roles/{quote(str(role.get('id')), safe='')}/versions/")
+        releases = {
+            str(each.get("name")): each
+            for each in _mappings_in(_as_mapping(role.get("summary_fields")).get("versions"))
+        }
+        if version not in releases:  # the summary may list only some of the versions
+            listing = urljoin(self._api_urls["v1"], f"roles/{quote(str(role.get('id')), safe='')}/versions/")
             with suppress(NotFoundError):
-                known |= {str(each.get("name")): each for each in self._pages(f"{listing}?page_size=50")}
+                releases |= {str(each.get("name")): each for each in self._pages(f"{listing}?page_size=50")}
         branch = str(role.get("github_branch") or "master")
-        chosen = version or newest_role(known) or branch
-        if known and chosen not in {*known, branch}:
+        chosen = version or newest_role(releases) or branch
+        if releases and chosen not in {*releases, branch}:
             message = f"the role {name} has no version {version}"
-            raise ContentError.of("no-version", message, help=f"available versions: {', '.join(sorted(known))}")
-        link = known.get(chosen, {}).get("download_url")
+            raise ContentError.of("no-version", message, help=f"available versions: {', '.join(sorted(releases))}")
+        link = releases.get(chosen, {}).get("download_url")
         user, repository = role.get("github_user"), role.get("github_repo")
         url = str(link) if link else f"https://github.com/{user}/{repository}/archive/{chosen}.tar.gz"
-        return Release(name, chosen, resolved(self.url, url), (), {})
+        return Release(name, chosen, resolve_link(self.url, url), (), {})
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
         """Write the archive to `target`. Raises ContentError if it does not match its announced hashes."""
@@ -135,7 +143,7 @@ class GalaxyServer:
         if release.hashes and f"zh:{sha256}" not in release.hashes:
             target.unlink(missing_ok=True)
             message = (
-                f"{release.name} {release.version} from {shown(release.url)} does not match the checksum that "
+                f"{release.name} {release.version} from {display_url(release.url)} does not match the checksum that "
                 f"{self.url} lists"
             )
             raise ContentError.of(
@@ -143,9 +151,9 @@ class GalaxyServer:
             )
 
 
-def _table(value: Any) -> dict[Any, Any]:
+def _as_mapping(value: Any) -> dict[Any, Any]:
     return value if is_map(value) else {}
 
 
-def _maps(value: Any) -> list[dict[Any, Any]]:
+def _mappings_in(value: Any) -> list[dict[Any, Any]]:
     return [each for each in value if is_map(each)] if is_list(value) else []

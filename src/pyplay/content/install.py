@@ -9,9 +9,9 @@ from contextlib import ExitStack
 from typing import TYPE_CHECKING
 
 from pyplay.content import installed
-from pyplay.content.choice import choose
-from pyplay.content.faults import ContentError
-from pyplay.content.names import Kind
+from pyplay.content.choice import select_content
+from pyplay.content.errors import ContentError
+from pyplay.content.names import ContentKind
 from pyplay.content.place import publish_all, stage
 from pyplay.content.roles import write_info
 
@@ -19,52 +19,54 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
     from pathlib import Path
 
-    from pyplay.content.lock import Locked, Locks
+    from pyplay.content.context import FetchContext, StagedContent
+    from pyplay.content.lock import LockEntries, LockEntry
     from pyplay.content.names import Requirement
-    from pyplay.content.work import FetchContext, Staged
 
 
 class Installer:
     """Installs collections below `collections_root` and roles below `roles_root`.
 
-    `search` lists all directories in which runs look for collections; ones found there are not installed again.
-    `placed` is called for each installed item.
+    `search` lists all directories in which runs look for collections. A collection found there is not installed again.
+    `on_installed` is called with the lock entry and directory of each item that was installed.
     """
 
     def __init__(
-        self, work: FetchContext, collections_root: Path, roles_root: Path, *, search: Sequence[Path],
-        placed: Callable[[Locked, Path], None],
+        self, context: FetchContext, collections_root: Path, roles_root: Path, *, search: Sequence[Path],
+        on_installed: Callable[[LockEntry, Path], None],
     ) -> None:  # fmt: skip
-        self._work, self._search, self._placed = work, search, placed
-        self._roots = {Kind.COLLECTION: collections_root, Kind.ROLE: roles_root}
+        self._context, self._search, self._on_installed = context, search, on_installed
+        self._roots = {ContentKind.COLLECTION: collections_root, ContentKind.ROLE: roles_root}
 
-    def install(self, wanted: Sequence[Requirement], locks: Locks) -> list[Locked]:
-        """Install everything that is wanted, or nothing; return the entries of the new lock."""
-        roots = {each.kind: self._roots[each.kind].resolve() for each in wanted}
+    def install(self, requirements: Sequence[Requirement], locks: LockEntries) -> list[LockEntry]:
+        """Install all `requirements`, or none if there is an error. Return the entries of the new lock."""
+        roots = {each.kind: self._roots[each.kind].resolve() for each in requirements}
         with ExitStack() as stack:
             # Sorted, so that two installs never hold one directory each while waiting for the other.
             stages = {root: stack.enter_context(stage(root)) for root in sorted(set(roots.values()))}
             present = [
                 *installed.collections(
-                    [self._roots[Kind.COLLECTION], *self._search] if Kind.COLLECTION in roots else []
+                    [self._roots[ContentKind.COLLECTION], *self._search] if ContentKind.COLLECTION in roots else []
                 ),
-                *installed.roles([self._roots[Kind.ROLE]] if Kind.ROLE in roots else []),
+                *installed.roles([self._roots[ContentKind.ROLE]] if ContentKind.ROLE in roots else []),
             ]
-            choice = choose(self._work, wanted, locks, {kind: stages[root] for kind, root in roots.items()}, present)
+            choice = select_content(
+                self._context, requirements, locks, {kind: stages[root] for kind, root in roots.items()}, present
+            )
             targets = {each.directory: self._prepare(each) for each in choice.fetched}
             publish_all(targets)
         for each in choice.fetched:
-            self._placed(each.locked, targets[each.directory])
+            self._on_installed(each.locked, targets[each.directory])
         return choice.entries
 
-    def _prepare(self, ready: Staged) -> Path:
-        """Finish the directory of `ready` and return where it goes."""
-        entry = ready.locked
-        if entry.kind is Kind.COLLECTION:
-            return self._roots[entry.kind].joinpath(installed.HOME, *entry.name.split("."))
+    def _prepare(self, staged: StagedContent) -> Path:
+        """Return the directory to install `staged` into. For a role, also write its `.galaxy_install_info`."""
+        entry = staged.locked
+        if entry.kind is ContentKind.COLLECTION:
+            return self._roots[entry.kind].joinpath(installed.COLLECTIONS_DIRECTORY, *entry.name.split("."))
         target = self._roots[entry.kind] / entry.name
-        if target.exists() and not (target / installed.INFO).exists() and not self._work.options.force:
+        if target.exists() and not (target / installed.ROLE_INFO_FILE).exists() and not self._context.options.force:
             message = f"{target} already exists and was not installed by pyplay"
             raise ContentError.of("not-ours", message, help="use --force to replace it, or -p to install elsewhere")
-        write_info(ready.directory, entry.version)
+        write_info(staged.directory, entry.version)
         return target

@@ -6,9 +6,9 @@ import shutil
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError
-from pyplay.content.metadata import FILES, MANIFEST, check_files, read_collection, sha256_of, tree
-from pyplay.content.names import Kind, is_collection_name
+from pyplay.content.errors import ContentError
+from pyplay.content.metadata import FILES, MANIFEST, check_files, list_files, read_collection, sha256_of
+from pyplay.content.names import ContentKind, is_collection_name
 from pyplay.content.place import publish, stage
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.shapes import is_map
@@ -18,38 +18,38 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-HOME = "ansible_collections"
-INFO = Path("meta", ".galaxy_install_info")
+COLLECTIONS_DIRECTORY = "ansible_collections"
+ROLE_INFO_FILE = Path("meta", ".galaxy_install_info")
 
 
 @dataclass(frozen=True, slots=True)
-class Installed:
-    """A collection or role below `root`, one of the directories that are searched. `version` is "" if it is unknown."""
+class InstalledContent:
+    """An installed collection or role. `root` is the search directory it was found in. `version` is "" if unknown."""
 
-    kind: Kind
+    kind: ContentKind
     name: str
     version: str
     path: Path
     root: Path
 
 
-def collections(roots: Sequence[Path]) -> Iterator[Installed]:
-    """Yield the collections below `roots`, each root in order of names."""
+def collections(roots: Sequence[Path]) -> Iterator[InstalledContent]:
+    """Yield the collections installed below each of `roots`, sorted by name within a root."""
     for root in roots:
-        for path in sorted((root / HOME).glob("*/*")):
+        for path in sorted((root / COLLECTIONS_DIRECTORY).glob("*/*")):
             name = f"{path.parent.name}.{path.name}"
             if path.is_dir() and is_collection_name(name):
-                yield Installed(Kind.COLLECTION, name, _version(path), path, root)
+                yield InstalledContent(ContentKind.COLLECTION, name, _version(path), path, root)
 
 
-def roles(roots: Sequence[Path]) -> Iterator[Installed]:
-    """Yield the roles below `roots`, each root in order of names."""
+def roles(roots: Sequence[Path]) -> Iterator[InstalledContent]:
+    """Yield the roles installed in each of `roots`, sorted by name within a root."""
     for root in roots:
         for path in sorted(root.glob("*")):
             if not path.name.startswith(".") and any((path / part).is_dir() for part in ("tasks", "meta")):
-                data = load_file(path / INFO) if (path / INFO).is_file() else None
+                data = load_file(path / ROLE_INFO_FILE) if (path / ROLE_INFO_FILE).is_file() else None
                 version = str(data.get("version") or "") if is_map(data) else ""
-                yield Installed(Kind.ROLE, path.name, version, path, root)
+                yield InstalledContent(ContentKind.ROLE, path.name, version, path, root)
 
 
 def _version(path: Path) -> str:
@@ -59,43 +59,49 @@ def _version(path: Path) -> str:
         return ""
 
 
-def find(name: str, kind: Kind, roots: Sequence[Path]) -> Installed:
-    """Return the first one called `name`. Raises ContentError, with a suggestion, if there is none."""
-    known = list(collections(roots) if kind is Kind.COLLECTION else roles(roots))
-    for each in known:
+def find(name: str, kind: ContentKind, roots: Sequence[Path]) -> InstalledContent:
+    """Return the first installed role or collection called `name`. Raises ContentError if there is none."""
+    candidates = list(collections(roots) if kind is ContentKind.COLLECTION else roles(roots))
+    for each in candidates:
         if each.name == name:
             return each
-    option = " --role" if kind is Kind.ROLE else ""
+    option = " --role" if kind is ContentKind.ROLE else ""
     message = f"the {kind} {name} is not installed"
-    help_ = did_you_mean(name, [each.name for each in known]) or f"pyplay install{option} {name}"
+    help_ = did_you_mean(name, [each.name for each in candidates]) or f"pyplay install{option} {name}"
     raise ContentError.of("not-installed", message, help=help_)
 
 
-def remove(each: Installed) -> None:
+def remove(content: InstalledContent) -> None:
     """Remove an installed role or collection atomically."""
-    if each.path.is_symlink():
-        each.path.unlink()
+    if content.path.is_symlink():
+        content.path.unlink()
         return
-    with stage(each.root) as scratch:
-        publish(each.path, scratch / "gone")
-    if each.kind is Kind.COLLECTION:
-        for info in each.path.parent.parent.glob(f"{each.name}-*.info"):
+    with stage(content.root) as scratch:
+        publish(content.path, scratch / "gone")
+    if content.kind is ContentKind.COLLECTION:
+        for info in content.path.parent.parent.glob(f"{content.name}-*.info"):
             shutil.rmtree(info, ignore_errors=True)
-        if not any(each.path.parent.iterdir()):
-            each.path.parent.rmdir()
+        if not any(content.path.parent.iterdir()):
+            content.path.parent.rmdir()
 
 
-def differences(each: Installed, other: Path) -> list[str]:
-    """Return the files of an installed collection that differ from those in the directory `other`."""
-    names = sorted({*tree(each.path), *tree(other)})
+def differences(collection: InstalledContent, other: Path) -> list[str]:
+    """Return a message for each file that differs between the installed `collection` and the directory `other`."""
+    names = sorted({*list_files(collection.path), *list_files(other)})
     pairs = (
-        (name, sha256_of(each.path / name), sha256_of(other / name)) for name in names if "__pycache__" not in name
+        (name, sha256_of(collection.path / name), sha256_of(other / name))
+        for name in names
+        if "__pycache__" not in name
     )
-    return [f"{name} differs from the server's copy" for name, own, served in pairs if own != served]
+    return [
+        f"{name} differs from the server's copy"
+        for name, installed_hash, other_hash in pairs
+        if installed_hash != other_hash
+    ]
 
 
-def verify(each: Installed) -> list[str]:
-    """Return the changes to an installed collection since it was packed."""
-    if not (each.path / MANIFEST).is_file() or not (each.path / FILES).is_file():
+def verify(collection: InstalledContent) -> list[str]:
+    """Return a message for each file of `collection` that no longer matches the checksums it was packed with."""
+    if not (collection.path / MANIFEST).is_file() or not (collection.path / FILES).is_file():
         return [f"it has no {MANIFEST} with checksums: it was not installed from an archive"]
-    return check_files(each.path)
+    return check_files(collection.path)

@@ -15,8 +15,8 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 from urllib.parse import quote, unquote
 
-from pyplay.content.faults import ContentError
-from pyplay.content.names import Kind, is_collection_name, is_role_name
+from pyplay.content.errors import ContentError
+from pyplay.content.names import ContentKind, is_collection_name, is_role_name
 from pyplay.content.versions import is_version
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.startup.dataclass import dataclass
@@ -28,21 +28,24 @@ if TYPE_CHECKING:
 NAME = "pyplay.lock"
 NO_VERSION = "-"
 INSTALLED = "installed"
-"""The source of an artifact that is installed, but that no source has."""
+"""The `source` of an entry for content that was found installed, and that no server or mirror provides."""
 COMMIT = "@commit:"
-"""Separates a repository from its commit in a source."""
+"""In the `source` of a repository, this separates the URL from the commit id."""
 _PROVIDER = "provider"
-_HEAD = "# Written by pyplay; commit it with requirements.yml. kind name version [platform] source hashes\n"
+_HEADER = "# Written by pyplay; commit it with requirements.yml. kind name version [platform] source hashes\n"
 _SCHEMES = ("h1:", "zh:")
-_CONFLICT = ("<<<<<<<", "|||||||", "=======", ">>>>>>>")
-_QUOTED = re.compile(r"[%\s\x00-\x1f]")
+_CONFLICT_MARKERS = ("<<<<<<<", "|||||||", "=======", ">>>>>>>")
+_NEEDS_QUOTING = re.compile(r"[%\s\x00-\x1f]")
 
 
 @dataclass(frozen=True, slots=True)
-class Locked:
-    """A locked role or collection. `source` is a server, URL, path or repository; `hashes` begin with their scheme."""
+class LockEntry:
+    """A locked role or collection.
 
-    kind: Kind
+    `source` is a server, URL, path or repository. Each of `hashes` starts with its scheme, `h1:` or `zh:`.
+    """
+
+    kind: ContentKind
     name: str
     version: str
     source: str
@@ -53,27 +56,27 @@ class Locked:
 
     @property
     def line(self) -> str:
-        """Its line in the lock."""
-        return _line(self.kind, self.name, self.version, self.source, *sorted(self.hashes))
+        """The entry's line in the lock file."""
+        return _format_line(self.kind, self.name, self.version, self.source, *sorted(self.hashes))
 
     @property
-    def place(self) -> str:
+    def location(self) -> str:
         """The source without its commit."""
         return self.source.partition(COMMIT)[0]
 
     @property
     def commit(self) -> str:
-        """The commit of a source that is a repository, else ""."""
+        """The commit id if the source is a repository, otherwise ""."""
         return self.source.partition(COMMIT)[2]
 
     @property
     def by_name(self) -> bool:
-        """Whether it was required by name, so that any server or mirror may deliver it."""
+        """Whether the content was required by name, not by location, so any server or mirror may provide it."""
         return self.source == INSTALLED or self.source.endswith("/")
 
     @property
     def is_local(self) -> bool:
-        """Whether it comes from a file or directory, which its owner may edit."""
+        """Whether the content comes from a local file or directory, and so may change without a new version."""
         return not (self.by_name or self.commit or "://" in self.source)
 
     @property
@@ -97,11 +100,11 @@ class LockedProvider:
 
     @property
     def line(self) -> str:
-        """Its line in the lock."""
-        return _line(_PROVIDER, self.address, self.version, self.platform, self.source, *sorted(self.hashes))
+        """The entry's line in the lock file."""
+        return _format_line(_PROVIDER, self.address, self.version, self.platform, self.source, *sorted(self.hashes))
 
 
-Locks = Mapping[tuple[Kind, str], Locked]
+LockEntries = Mapping[tuple[ContentKind, str], LockEntry]
 """Locked roles and collections by kind and name."""
 
 
@@ -109,29 +112,32 @@ Locks = Mapping[tuple[Kind, str], Locked]
 class Lock:
     """The entries of a lock file."""
 
-    content: Locks
+    content: LockEntries
     providers: tuple[LockedProvider, ...] = ()
 
 
-def write_lock(path: Path, entries: Iterable[Locked | LockedProvider]) -> bool:
+def write_lock(path: Path, entries: Iterable[LockEntry | LockedProvider]) -> bool:
     """Write the lock at `path` atomically; return whether it changed."""
-    text = _HEAD + "".join(f"\n{line}\n" for line in sorted(entry.line for entry in entries))
+    text = _HEADER + "".join(f"\n{line}\n" for line in sorted(entry.line for entry in entries))
     if path.is_file() and path.read_text(encoding="utf-8") == text:
         return False
-    fresh = path.with_name(f".{path.name}.{os.getpid()}")
+    temporary = path.with_name(f".{path.name}.{os.getpid()}")
     try:
-        fresh.write_text(text, encoding="utf-8")
-        fresh.replace(path)
+        temporary.write_text(text, encoding="utf-8")
+        temporary.replace(path)
     except OSError as error:
-        if fresh.exists():
-            fresh.unlink()
+        if temporary.exists():
+            temporary.unlink()
         message = f"cannot write {path}: {error.strerror}"
         raise ContentError.of("unwritable", message, help="use --no-lock to install without one") from error
     return True
 
 
 def read_lock(path: Path, *, required: bool = False) -> Lock:
-    """Return the lock at `path`, an empty one if there is none. Raises ContentError with every fault and its line."""
+    """Parse the lock file at `path`. A missing file gives an empty lock, unless it is `required`.
+
+    Raises ContentError with one diagnostic for each invalid line.
+    """
     try:
         lines = path.read_text(encoding="utf-8").splitlines()
     except FileNotFoundError as error:
@@ -141,42 +147,42 @@ def read_lock(path: Path, *, required: bool = False) -> Lock:
         raise ContentError.of("no-lock", f"{path} not found", help=help_) from error
     except (OSError, UnicodeError) as error:
         raise ContentError.of("bad-lock", f"{path} cannot be read: {error}") from error
-    entries: dict[str, Locked | LockedProvider] = {}
-    faults: list[Diagnostic] = []
+    entries: dict[str, LockEntry | LockedProvider] = {}
+    errors: list[Diagnostic] = []
     for number, line in enumerate(lines, 1):
         if not line.strip() or line.startswith("#"):
             continue
-        entry, origin = _entry(line), Origin(str(path), number, 1)
+        entry, origin = _parse_line(line), Origin(str(path), number, 1)
         if entry is None:
-            faults.append(_bad_line(line, origin))
+            errors.append(_bad_line_error(line, origin))
         elif entries.setdefault(str(entry), entry) is not entry:
-            faults.append(Diagnostic("bad-lock", f"the {entry} is locked twice", origin, help="keep one of the lines"))
-    if faults:
-        raise ContentError(faults)
-    content = {(each.kind, each.name): each for each in entries.values() if isinstance(each, Locked)}
+            errors.append(Diagnostic("bad-lock", f"the {entry} is locked twice", origin, help="keep one of the lines"))
+    if errors:
+        raise ContentError(errors)
+    content = {(each.kind, each.name): each for each in entries.values() if isinstance(each, LockEntry)}
     return Lock(content, tuple(each for each in entries.values() if isinstance(each, LockedProvider)))
 
 
-def _line(*words: str) -> str:
-    return " ".join(_QUOTED.sub(lambda match: quote(match[0]), word) for word in words)
+def _format_line(*fields: str) -> str:
+    return " ".join(_NEEDS_QUOTING.sub(lambda match: quote(match[0]), word) for word in fields)
 
 
-def _entry(line: str) -> Locked | LockedProvider | None:
-    kind, *words = map(unquote, line.split())
-    hashes = tuple(words[4 if kind == _PROVIDER else 3 :])
+def _parse_line(line: str) -> LockEntry | LockedProvider | None:
+    kind, *fields = map(unquote, line.split())
+    hashes = tuple(fields[4 if kind == _PROVIDER else 3 :])
     if not hashes or not all(each.startswith(_SCHEMES) for each in hashes):
         return None
-    name, version = words[:2]
+    name, version = fields[:2]
     if kind == _PROVIDER and is_version(version):
-        return LockedProvider(name, version, words[2], words[3], hashes)
-    is_collection = kind == Kind.COLLECTION and is_collection_name(name) and is_version(version)
-    if is_collection or (kind == Kind.ROLE and is_role_name(name)):
-        return Locked(Kind(kind), name, version, words[2], hashes)
+        return LockedProvider(name, version, fields[2], fields[3], hashes)
+    is_collection = kind == ContentKind.COLLECTION and is_collection_name(name) and is_version(version)
+    if is_collection or (kind == ContentKind.ROLE and is_role_name(name)):
+        return LockEntry(ContentKind(kind), name, version, fields[2], hashes)
     return None
 
 
-def _bad_line(line: str, origin: Origin) -> Diagnostic:
-    if line.startswith(_CONFLICT):
+def _bad_line_error(line: str, origin: Origin) -> Diagnostic:
+    if line.startswith(_CONFLICT_MARKERS):
         help_ = "keep the lines that you want, and remove the conflict markers"
         return Diagnostic("bad-lock", "the lock has a merge conflict", origin, help=help_)
     message = "each line of the lock must have the form `KIND NAME VERSION [PLATFORM] SOURCE HASH…`"

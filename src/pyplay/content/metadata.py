@@ -13,21 +13,21 @@ from base64 import b64encode
 from pathlib import Path
 from typing import Any
 
-from pyplay.content.faults import ContentError
-from pyplay.content.names import Origins, Requirement, is_collection_name
-from pyplay.content.requirements import role_of_text
+from pyplay.content.errors import ContentError
+from pyplay.content.names import Requirement, SourceType, is_collection_name
+from pyplay.content.requirements import parse_role
 from pyplay.content.versions import Version
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.yaml import load_file
 from pyplay.startup.dataclass import dataclass
 
 MANIFEST, FILES, GALAXY = "MANIFEST.json", "FILES.json", "galaxy.yml"
-_META = ("main.yml", "main.yaml")
+_META_FILES = ("main.yml", "main.yaml")
 
 
 @dataclass(frozen=True, slots=True)
 class CollectionInfo:
-    """Name, version and direct dependencies (ranges by name) of a collection."""
+    """The name and version of a collection. `dependencies` maps collection names to version ranges."""
 
     name: str
     version: str
@@ -37,7 +37,7 @@ class CollectionInfo:
 def read_collection(directory: Path) -> CollectionInfo:
     """Return the metadata of the collection in `directory`. Raises ContentError if it is missing or invalid."""
     if (directory / MANIFEST).is_file():
-        info = _json(directory / MANIFEST).get("collection_info")
+        info = _read_json(directory / MANIFEST).get("collection_info")
     elif (directory / GALAXY).is_file():
         info = load_file(directory / GALAXY)
     else:
@@ -45,10 +45,10 @@ def read_collection(directory: Path) -> CollectionInfo:
             "no-collection", f"{directory} is not a collection: it has neither {MANIFEST} nor {GALAXY}",
             help="specify the directory that contains one of them",
         )  # fmt: skip
-    return _info(info, directory)
+    return _parse_info(info, directory)
 
 
-def _info(info: Any, directory: Path) -> CollectionInfo:
+def _parse_info(info: Any, directory: Path) -> CollectionInfo:
     table: dict[Any, Any] = info if is_map(info) else {}
     name = f"{table.get('namespace')}.{table.get('name')}"
     version = str(table.get("version") or "")
@@ -65,47 +65,47 @@ def _info(info: Any, directory: Path) -> CollectionInfo:
 
 
 def requires_ansible(directory: Path) -> str | None:
-    """Return the versions of ansible-core that the collection in `directory` supports, or None if it does not say."""
+    """Return the range of ansible-core versions that the collection in `directory` declares, or None."""
     path = directory / "meta" / "runtime.yml"
     data = load_file(path) if path.is_file() else None
     return str(data["requires_ansible"]) if is_map(data) and data.get("requires_ansible") else None
 
 
-def _listed(directory: Path) -> list[dict[str, Any]]:
+def _read_file_list(directory: Path) -> list[dict[str, Any]]:
     """Return the entries of `FILES.json`."""
-    entries: Any = _json(directory / FILES).get("files")
+    entries: Any = _read_json(directory / FILES).get("files")
     return [entry for entry in entries if is_map(entry)] if is_list(entries) else []
 
 
 def check_files(directory: Path) -> list[str]:
     """Return the differences between the unpacked collection in `directory` and its own list of checksums."""
-    manifest = _json(directory / MANIFEST)
+    manifest = _read_json(directory / MANIFEST)
     listed: Any = manifest.get("file_manifest_file")
     if not is_map(listed) or sha256_of(directory / FILES) != listed.get("chksum_sha256"):
         return [f"{FILES} does not match its checksum in {MANIFEST}"]
-    faults: list[str] = []
-    known = {MANIFEST, FILES}
-    for entry in _listed(directory):
+    problems: list[str] = []
+    listed_names = {MANIFEST, FILES}
+    for entry in _read_file_list(directory):
         name = str(entry.get("name"))
         path = directory / name
-        known.add(name)
+        listed_names.add(name)
         if name.startswith("/") or ".." in name.split("/"):
-            faults.append(f"{name} is listed, but is outside the collection")
+            problems.append(f"{name} is listed, but is outside the collection")
         elif entry.get("ftype") != "file":
             continue
         elif not path.is_file():
-            faults.append(f"{name} is missing")
+            problems.append(f"{name} is missing")
         elif sha256_of(path) != entry.get("chksum_sha256"):
-            faults.append(f"{name} was changed")
-    return faults + [
-        f"{name} is not listed" for name in tree(directory) if name not in known and not _is_bytecode(name)
+            problems.append(f"{name} was changed")
+    return problems + [
+        f"{name} is not listed" for name in list_files(directory) if name not in listed_names and not _is_bytecode(name)
     ]
 
 
 def remove_unlisted(directory: Path) -> None:
-    """Remove the files of an unpacked collection that its list does not name, as ansible-galaxy leaves them out."""
-    listed = {MANIFEST, FILES, *(str(entry.get("name")) for entry in _listed(directory))}
-    for name in tree(directory):
+    """Remove the files of an unpacked collection that `FILES.json` does not list. ansible-galaxy omits them too."""
+    listed = {MANIFEST, FILES, *(str(entry.get("name")) for entry in _read_file_list(directory))}
+    for name in list_files(directory):
         if name not in listed:
             (directory / name).unlink()
 
@@ -114,18 +114,18 @@ def _is_bytecode(name: str) -> bool:
     return "__pycache__" in name.split("/")
 
 
-def tree(directory: Path) -> list[str]:
-    """Return the names of all files and links below `directory`, in order."""
+def list_files(directory: Path) -> list[str]:
+    """Return the sorted relative paths of all files and symbolic links below `directory`."""
     names: list[str] = []
-    for where, directories, files in os.walk(directory):
-        links = [name for name in directories if Path(where, name).is_symlink()]
-        prefix = "".join(f"{part}/" for part in Path(where).relative_to(directory).parts)
+    for parent, directories, files in os.walk(directory):
+        links = [name for name in directories if Path(parent, name).is_symlink()]
+        prefix = "".join(f"{part}/" for part in Path(parent).relative_to(directory).parts)
         names += [prefix + name for name in (*files, *links)]
     return sorted(names)
 
 
 def sha256_of(path: Path) -> str:
-    """Return the SHA-256 of a file in hexadecimal digits, or "" if there is none."""
+    """Return the hexadecimal SHA-256 of a file, or "" if the file does not exist."""
     if not path.is_file():
         return ""
     with path.open("rb") as stream:
@@ -134,7 +134,7 @@ def sha256_of(path: Path) -> str:
 
 def tree_hash(directory: Path, *, leave_out: str = "") -> str:
     """Return the hash `h1:` of the files below `directory`, which covers only their names and contents."""
-    names = (name for name in tree(directory) if not _is_bytecode(name) and name != leave_out)
+    names = (name for name in list_files(directory) if not _is_bytecode(name) and name != leave_out)
     lines = [f"{_entry_hash(directory / name)}  {name}\n" for name in names]
     return "h1:" + b64encode(hashlib.sha256(os.fsencode("".join(lines))).digest()).decode()
 
@@ -147,14 +147,14 @@ def _entry_hash(path: Path) -> str:
 
 def remove_bytecode(directory: Path) -> None:
     """Remove the files in `__pycache__` directories: `tree_hash` does not cover them, and Python would run them."""
-    for name in filter(_is_bytecode, tree(directory)):
+    for name in filter(_is_bytecode, list_files(directory)):
         (directory / name).unlink()
 
 
 def role_root(directory: Path) -> Path:
-    """Return the directory of the role in an unpacked archive: the outermost that holds `meta/main.yml` or `tasks`."""
+    """Return the role's directory in an unpacked archive: the outermost with `meta/main.yml` or `tasks/main.yml`."""
     for depth in range(3):
-        for marker in (*(f"meta/{name}" for name in _META), "tasks/main.yml", "tasks/main.yaml"):
+        for marker in (*(f"meta/{name}" for name in _META_FILES), "tasks/main.yml", "tasks/main.yaml"):
             matches = sorted(directory.glob("*/" * depth + marker))
             if matches:
                 return matches[0].parent.parent
@@ -167,17 +167,17 @@ def role_root(directory: Path) -> Path:
 
 def role_dependencies(directory: Path) -> list[Requirement]:
     """Return the roles that the role in `directory` names in `meta/main.yml` and `meta/requirements.yml`."""
-    wanted: list[Requirement] = []
-    for name in (*_META, "requirements.yml", "requirements.yaml"):
+    requirements: list[Requirement] = []
+    for name in (*_META_FILES, "requirements.yml", "requirements.yaml"):
         path = directory / "meta" / name
         data = load_file(path) if path.is_file() else None
         entries: Any = data.get("dependencies") if is_map(data) else data
         for entry in entries if is_list(entries) else ():
-            wanted += _dependency(entry, directory)
-    return wanted
+            requirements += _parse_dependency(entry, directory)
+    return requirements
 
 
-def _dependency(entry: Any, base: Path) -> list[Requirement]:
+def _parse_dependency(entry: Any, base: Path) -> list[Requirement]:
     if isinstance(entry, str):
         text = entry
     elif is_map(entry):
@@ -188,15 +188,15 @@ def _dependency(entry: Any, base: Path) -> list[Requirement]:
         text = f"{scm}{src},{entry.get('version') or ''},{entry.get('name') or ''}" if src else ""
     else:
         text = ""
-    role = role_of_text(text, base) if text else None
-    # a plain name is a role in the same project, and a three-part name is in a collection: neither is fetched
-    if role is None or (role.type is Origins.GALAXY and (role.place or role.name).count(".") != 1):
+    role = parse_role(text, base) if text else None
+    # A plain name is a role in the same project, and a three-part name is a role in a collection. Neither is fetched.
+    if role is None or (role.type is SourceType.GALAXY and (role.location or role.name).count(".") != 1):
         return []
-    # nor is a path: a downloaded role must not have files of this machine copied into a mirror
-    return [] if role.type in {Origins.FILE, Origins.DIR} else [role]
+    # Paths are not fetched either. Otherwise a downloaded role could have local files copied into a mirror.
+    return [] if role.type in {SourceType.FILE, SourceType.DIR} else [role]
 
 
-def _json(path: Path) -> dict[str, Any]:
+def _read_json(path: Path) -> dict[str, Any]:
     try:
         data = json.loads(path.read_bytes())
     except (OSError, ValueError, RecursionError) as error:

@@ -10,19 +10,19 @@ from pyplay.startup.dataclass import dataclass
 
 DEFAULT_HOST = "galaxy.ansible.com"
 """The default Galaxy host."""
-_PART = re.compile(r"[a-z_][a-z0-9_]*", re.ASCII)
-_ROLE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]*", re.ASCII)
+_NAME_PART = re.compile(r"[a-z_][a-z0-9_]*", re.ASCII)
+_ROLE_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]*", re.ASCII)
 
 
-class Kind(StrEnum):
+class ContentKind(StrEnum):
     """The kind of content: role or collection."""
 
     COLLECTION = "collection"
     ROLE = "role"
 
 
-class Origins(StrEnum):
-    """The types of places that a requirement may name."""
+class SourceType(StrEnum):
+    """The kind of location that a requirement comes from: the `type` key in `requirements.yml`."""
 
     GALAXY = "galaxy"
     GIT = "git"
@@ -34,16 +34,24 @@ class Origins(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Requirement:
-    """One requirement. `name` is empty if only its place determines it; `place` is a URL or path, `server` a Galaxy.
+    """One role or collection that a project requires.
 
-    `version` is a range for collections of a Galaxy, and a branch, tag or commit for a repository. The type of every
-    repository is GIT; `scm` is the program that clones it.
+    Attributes:
+        name: The name. It is empty for a collection whose name is known only after it has been fetched from `location`.
+        type: The kind of source. It is GIT for every repository, including Mercurial ones.
+        location: A URL or path. For a Galaxy role that is installed under another name, the role's name on the server.
+        version: A version range for a collection from Galaxy, or a branch, tag or commit for a repository.
+        server: The Galaxy server that the requirement names in `source`, if any.
+        subdirectory: The collection's directory within a repository.
+        signatures: The URLs or paths of detached signatures.
+        origin: Where the requirement is written.
+        scm: The program that clones the repository: `git` or `hg`.
     """
 
-    kind: Kind
+    kind: ContentKind
     name: str
-    type: Origins
-    place: str = ""
+    type: SourceType
+    location: str = ""
     version: str = ""
     server: str = ""
     subdirectory: str = ""
@@ -53,13 +61,16 @@ class Requirement:
 
     @property
     def shown(self) -> str:
-        """Its name in messages."""
-        return self.name or self.place
+        """The name of the requirement in messages."""
+        return self.name or self.location
 
 
 @dataclass(frozen=True, slots=True)
-class Address:
-    """The address of a collection or role. `host` is part of the name, not a download location."""
+class ContentAddress:
+    """The full name of a collection or role in a mirror.
+
+    `host` only distinguishes equal names from different Galaxy servers. Nothing is downloaded from it.
+    """
 
     host: str
     namespace: str
@@ -69,18 +80,18 @@ class Address:
         return f"{self.namespace}.{self.name}"
 
 
-def address_of(name: str, host: str = DEFAULT_HOST) -> Address:
+def address_of(name: str, host: str = DEFAULT_HOST) -> ContentAddress:
     """Return the address of NAMESPACE.NAME at `host`."""
     namespace, _, short = name.partition(".")
-    return Address(host, namespace, short)
+    return ContentAddress(host, namespace, short)
 
 
 def is_collection_name(name: str) -> bool:
-    """Whether `name` is NAMESPACE.NAME, both of small letters, digits and underscores."""
+    """Whether `name` has the form NAMESPACE.NAME, with only lowercase letters, digits and underscores in each part."""
     parts = name.split(".")
-    return len(parts) == 2 and all(map(_PART.fullmatch, parts))
+    return len(parts) == 2 and all(map(_NAME_PART.fullmatch, parts))
 
 
 def is_role_name(name: str) -> bool:
-    """Whether `name` may be the directory of a role."""
-    return _ROLE.fullmatch(name) is not None
+    """Whether `name` is valid as the name of a role's directory."""
+    return _ROLE_NAME.fullmatch(name) is not None

@@ -1,4 +1,4 @@
-"""Packing a collection: the same files always produce the same bytes.
+"""Pack collections and roles into reproducible archives: the same files always produce the same bytes.
 
 Source: the Ansible documentation, "Collection Galaxy metadata structure" (`build_ignore`); observed with
 `ansible-galaxy collection build`.
@@ -16,16 +16,16 @@ import tarfile
 from pathlib import Path
 from typing import Any
 
-from pyplay.content.faults import ContentError
-from pyplay.content.metadata import FILES, GALAXY, MANIFEST, CollectionInfo, read_collection, sha256_of, tree
+from pyplay.content.errors import ContentError
+from pyplay.content.metadata import FILES, GALAXY, MANIFEST, CollectionInfo, list_files, read_collection, sha256_of
 from pyplay.source.shapes import is_map
 from pyplay.source.text import SourceMap
 from pyplay.source.yaml import load_file
 
 _IGNORED = ("*.pyc", "*.retry", "tests/output", ".pyplay-*", "galaxy.yaml")
 _IGNORED_ANYWHERE = frozenset({".git", ".svn", ".hg", ".bzr", "CVS", ".tox", "__pycache__"})
-_LISTS = ("authors", "tags", "license")
-_TEXTS = ("description", "license_file", "repository", "documentation", "homepage", "issues")
+_LIST_KEYS = ("authors", "tags", "license")
+_TEXT_KEYS = ("description", "license_file", "repository", "documentation", "homepage", "issues")
 
 
 def pack_collection(directory: Path, output: Path, *, force: bool = False) -> Path:
@@ -34,24 +34,25 @@ def pack_collection(directory: Path, output: Path, *, force: bool = False) -> Pa
     target = output / f"{info.name.replace('.', '-')}-{info.version}.tar.gz"
     if target.exists() and not force:
         raise ContentError.of("file-exists", f"{target} already exists", help="use --force to replace it")
-    files = _entries(directory, _ignored(directory, info))
-    listing = _dumped({"files": [{"name": ".", **_DIRECTORY}, *files], "format": 1})
-    manifest = _dumped(_manifest(directory, info, listing))
+    files = _entries(directory, _ignore_patterns(directory, info))
+    listing = _encode_json({"files": [{"name": ".", **_DIRECTORY_ENTRY}, *files], "format": 1})
+    manifest = _encode_json(_manifest(directory, info, listing))
     output.mkdir(parents=True, exist_ok=True)
-    fresh = target.with_name(f".{target.name}.{os.getpid()}")
+    temporary = target.with_name(f".{target.name}.{os.getpid()}")
     try:
-        with fresh.open("wb") as raw, gzip.GzipFile("", "wb", fileobj=raw, mtime=0) as stream:
-            _write(stream, directory, files, {MANIFEST: manifest, FILES: listing})
-        fresh.replace(target)
+        with temporary.open("wb") as raw, gzip.GzipFile("", "wb", fileobj=raw, mtime=0) as stream:
+            _write_tar(stream, directory, files, {MANIFEST: manifest, FILES: listing})
+        temporary.replace(target)
     finally:
-        fresh.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
     return target
 
 
 def build_collection(directory: Path, output: Path, *, force: bool) -> Path:
-    """Pack a collection for publishing.
+    """Pack a collection for publishing, and return the archive's path.
 
-    Raises ContentError if it has `manifest` directives, which may exclude files.
+    Raises ContentError if `galaxy.yml` has `manifest` directives. They are not supported, and ignoring them could
+    publish files that the author meant to exclude.
     """
     data = load_file(directory / GALAXY) if (directory / GALAXY).is_file() else None
     if is_map(data) and "manifest" in data:
@@ -61,32 +62,33 @@ def build_collection(directory: Path, output: Path, *, force: bool) -> Path:
 
 
 def pack_role(directory: Path, target: Path) -> Path:
-    """Write the archive of the role in `directory` to `target`, below a directory of its name; return `target`."""
+    """Pack the role in `directory` into the archive `target`, below a top-level directory `role/`. Return `target`."""
     with (
         target.open("wb") as raw,
         gzip.GzipFile("", "wb", fileobj=raw, mtime=0) as stream,
         tarfile.open(fileobj=stream, mode="w", format=tarfile.PAX_FORMAT) as tar,
     ):
-        for name in tree(directory):
-            _add(tar, directory / name, f"role/{name}")
+        for name in list_files(directory):
+            _add_file(tar, directory / name, f"role/{name}")
     return target
 
 
-def _add(tar: tarfile.TarFile, path: Path, name: str) -> None:
+def _add_file(tar: tarfile.TarFile, path: Path, name: str) -> None:
     if path.is_symlink():
-        tar.addfile(_member(name, kind=tarfile.SYMTYPE, link=os.readlink(path)))  # noqa: PTH115  # as it is hashed
+        # keep the target exactly as `tree_hash` reads it
+        tar.addfile(_member(name, kind=tarfile.SYMTYPE, link=os.readlink(path)))  # noqa: PTH115
         return
     mode = 0o755 if path.stat().st_mode & 0o111 else 0o644
     with path.open("rb") as source:
         tar.addfile(_member(name, path.stat().st_size, mode=mode), source)
 
 
-_DIRECTORY: dict[str, Any] = {"ftype": "dir", "chksum_type": None, "chksum_sha256": None, "format": 1}
+_DIRECTORY_ENTRY: dict[str, Any] = {"ftype": "dir", "chksum_type": None, "chksum_sha256": None, "format": 1}
 
 
-def _write(stream: Any, directory: Path, files: list[dict[str, Any]], made: dict[str, bytes]) -> None:
+def _write_tar(stream: Any, directory: Path, files: list[dict[str, Any]], generated_files: dict[str, bytes]) -> None:
     with tarfile.open(fileobj=stream, mode="w", format=tarfile.PAX_FORMAT) as tar:
-        for name, data in made.items():
+        for name, data in generated_files.items():
             tar.addfile(_member(name, len(data)), io.BytesIO(data))
         for entry in files:
             path = directory / str(entry["name"])
@@ -96,18 +98,18 @@ def _write(stream: Any, directory: Path, files: list[dict[str, Any]], made: dict
             elif entry["ftype"] == "dir":
                 tar.addfile(_member(entry["name"], mode=0o755, kind=tarfile.DIRTYPE))
             else:
-                _add(tar, path.resolve(), entry["name"])
+                _add_file(tar, path.resolve(), entry["name"])
 
 
 def _member(
     name: str, size: int = 0, *, mode: int = 0o644, kind: bytes = tarfile.REGTYPE, link: str = ""
 ) -> tarfile.TarInfo:
-    member = tarfile.TarInfo(name)  # its constructor takes nothing else
+    member = tarfile.TarInfo(name)  # the constructor accepts only the name
     member.size, member.mode, member.type, member.linkname = size, mode, kind, link
     return member
 
 
-def _ignored(directory: Path, info: CollectionInfo) -> list[str]:
+def _ignore_patterns(directory: Path, info: CollectionInfo) -> list[str]:
     path = directory / GALAXY
     data: Any = load_file(path) if path.is_file() else None
     patterns: Any = (data.get("build_ignore") if is_map(data) else None) or []
@@ -116,19 +118,19 @@ def _ignored(directory: Path, info: CollectionInfo) -> list[str]:
 
 def _entries(directory: Path, ignored: list[str]) -> list[dict[str, Any]]:
     entries: list[dict[str, Any]] = []
-    for where, directories, files in os.walk(directory):
-        inside = Path(where).relative_to(directory)
-        directories[:] = sorted(name for name in directories if not _matches((inside / name).as_posix(), ignored))
+    for parent, directories, files in os.walk(directory):
+        relative = Path(parent).relative_to(directory)
+        directories[:] = sorted(name for name in directories if not _is_ignored((relative / name).as_posix(), ignored))
         for name in directories:
-            _check_inside(Path(where, name), directory)
-            entries.append({"name": (inside / name).as_posix(), **_DIRECTORY})
+            _check_inside(Path(parent, name), directory)
+            entries.append({"name": (relative / name).as_posix(), **_DIRECTORY_ENTRY})
         for name in sorted(files):
-            path = Path(where, name)
-            if _matches((inside / name).as_posix(), ignored):
+            path = Path(parent, name)
+            if _is_ignored((relative / name).as_posix(), ignored):
                 continue
             _check_inside(path, directory)
             entries.append(
-                {"name": (inside / name).as_posix(), "ftype": "file", "chksum_type": "sha256",
+                {"name": (relative / name).as_posix(), "ftype": "file", "chksum_type": "sha256",
                  "chksum_sha256": sha256_of(path), "format": 1}
             )  # fmt: skip
     return sorted(entries, key=lambda entry: entry["name"])
@@ -140,7 +142,7 @@ def _check_inside(path: Path, directory: Path) -> None:
         raise ContentError.of("bad-collection", message, help="replace it with a copy, or add it to build_ignore")
 
 
-def _matches(name: str, patterns: list[str]) -> bool:
+def _is_ignored(name: str, patterns: list[str]) -> bool:
     last = name.rpartition("/")[2]
     return last in _IGNORED_ANYWHERE or any(fnmatch.fnmatchcase(name, each) for each in patterns)
 
@@ -153,19 +155,19 @@ def _manifest(directory: Path, info: CollectionInfo, listing: bytes) -> dict[str
         data = json.loads((directory / MANIFEST).read_bytes())["collection_info"]
     namespace, name = info.name.split(".")
     metadata: dict[str, Any] = {"namespace": namespace, "name": name, "version": info.version}
-    metadata |= {key: _list(data.get(key)) for key in _LISTS}
-    metadata |= {key: data.get(key) and str(data[key]) for key in _TEXTS}
+    metadata |= {key: _as_list(data.get(key)) for key in _LIST_KEYS}
+    metadata |= {key: data.get(key) and str(data[key]) for key in _TEXT_KEYS}
     metadata |= {"readme": str(data.get("readme") or "README.md"), "dependencies": info.dependencies}
     sha256 = hashlib.sha256(listing).hexdigest()
     file = {"name": FILES, "ftype": "file", "chksum_type": "sha256", "chksum_sha256": sha256, "format": 1}
     return {"collection_info": metadata, "file_manifest_file": file, "format": 1}
 
 
-def _list(value: Any) -> list[str]:
+def _as_list(value: Any) -> list[str]:
     if value is None:
         return []
     return [str(value)] if isinstance(value, str) else [str(each) for each in value]
 
 
-def _dumped(data: Any) -> bytes:
+def _encode_json(data: Any) -> bytes:
     return json.dumps(data, indent=1).encode() + b"\n"

@@ -12,33 +12,33 @@ import shutil
 from contextlib import ExitStack, contextmanager
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Mapping
     from pathlib import Path
 
-_STAGE, _LOCK = ".pyplay-install-", ".pyplay-install.lock"
+_STAGE_PREFIX, _LOCK_FILE = ".pyplay-install-", ".pyplay-install.lock"
 _AT_FDCWD, _EXCHANGE = -100, 2
 
 
 @contextmanager
 def stage(root: Path) -> Generator[Path]:
-    """Lock `root` for installing, and yield an empty directory on its file system.
+    """Lock `root` against other installers, and yield an empty staging directory on the same file system.
 
-    Concurrent installers wait. Leftovers of a killed installation are removed.
+    A concurrent installer waits for the lock. Staging directories left by a killed installer are removed.
     """
     try:
         root.mkdir(parents=True, exist_ok=True)
-        descriptor = os.open(root / _LOCK, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
+        descriptor = os.open(root / _LOCK_FILE, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     except OSError as error:
         message = f"cannot install into {root}: {error.strerror}"
         raise ContentError.of("unwritable", message, help="choose a writable directory with -p") from error
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
-        for old in root.glob(_STAGE + "*/"):
+        for old in root.glob(_STAGE_PREFIX + "*/"):
             shutil.rmtree(old, ignore_errors=True)
-        directory = root / f"{_STAGE}{os.getpid()}"
+        directory = root / f"{_STAGE_PREFIX}{os.getpid()}"
         try:
             directory.mkdir(mode=0o700)
             yield directory
@@ -53,34 +53,37 @@ def stage(root: Path) -> Generator[Path]:
         os.close(descriptor)
 
 
-def publish(fresh: Path, target: Path) -> None:
-    """Atomically move the directory `fresh` to `target`. Any old directory ends up at `fresh`, to be removed."""
+def publish(staged: Path, target: Path) -> None:
+    """Move the directory `staged` to `target` atomically.
+
+    If `target` exists, the two are swapped, and the caller must remove the old content, which is now at `staged`.
+    """
     target.parent.mkdir(parents=True, exist_ok=True)
     if not os.path.lexists(target):
-        fresh.rename(target)
+        staged.rename(target)
     elif target.is_symlink():
         raise ContentError.of("linked", f"{target} is a link", help="remove it, or install elsewhere with -p")
-    elif not _exchanged(fresh, target):
-        aside = fresh.with_name(fresh.name + ".old")
-        target.rename(aside)
-        fresh.rename(target)
-        aside.rename(fresh)
+    elif not _try_exchange(staged, target):
+        backup = staged.with_name(staged.name + ".old")
+        target.rename(backup)
+        staged.rename(target)
+        backup.rename(staged)
 
 
 def publish_all(targets: Mapping[Path, Path]) -> None:
-    """Put each fresh directory at its target; if one fails, restore the targets that were already changed."""
+    """Move each staged directory to its target. If one move fails, the earlier ones are reverted."""
     with ExitStack() as undo:
-        for fresh, target in targets.items():
-            publish(fresh, target)
-            if fresh.exists():
-                undo.callback(publish, fresh, target)
+        for staged, target in targets.items():
+            publish(staged, target)
+            if staged.exists():
+                undo.callback(publish, staged, target)
             else:
-                undo.callback(target.rename, fresh)
+                undo.callback(target.rename, staged)
         undo.pop_all()
 
 
-def _exchanged(one: Path, other: Path) -> bool:
-    """Exchange two directories; return whether the system supports that."""
+def _try_exchange(one: Path, other: Path) -> bool:
+    """Swap two directories atomically. Return False if the system does not support that."""
     try:
         rename = ctypes.CDLL(None, use_errno=True).renameat2
     except (AttributeError, OSError):

@@ -1,4 +1,4 @@
-"""Roles and collections in repositories: the system's git or Mercurial clones them, and never asks for a password."""
+"""Clone roles and collections with the system's git or Mercurial, without ever prompting for a password."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ import shutil
 import subprocess
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError
-from pyplay.content.network.urls import shown
+from pyplay.content.errors import ContentError
+from pyplay.content.network.urls import display_url
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -20,20 +20,20 @@ def clone(scm: str, url: str, version: str, target: Path) -> str:
     Returns the commit. Only the working files remain in `target`. Raises ContentError with the program's message.
     """
     if version.startswith("-"):
-        raise ContentError.of(scm, f"{shown(url)}: '{version}' is not a branch, tag or commit", help="correct it")
+        raise ContentError.of(scm, f"{display_url(url)}: '{version}' is not a branch, tag or commit", help="correct it")
     commit = (_clone_hg if scm == "hg" else _clone_git)(url, "" if version.upper() == "HEAD" else version, target)
     shutil.rmtree(target / f".{scm}")
     return commit
 
 
 def _clone_git(url: str, version: str, target: Path) -> str:
-    inside = ["git", "-C", str(target)]
+    git = ["git", "-C", str(target)]
     _run(["git", "clone", "--quiet", "--", url, str(target)], url)
     if version:
-        _run([*inside, "checkout", "--quiet", version, "--"], url)
+        _run([*git, "checkout", "--quiet", version, "--"], url)
     if (target / ".gitmodules").is_file():
-        _run([*inside, "submodule", "update", "--quiet", "--init", "--recursive"], url)
-    return _run([*inside, "rev-parse", "HEAD"], url)
+        _run([*git, "submodule", "update", "--quiet", "--init", "--recursive"], url)
+    return _run([*git, "rev-parse", "HEAD"], url)
 
 
 def _clone_hg(url: str, version: str, target: Path) -> str:
@@ -42,16 +42,16 @@ def _clone_hg(url: str, version: str, target: Path) -> str:
     return _run(["hg", "--cwd", str(target), "log", "--rev=.", "--template={node}"], url)
 
 
-def _run(words: list[str], url: str) -> str:
-    program = words[0]
+def _run(argv: list[str], url: str) -> str:
+    program = argv[0]
     environ = {"GIT_SSH_COMMAND": "ssh -o BatchMode=yes", **os.environ, "GIT_TERMINAL_PROMPT": "0", "LC_ALL": "C"}
     try:
-        done = subprocess.run(words, env=environ, capture_output=True, check=False, stdin=subprocess.DEVNULL)
+        completed = subprocess.run(argv, env=environ, capture_output=True, check=False, stdin=subprocess.DEVNULL)
     except FileNotFoundError as error:
-        message = f"{shown(url)} needs {program}, which is not installed"
+        message = f"{display_url(url)} needs {program}, which is not installed"
         raise ContentError.of(f"no-{program}", message, help=f"install {program}") from error
-    if done.returncode:
-        reason = done.stderr.decode(errors="replace").strip().partition("\n\n")[0].replace("\n", "; ")
-        message = f"{shown(url)}: {reason or f'{program} exited with status {done.returncode}'}"
+    if completed.returncode:
+        reason = completed.stderr.decode(errors="replace").strip().partition("\n\n")[0].replace("\n", "; ")
+        message = f"{display_url(url)}: {reason or f'{program} exited with status {completed.returncode}'}"
         raise ContentError.of(program, message, help=f"check the URL and the version with `{program} clone`")
-    return done.stdout.decode().strip()
+    return completed.stdout.decode().strip()

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 import resolvelib
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.names import is_collection_name
 from pyplay.content.versions import Range, Version, is_version
 from pyplay.startup.dataclass import dataclass
@@ -15,15 +15,15 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 
-_WITHOUT = "list its dependencies in your requirements, and install with --no-deps"
+_NO_DEPS_HINT = "list its dependencies in your requirements, and install with --no-deps"
 
 
 class ConflictError(ContentError):
-    """No set of versions meets all that is wanted."""
+    """No combination of versions satisfies all requirements."""
 
 
 @dataclass(frozen=True, slots=True)
-class Need:
+class VersionRequirement:
     """A collection that is needed in a range of versions; `by` names what requires it, for messages."""
 
     name: str
@@ -47,30 +47,32 @@ class Index(Protocol):
         ...
 
     def dependencies(self, name: str, version: str) -> Mapping[str, str]:
-        """Return the ranges of the direct dependencies by name."""
+        """Return the direct dependencies, as a mapping from collection name to version range."""
         ...
 
 
 def resolve(
-    needs: Iterable[Need],
+    needs: Iterable[VersionRequirement],
     index: Index,
     *,
     prefer: Mapping[str, str] | None = None,
     pre: bool = False,
     dependencies: bool = True,
 ) -> dict[str, str]:
-    """Return the version of each collection that meets `needs` and all that they depend on.
+    """Return a version for each collection in `needs` and for all their dependencies.
 
-    The versions in `prefer` (installed or locked ones) are used if they match; otherwise the newest is used.
-    Pre-releases count with `pre` or where a range names one. Raises ContentError listing the conflicting requirements.
+    A version in `prefer` (an installed or locked one) is used if it matches. Otherwise the newest matching version is
+    used. Pre-releases are considered only with `pre`, or if a range names one. Raises ContentError listing the
+    conflicting requirements.
     """
     provider = _Provider(index, prefer or {}, pre=pre, dependencies=dependencies)
     resolver: Any = resolvelib.Resolver(provider, resolvelib.BaseReporter())
     try:
         result: Any = resolver.resolve(list(needs), max_rounds=10_000)
     except resolvelib.ResolutionImpossible as error:  # pyright: ignore[reportUnknownVariableType]  # generic
+        # the attribute has no type that pyright can see
         causes: Any = vars(error)["causes"]  # pyright knows no type of it
-        raise _conflict([cause.requirement for cause in causes], index) from error
+        raise _conflict_error([cause.requirement for cause in causes], index) from error
     except resolvelib.ResolutionTooDeep as error:
         raise ConflictError.of(
             "conflict", "no compatible set of versions was found", help="use narrower version ranges"
@@ -79,68 +81,72 @@ def resolve(
     return {name: candidate.version for name, candidate in sorted(mapping.items())}
 
 
-def _conflict(needs: list[Need], index: Index) -> ConflictError:
+def _conflict_error(needs: list[VersionRequirement], index: Index) -> ConflictError:
     lines = sorted({f"{need.by} requires {need.name} {need.range}" for need in needs})
     name = needs[0].name
-    known = sorted((each for each in index.versions(name) if is_version(each)), key=lambda each: Version(each).key)
+    available = sorted((each for each in index.versions(name) if is_version(each)), key=lambda each: Version(each).key)
     message = f"no version of {name} satisfies the requirements: {'; '.join(lines)}"
-    shown = ", ".join(known[-8:]) or "none"
+    shown = ", ".join(available[-8:]) or "none"
     return ConflictError.of("conflict", message, help=f"change a range; the newest versions are {shown}")
 
 
-class _Provider(resolvelib.AbstractProvider[Need, Candidate, str]):
+class _Provider(resolvelib.AbstractProvider[VersionRequirement, Candidate, str]):
     def __init__(self, index: Index, prefer: Mapping[str, str], *, pre: bool, dependencies: bool) -> None:
-        self._index, self._prefer, self._pre, self._deep = index, prefer, pre, dependencies
+        self._index, self._prefer, self._pre, self._with_dependencies = index, prefer, pre, dependencies
 
-    def identify(self, requirement_or_candidate: Need | Candidate) -> str:
+    def identify(self, requirement_or_candidate: VersionRequirement | Candidate) -> str:
         return requirement_or_candidate.name
 
     def get_preference(
         self, identifier: str, resolutions: Any, candidates: Any, information: Any, backtrack_causes: Any
     ) -> Any:
         del resolutions, candidates
-        clashes: bool = any(cause.requirement.name == identifier for cause in backtrack_causes)
+        is_in_conflict: bool = any(cause.requirement.name == identifier for cause in backtrack_causes)
         exact: bool = any(Range(each.requirement.range).exact for each in information[identifier])
-        return not clashes, not exact, identifier
+        return not is_in_conflict, not exact, identifier
 
     def find_matches(
         self,
         identifier: str,
-        requirements: Mapping[str, Iterator[Need]],
+        requirements: Mapping[str, Iterator[VersionRequirement]],
         incompatibilities: Mapping[str, Iterator[Candidate]],
     ) -> Callable[[], Iterator[Candidate]] | list[Candidate]:
         ranges = [Range(need.range) for need in requirements[identifier]]
-        barred = {candidate.version for candidate in incompatibilities[identifier]}
-        liked = self._prefer.get(identifier)
-        fitting = [
+        excluded = {candidate.version for candidate in incompatibilities[identifier]}
+        preferred_version = self._prefer.get(identifier)
+        matching = [
             version
             for version in self._index.versions(identifier)
-            if version not in barred and is_version(version) and self._fits(version, ranges, preferred=version == liked)
+            if version not in excluded
+            and is_version(version)
+            and self._is_acceptable(version, ranges, preferred=version == preferred_version)
         ]
-        fitting.sort(key=lambda version: (version == liked, Version(version).key), reverse=True)
-        return [Candidate(identifier, version) for version in fitting]
+        matching.sort(key=lambda version: (version == preferred_version, Version(version).key), reverse=True)
+        return [Candidate(identifier, version) for version in matching]
 
-    def _fits(self, version: str, ranges: list[Range], *, preferred: bool) -> bool:
-        wanted = preferred or self._pre or any(each.names_pre_release for each in ranges)
-        return all(version in each for each in ranges) and (wanted or not Version(version).is_pre_release)
+    def _is_acceptable(self, version: str, ranges: list[Range], *, preferred: bool) -> bool:
+        allows_pre_release = preferred or self._pre or any(each.names_pre_release for each in ranges)
+        return all(version in each for each in ranges) and (allows_pre_release or not Version(version).is_pre_release)
 
-    def is_satisfied_by(self, requirement: Need, candidate: Candidate) -> bool:
+    def is_satisfied_by(self, requirement: VersionRequirement, candidate: Candidate) -> bool:
         return candidate.version in Range(requirement.range)
 
-    def get_dependencies(self, candidate: Candidate) -> list[Need]:
-        if not self._deep:
+    def get_dependencies(self, candidate: Candidate) -> list[VersionRequirement]:
+        if not self._with_dependencies:
             return []
         needs = self._index.dependencies(candidate.name, candidate.version)
-        return [_need(name, text, candidate) for name, text in sorted(needs.items())]
+        return [_parse_dependency(name, text, candidate) for name, text in sorted(needs.items())]
 
 
-def _need(name: str, text: str, candidate: Candidate) -> Need:
+def _parse_dependency(name: str, text: str, candidate: Candidate) -> VersionRequirement:
     """Return one dependency of `candidate`. Raises ContentError for an invalid name or range."""
     by = f"{candidate.name} {candidate.version}"
     try:
         Range(text)
     except ValueError as error:
-        raise ContentError.of("bad-collection", f"{by} depends on {name}: {error}", help=_WITHOUT) from error
+        raise ContentError.of("bad-collection", f"{by} depends on {name}: {error}", help=_NO_DEPS_HINT) from error
     if not is_collection_name(name):
-        raise ContentError.of("bad-collection", f"{by} depends on '{name}', which is not a valid name", help=_WITHOUT)
-    return Need(name, text, by)
+        raise ContentError.of(
+            "bad-collection", f"{by} depends on '{name}', which is not a valid name", help=_NO_DEPS_HINT
+        )
+    return VersionRequirement(name, text, by)

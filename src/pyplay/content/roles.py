@@ -1,4 +1,4 @@
-"""Choosing roles and their dependencies: each is fetched, unpacked and checked in a scratch directory."""
+"""Choose roles and their dependencies, then fetch, unpack and verify them in a scratch directory."""
 
 from __future__ import annotations
 
@@ -8,131 +8,168 @@ import shutil
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError, NotFoundError
-from pyplay.content.installed import INFO
-from pyplay.content.lock import COMMIT, INSTALLED, NO_VERSION, Locked
-from pyplay.content.lock_update import not_locked
+from pyplay.content.context import StagedContent, check_listed_hashes, map_in_threads
+from pyplay.content.errors import ContentError, NotFoundError
+from pyplay.content.installed import ROLE_INFO_FILE
+from pyplay.content.lock import COMMIT, INSTALLED, NO_VERSION, LockEntry
+from pyplay.content.lock_update import lock_mismatch_error
 from pyplay.content.metadata import remove_bytecode, role_dependencies, role_root, sha256_of, tree_hash
-from pyplay.content.names import Kind, Origins, Requirement
-from pyplay.content.requirements import checked
+from pyplay.content.names import ContentKind, Requirement, SourceType
+from pyplay.content.requirements import validate_requirement
 from pyplay.content.unpack import unpack
-from pyplay.content.work import Staged, check_announced, side_by_side
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
     from pathlib import Path
 
-    from pyplay.content.installed import Installed
-    from pyplay.content.work import FetchContext
+    from pyplay.content.context import FetchContext
+    from pyplay.content.installed import InstalledContent
 
 
-class Roles:
-    """Chooses roles and fetches them into `scratch`. `locked` and `installed` are by name."""
+class RoleSelector:
+    """Chooses roles and fetches them into `scratch`. `locked` and `installed` are keyed by role name."""
 
     def __init__(
-        self, work: FetchContext, scratch: Path, locked: Mapping[str, Locked], installed: Mapping[str, Installed]
+        self,
+        context: FetchContext,
+        scratch: Path,
+        locked: Mapping[str, LockEntry],
+        installed: Mapping[str, InstalledContent],
     ) -> None:
-        self._work, self._scratch, self._locked, self._installed = work, scratch / "roles", locked, installed
+        self._context, self._scratch, self._locked, self._installed = context, scratch / "roles", locked, installed
 
-    def choose(self, wanted: Sequence[Requirement]) -> tuple[list[Staged], list[Locked]]:
-        """Return the roles to install, and the lock entries of those that stay. A name's first requirement wins."""
-        fetched: list[Staged] = []
-        kept: list[Locked] = []
+    def choose(self, requirements: Sequence[Requirement]) -> tuple[list[StagedContent], list[LockEntry]]:
+        """Return the roles to install, and the lock entries of the installed roles that are kept.
+
+        If a role is required more than once, the first requirement is used.
+        """
+        fetched: list[StagedContent] = []
+        kept_entries: list[LockEntry] = []
         seen: dict[str, Requirement] = {}
-        while level := [seen.setdefault(each.name, each) for each in wanted if each.name not in seen]:
-            wanted = []
-            for each, role in zip(level, side_by_side(self._role, level), strict=True):
-                directory = role.directory if isinstance(role, Staged) else self._installed[each.name].path
-                needs = role_dependencies(directory) if self._work.options.dependencies else []
-                wanted += [checked(replace(need, origin=each.origin)) for need in needs]
-                if isinstance(role, Staged):
+        while level := [seen.setdefault(each.name, each) for each in requirements if each.name not in seen]:
+            requirements = []
+            for each, role in zip(level, map_in_threads(self._get_role, level), strict=True):
+                directory = role.directory if isinstance(role, StagedContent) else self._installed[each.name].path
+                needs = role_dependencies(directory) if self._context.options.dependencies else []
+                requirements += [validate_requirement(replace(need, origin=each.origin)) for need in needs]
+                if isinstance(role, StagedContent):
                     fetched.append(replace(role, dependencies={need.name: need.version for need in needs}))
                 else:
-                    self._work.say(f"{each.name} is already installed")
-                    kept.append(role)
-        return fetched, kept
+                    self._context.print_line(f"{each.name} is already installed")
+                    kept_entries.append(role)
+        return fetched, kept_entries
 
-    def _role(self, wanted: Requirement, position: tuple[int, int]) -> Staged | Locked:
-        """Return the fetched role, or only its lock entry if the installed one stays."""
-        locked, old = self._entry(wanted), self._installed.get(wanted.name)
-        if old is None or self._work.options.upgrade:
-            return self._fetch(wanted, locked, position)
-        content_hash = tree_hash(old.path, leave_out=INFO.as_posix())
-        if wanted.name in self._locked:
-            if locked and locked.source == INSTALLED and not (old.path / INFO).exists():
-                return locked  # a working copy, which its owner edits
-            same = locked and (old.version or NO_VERSION) == locked.version and content_hash in locked.hashes
-            return locked if locked and same and not locked.is_local else self._fetch(wanted, locked, position)
-        if wanted.version not in {"", old.version}:
-            message = f"the role {wanted.name} is already installed at version {old.version or 'unknown'}"
-            raise ContentError.of("other-version", message, wanted.origin, help="use --force to replace it")
-        if self._work.project and not self._work.options.offline and (old.path / INFO).exists():
-            with suppress(NotFoundError):  # lock what the source has: the installed files may have been edited
-                same_version = replace(wanted, version=old.version) if wanted.type is Origins.GALAXY else wanted
+    def _get_role(self, requirement: Requirement, position: tuple[int, int]) -> StagedContent | LockEntry:
+        """Fetch the role. If the installed copy is kept instead, return only its lock entry."""
+        locked, installed_copy = self._find_lock_entry(requirement), self._installed.get(requirement.name)
+        if installed_copy is None or self._context.options.upgrade:
+            return self._fetch(requirement, locked, position)
+        content_hash = tree_hash(installed_copy.path, leave_out=ROLE_INFO_FILE.as_posix())
+        if requirement.name in self._locked:
+            if locked and locked.source == INSTALLED and not (installed_copy.path / ROLE_INFO_FILE).exists():
+                return locked  # not installed by pyplay, so the user may be editing it
+            is_unchanged = (
+                locked and (installed_copy.version or NO_VERSION) == locked.version and content_hash in locked.hashes
+            )
+            return (
+                locked
+                if locked and is_unchanged and not locked.is_local
+                else self._fetch(requirement, locked, position)
+            )
+        if requirement.version not in {"", installed_copy.version}:
+            message = (
+                f"the role {requirement.name} is already installed at version {installed_copy.version or 'unknown'}"
+            )
+            raise ContentError.of("other-version", message, requirement.origin, help="use --force to replace it")
+        if (
+            self._context.project
+            and not self._context.options.offline
+            and (installed_copy.path / ROLE_INFO_FILE).exists()
+        ):
+            with suppress(NotFoundError):  # lock the source's hashes, since the installed files may be edited
+                same_version = (
+                    replace(requirement, version=installed_copy.version)
+                    if requirement.type is SourceType.GALAXY
+                    else requirement
+                )
                 entry = self._fetch(same_version, None, position).locked
-                self._work.warn_if_edited(entry, content_hash)
+                self._context.warn_if_edited(entry, content_hash)
                 return entry
-        return Locked(Kind.ROLE, old.name, old.version or NO_VERSION, INSTALLED, (content_hash,))
+        return LockEntry(
+            ContentKind.ROLE, installed_copy.name, installed_copy.version or NO_VERSION, INSTALLED, (content_hash,)
+        )
 
-    def _entry(self, wanted: Requirement) -> Locked | None:
+    def _find_lock_entry(self, requirement: Requirement) -> LockEntry | None:
         """Return the lock entry that meets the requirement. Raises ContentError if --frozen finds none."""
-        entry = self._locked.get(wanted.name)
-        if entry and wanted.version in {"", entry.version}:
-            by_name = wanted.type is Origins.GALAXY
-            if entry.by_name if by_name else entry.place in {INSTALLED, self._work.source_of(wanted)}:
+        entry = self._locked.get(requirement.name)
+        if entry and requirement.version in {"", entry.version}:
+            by_name = requirement.type is SourceType.GALAXY
+            if entry.by_name if by_name else entry.location in {INSTALLED, self._context.source_of(requirement)}:
                 return entry
-        if self._work.options.frozen:
-            has = f"has {entry.version} from {entry.place}" if entry else "does not have it"
-            raise not_locked(f"the role {wanted.name} is new or changed, but the lock {has}", wanted.origin)
+        if self._context.options.frozen:
+            lock_state = f"has {entry.version} from {entry.location}" if entry else "does not have it"
+            raise lock_mismatch_error(
+                f"the role {requirement.name} is new or changed, but the lock {lock_state}", requirement.origin
+            )
         return None
 
-    def _fetch(self, wanted: Requirement, locked: Locked | None, position: tuple[int, int]) -> Staged:
-        scratch = self._scratch / wanted.name
+    def _fetch(self, requirement: Requirement, locked: LockEntry | None, position: tuple[int, int]) -> StagedContent:
+        scratch = self._scratch / requirement.name
         scratch.mkdir(parents=True)
-        directory, target = scratch / wanted.name, scratch / f"{wanted.name}.tar.gz"
-        if wanted.type is Origins.GALAXY:
-            version = locked.version if locked and locked.version != NO_VERSION else wanted.version
-            return self._served(replace(wanted, version=version), target, directory, position)
-        if locked and (archive := self._work.mirrored(locked, target, position)):
-            return _ready(wanted.name, locked.version, locked.source, directory, archive)
-        version, source, archive = wanted.version, self._work.source_of(wanted), None
-        if wanted.type is Origins.GIT:
-            commit = self._work.clone(wanted, locked.commit if locked else "", directory)
+        directory, target = scratch / requirement.name, scratch / f"{requirement.name}.tar.gz"
+        if requirement.type is SourceType.GALAXY:
+            version = locked.version if locked and locked.version != NO_VERSION else requirement.version
+            return self._fetch_from_server(replace(requirement, version=version), target, directory, position)
+        if locked and (archive := self._context.fetch_mirrored(locked, target, position)):
+            return _stage_role(requirement.name, locked.version, locked.source, directory, archive)
+        version, source, archive = requirement.version, self._context.source_of(requirement), None
+        if requirement.type is SourceType.GIT:
+            commit = self._context.clone(requirement, locked.commit if locked else "", directory)
             version, source = version or commit, source + COMMIT + commit
-        elif wanted.type is Origins.DIR:
-            shutil.copytree(wanted.place, directory, symlinks=True, ignore=shutil.ignore_patterns(".git", ".hg"))
+        elif requirement.type is SourceType.DIR:
+            shutil.copytree(
+                requirement.location, directory, symlinks=True, ignore=shutil.ignore_patterns(".git", ".hg")
+            )
         else:
-            stored = self._work.stored(Kind.ROLE, wanted.name, version) if wanted.type is Origins.URL else None
-            archive = stored or self._work.get(wanted, target, position)
-        return _ready(wanted.name, version, source, directory, archive)
+            stored = (
+                self._context.find_stored(ContentKind.ROLE, requirement.name, version)
+                if requirement.type is SourceType.URL
+                else None
+            )
+            archive = stored or self._context.get(requirement, target, position)
+        return _stage_role(requirement.name, version, source, directory, archive)
 
-    def _served(self, wanted: Requirement, target: Path, directory: Path, position: tuple[int, int]) -> Staged:
-        work, name = self._work, wanted.place or wanted.name
-        server, release = work.sources.role(name, wanted.version)
-        archive = work.stored(Kind.ROLE, name, release.version) or work.fetch(server, release, target, position)
-        ready = _ready(wanted.name, release.version, server.url, directory, archive)
-        check_announced(ready, release)
-        return replace(ready, served_as=name)
+    def _fetch_from_server(
+        self, requirement: Requirement, target: Path, directory: Path, position: tuple[int, int]
+    ) -> StagedContent:
+        context, name = self._context, requirement.location or requirement.name
+        server, release = context.sources.role(name, requirement.version)
+        archive = context.find_stored(ContentKind.ROLE, name, release.version) or context.fetch(
+            server, release, target, position
+        )
+        staged = _stage_role(requirement.name, release.version, server.url, directory, archive)
+        check_listed_hashes(staged, release)
+        return replace(staged, served_as=name)
 
 
-def _ready(name: str, version: str, source: str, directory: Path, archive: Path | None) -> Staged:
+def _stage_role(name: str, version: str, source: str, directory: Path, archive: Path | None) -> StagedContent:
     """Return the role in `directory`, unpacking `archive` there first if there is one."""
     if archive:
         unpack(archive, directory)
     root = role_root(directory)
     remove_bytecode(root)
-    hashes = (tree_hash(root, leave_out=INFO.as_posix()), *([f"zh:{sha256_of(archive)}"] if archive else []))
-    return Staged(Locked(Kind.ROLE, name, version or NO_VERSION, source, hashes), root, archive)
+    hashes = (tree_hash(root, leave_out=ROLE_INFO_FILE.as_posix()), *([f"zh:{sha256_of(archive)}"] if archive else []))
+    return StagedContent(LockEntry(ContentKind.ROLE, name, version or NO_VERSION, source, hashes), root, archive)
 
 
 def write_info(root: Path, version: str) -> None:
     """Record the installed version and date in the role at `root`, as `ansible-galaxy` does."""
     now = dt.datetime.now(dt.UTC).strftime("%a %d %b %Y %H:%M:%S")
-    path = root / INFO
+    path = root / ROLE_INFO_FILE
     if path.is_symlink() or path.parent.is_symlink() or path.is_dir() or path.parent.is_file():
         raise ContentError.of(
-            "hostile-archive", f"{INFO} is not a regular file in this role", help="report this to its author"
+            "hostile-archive", f"{ROLE_INFO_FILE} is not a regular file in this role", help="report this to its author"
         )
     path.parent.mkdir(exist_ok=True)
     quoted = json.dumps("" if version == NO_VERSION else version)

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from pyplay.content.names import Address
+    from pyplay.content.names import ContentAddress
 
     Progress = Callable[[int, int | None], None]
     """Receives the bytes so far, and the total if it is known."""
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Release:
-    """One version of a collection, or of a role. `hashes` are those that its place announces, each with its scheme."""
+    """One version of a collection or role on a server. `hashes` are those that the server lists, such as `zh:…`."""
 
     name: str
     version: str
@@ -28,7 +28,7 @@ class Release:
     signatures: tuple[str, ...] = ()
 
 
-class Server(Protocol):
+class ContentServer(Protocol):
     """A source of roles and collections; `url` identifies it in messages and locks.
 
     All methods raise NotFoundError for a missing item, and another ContentError if the source fails.
@@ -37,16 +37,16 @@ class Server(Protocol):
     name: str
     url: str
 
-    def versions(self, address: Address) -> list[str]:
+    def versions(self, address: ContentAddress) -> list[str]:
         """Return the versions of a collection."""
         ...
 
-    def release(self, address: Address, version: str) -> Release:
+    def release(self, address: ContentAddress, version: str) -> Release:
         """Return the metadata of one version of a collection."""
         ...
 
-    def role(self, address: Address, version: str) -> Release:
-        """Return a role in `version`, "" for its newest."""
+    def role(self, address: ContentAddress, version: str) -> Release:
+        """Return `version` of a role, or its newest version if `version` is ""."""
         ...
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:

@@ -1,5 +1,6 @@
-"""Signatures of collections: detached ones of `MANIFEST.json`, checked by the system's gpg with the user's keyring.
+"""Verify a collection's signatures with the system's gpg and the user's keyring.
 
+The signatures are detached signatures of `MANIFEST.json`.
 Source: the Ansible documentation, "Verifying signed collections"; gpg's doc/DETAILS (the status lines).
 """
 
@@ -10,7 +11,7 @@ import subprocess
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.metadata import MANIFEST
 from pyplay.startup.dataclass import dataclass
 
@@ -19,17 +20,19 @@ if TYPE_CHECKING:
 
     from pyplay.content.network.web import Web
 
-_BAD = frozenset(
+_FAILURE_STATUSES = frozenset(
     {"EXPSIG", "EXPKEYSIG", "REVKEYSIG", "BADSIG", "ERRSIG", "NO_PUBKEY", "MISSING_PASSPHRASE", "BAD_PASSPHRASE",
      "NODATA", "UNEXPECTED", "ERROR", "FAILURE", "BADARMOR", "KEYEXPIRED", "KEYREVOKED", "NO_SECKEY"}
 )  # fmt: skip
 
 
 @dataclass(frozen=True, slots=True)
-class Keys:
-    """The signature settings. `required` is a number or `all`, with a leading `+` to require at least one.
+class SignatureOptions:
+    """The settings for verifying signatures.
 
-    `ignored` are gpg's status codes to ignore; without a `keyring` nothing can be checked.
+    `required` is how many signatures must be valid: a number or `all`. With a leading `+`, a collection that has no
+    signatures is rejected too. `ignored` are gpg status codes that do not count as failures. Without a `keyring`,
+    nothing can be verified.
     """
 
     keyring: Path | None = None
@@ -38,15 +41,17 @@ class Keys:
     disabled: bool = False
 
 
-def check(name: str, directory: Path, named: Sequence[str], served: Sequence[str], *, keys: Keys, web: Web) -> None:
-    """Check the signatures of the unpacked collection in `directory`. Raises ContentError if too few are good.
+def verify_signatures(
+    name: str, directory: Path, locations: Sequence[str], served: Sequence[str], *, keys: SignatureOptions, web: Web
+) -> None:
+    """Verify the signatures of the unpacked collection in `directory`. Raises ContentError if too few are valid.
 
-    `named` are URLs or paths that the requirements name, `served` are the signatures that a server supplied.
+    `locations` are the URLs or paths of signatures from the requirements. `served` are the signatures from the server.
     """
     if keys.disabled:
         return
     if keys.keyring is None:
-        if named:
+        if locations:
             message = f"the signatures of {name} cannot be checked without a keyring"
             raise ContentError.of("no-keyring", message, help="specify one with --keyring or [galaxy] gpg_keyring")
         return
@@ -58,46 +63,48 @@ def check(name: str, directory: Path, named: Sequence[str], served: Sequence[str
         )
     scratch = directory.with_name(f"{directory.name}.signatures")
     scratch.mkdir()
-    texts = [_fetched(each, scratch / str(number), web) for number, each in enumerate(named)]
-    texts += [_written(text, scratch / f"served{number}") for number, text in enumerate(served)]
-    if not texts and not keys.required.startswith("+"):
+    signature_files = [_fetch_signature(each, scratch / str(number), web) for number, each in enumerate(locations)]
+    signature_files += [
+        _write_signature(signature, scratch / f"served{number}") for number, signature in enumerate(served)
+    ]
+    if not signature_files and not keys.required.startswith("+"):
         return
-    faults = [_faults(text, directory / MANIFEST, keys) for text in texts]
-    good = sum(not fault for fault in faults)
-    wanted = max(len(texts), 1) if count == "all" else int(count)
-    if good < wanted:
-        why = "; ".join(sorted({fault for fault in faults if fault})) or "there are no more"
-        message = f"{name} has {good} valid signatures, but needs {wanted}: {why}"
+    failures = [_run_gpg(signature, directory / MANIFEST, keys) for signature in signature_files]
+    valid_count = sum(not failure for failure in failures)
+    required_count = max(len(signature_files), 1) if count == "all" else int(count)
+    if valid_count < required_count:
+        why = "; ".join(sorted({failure for failure in failures if failure})) or "there are no more"
+        message = f"{name} has {valid_count} valid signatures, but needs {required_count}: {why}"
         raise ContentError.of("signatures", message, help="check that the keyring contains its author's key")
 
 
-def _fetched(place: str, target: Path, web: Web) -> Path:
-    if place.startswith(("http://", "https://")):
-        web.download(place, target)
+def _fetch_signature(location: str, target: Path, web: Web) -> Path:
+    if location.startswith(("http://", "https://")):
+        web.download(location, target)
         return target
     try:
-        shutil.copyfile(Path(place.removeprefix("file://")).expanduser(), target)
+        shutil.copyfile(Path(location.removeprefix("file://")).expanduser(), target)
     except OSError as error:
-        raise ContentError.of("signatures", f"the signature {place} cannot be read: {error.strerror}") from error
+        raise ContentError.of("signatures", f"the signature {location} cannot be read: {error.strerror}") from error
     return target
 
 
-def _written(text: str, target: Path) -> Path:
-    target.write_text(text, encoding="utf-8")
+def _write_signature(signature: str, target: Path) -> Path:
+    target.write_text(signature, encoding="utf-8")
     return target
 
 
-def _faults(signature: Path, manifest: Path, keys: Keys) -> str:
-    """Return gpg's status codes for a bad signature, or "" if it is good."""
-    words = ["gpg", "--batch", "--no-tty", "--status-fd=1", "--no-auto-key-retrieve", "--no-default-keyring"]
-    words += [f"--keyring={keys.keyring}", "--verify", "--", str(signature), str(manifest)]
+def _run_gpg(signature: Path, manifest: Path, keys: SignatureOptions) -> str:
+    """Verify one signature. Return "" if it is valid, otherwise gpg's status codes."""
+    argv = ["gpg", "--batch", "--no-tty", "--status-fd=1", "--no-auto-key-retrieve", "--no-default-keyring"]
+    argv += [f"--keyring={keys.keyring}", "--verify", "--", str(signature), str(manifest)]
     try:
-        done = subprocess.run(words, capture_output=True, check=False, stdin=subprocess.DEVNULL)
+        completed = subprocess.run(argv, capture_output=True, check=False, stdin=subprocess.DEVNULL)
     except FileNotFoundError as error:
         message = "checking signatures needs gpg, which is not installed"
         raise ContentError.of("no-gpg", message, help="install gnupg, or set disable_gpg_verify") from error
-    statuses = {line.split(" ")[1] for line in done.stdout.decode(errors="replace").splitlines() if " " in line}
-    bad = (statuses & _BAD) - keys.ignored
+    statuses = {line.split(" ")[1] for line in completed.stdout.decode(errors="replace").splitlines() if " " in line}
+    bad = (statuses & _FAILURE_STATUSES) - keys.ignored
     if bad:
         return ", ".join(sorted(bad))
     return "" if "GOODSIG" in statuses or statuses & keys.ignored else "gpg rejected it"

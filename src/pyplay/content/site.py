@@ -1,6 +1,7 @@
-"""The Galaxy API that `ansible-galaxy` and `pyplay install` use, as the JSON documents of a static site.
+"""Generate the Galaxy API as static JSON files, so that `ansible-galaxy` can install from a mirror.
 
-A server returns `index.json` for a directory and ignores query strings; only roles need a server that handles queries.
+For collections, any web server will do that returns `index.json` for a directory and ignores query strings. Roles are
+looked up with a query, so they need a server that maps it to a file (see `mirror.serve` and `mirror.nginx`).
 Source: the requests of ansible-galaxy 2.21.
 """
 
@@ -17,7 +18,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-_SECONDS = 1_000_000
+_MICROSECONDS = 1_000_000
 _Documents = dict[str, Any]
 ROLES = "api/v1/roles"
 ROLES_API, NO_ROLE = "api/with-roles.json", f"{ROLES}/none.json"
@@ -25,7 +26,10 @@ ROLES_API, NO_ROLE = "api/with-roles.json", f"{ROLES}/none.json"
 
 @dataclass(frozen=True, slots=True)
 class Archive:
-    """One archive of the site: `path` is relative to its root, `modified` a time in seconds since 1970."""
+    """One archive in the mirror.
+
+    `path` is relative to the site's root, and `modified` is in seconds since the epoch.
+    """
 
     name: str
     version: str
@@ -39,11 +43,11 @@ class Archive:
 
 
 def documents(collections: Iterable[Archive], base_url: str) -> _Documents:
-    """Return the documents of collections by path; `base_url` is where the site is."""
-    made: _Documents = {"api/index.json": api_document(roles=False)}
-    for name, archives in sorted(_by_name(collections).items()):
-        made |= dict(_collection(name, archives, base_url.rstrip("/") + "/"))
-    return made
+    """Return the API documents for `collections`, keyed by path. `base_url` is the site's public URL."""
+    by_path: _Documents = {"api/index.json": api_document(roles=False)}
+    for name, archives in sorted(_group_by_name(collections).items()):
+        by_path |= dict(_collection_documents(name, archives, base_url.rstrip("/") + "/"))
+    return by_path
 
 
 def role_documents(roles: Iterable[Archive], base_url: str) -> _Documents:
@@ -51,20 +55,22 @@ def role_documents(roles: Iterable[Archive], base_url: str) -> _Documents:
 
     `ROLES_API` is the response for `api/` on such a server, and `NO_ROLE` the response for an unknown role.
     """
-    made: _Documents = {ROLES_API: api_document(roles=True), NO_ROLE: role_answer("", (), base_url)}
-    for name, archives in sorted(_by_name(roles).items()):
+    by_path: _Documents = {ROLES_API: api_document(roles=True), NO_ROLE: role_response("", (), base_url)}
+    for name, archives in sorted(_group_by_name(roles).items()):
         owner, _, short = name.partition(".")
-        made[f"{ROLES}/{name}/index.json"] = role_answer(f"owner__username={owner}&name={short}", archives, base_url)
-        made[f"{ROLES}/{name}/versions/index.json"] = role_versions_answer(name, archives, base_url)
-    return made
+        by_path[f"{ROLES}/{name}/index.json"] = role_response(
+            f"owner__username={owner}&name={short}", archives, base_url
+        )
+        by_path[f"{ROLES}/{name}/versions/index.json"] = role_versions_response(name, archives, base_url)
+    return by_path
 
 
 def api_document(*, roles: bool) -> dict[str, Any]:
-    """Return the document that lists the API versions; `roles` says whether the server answers queries."""
+    """Return the document that lists the API versions. With `roles`, it includes v1, the API for roles."""
     return {"available_versions": {"v3": "v3/", **({"v1": "v1/"} if roles else {})}, "description": "a mirror"}
 
 
-def _by_name(archives: Iterable[Archive]) -> dict[str, list[Archive]]:
+def _group_by_name(archives: Iterable[Archive]) -> dict[str, list[Archive]]:
     """Return the archives of each name; for duplicate versions, the first is used."""
     by_name: dict[str, dict[str, Archive]] = {}
     for each in archives:
@@ -72,27 +78,27 @@ def _by_name(archives: Iterable[Archive]) -> dict[str, list[Archive]]:
     return {name: list(versions.values()) for name, versions in by_name.items()}
 
 
-def _collection(name: str, archives: Sequence[Archive], base_url: str) -> Iterator[tuple[str, Any]]:
+def _collection_documents(name: str, archives: Sequence[Archive], base_url: str) -> Iterator[tuple[str, Any]]:
     namespace, short = name.split(".")
-    where = f"api/v3/collections/{namespace}/{short}"
+    base_path = f"api/v3/collections/{namespace}/{short}"
     newest = sorted(archives, key=lambda each: Version(each.version).key, reverse=True)
-    changed = _changed(newest)
-    first = next((each for each in newest if not Version(each.version).is_pre_release), newest[0])
-    yield f"{where}/index.json", {
-        "href": f"/{where}/", "namespace": namespace, "name": short, "deprecated": False,
-        "versions_url": f"/{where}/versions/", "created_at": _time(min(each.modified for each in newest)),
-        "updated_at": changed,
-        "highest_version": {"href": f"/{where}/versions/{first.version}/", "version": first.version},
+    updated_at = _updated_at(newest)
+    latest = next((each for each in newest if not Version(each.version).is_pre_release), newest[0])
+    yield f"{base_path}/index.json", {
+        "href": f"/{base_path}/", "namespace": namespace, "name": short, "deprecated": False,
+        "versions_url": f"/{base_path}/versions/", "created_at": _format_time(min(each.modified for each in newest)),
+        "updated_at": updated_at,
+        "highest_version": {"href": f"/{base_path}/versions/{latest.version}/", "version": latest.version},
     }  # fmt: skip
     yield (
-        f"{where}/versions/index.json",
+        f"{base_path}/versions/index.json",
         {
             "meta": {"count": len(newest)},
             "links": {"first": None, "previous": None, "next": None, "last": None},
             "data": [
                 {
                     "version": each.version,
-                    "href": f"/{where}/versions/{each.version}/",
+                    "href": f"/{base_path}/versions/{each.version}/",
                     "requires_ansible": each.requires_ansible,
                 }
                 for each in newest
@@ -100,13 +106,14 @@ def _collection(name: str, archives: Sequence[Archive], base_url: str) -> Iterat
         },
     )
     for each in newest:
-        yield f"{where}/versions/{each.version}/index.json", {
+        yield f"{base_path}/versions/{each.version}/index.json", {
             "namespace": {"name": namespace}, "collection": {"name": short}, "name": short, "version": each.version,
-            "href": f"/{where}/versions/{each.version}/", "download_url": base_url + quote(each.path),
+            "href": f"/{base_path}/versions/{each.version}/", "download_url": base_url + quote(each.path),
             "artifact": {"filename": each.path.rpartition("/")[2], "sha256": each.sha256, "size": each.size},
             "metadata": {"dependencies": dict(each.dependencies)}, "git_url": None,
             "signatures": [_signature(text) for text in each.signatures], "requires_ansible": each.requires_ansible,
-            "git_commit_sha": None, "created_at": _time(each.modified), "updated_at": _time(each.modified),
+            "git_commit_sha": None, "created_at": _format_time(each.modified),
+            "updated_at": _format_time(each.modified),
         }  # fmt: skip
 
 
@@ -114,20 +121,25 @@ def _signature(text: str) -> dict[str, Any]:
     return {"signature": text, "pubkey_fingerprint": "", "signing_service": None, "pulp_created": None}
 
 
-def _changed(archives: Sequence[Archive]) -> str:
-    """Return a time that differs whenever the archives do: clients compare it with the one that they know."""
+def _updated_at(archives: Sequence[Archive]) -> str:
+    """Return a collection's `updated_at` time, which clients use to invalidate their cache.
+
+    Its microseconds come from a hash of the archives, so it changes whenever one is added, replaced or removed.
+    """
     digest = hashlib.sha256("".join(f"{each.version} {each.sha256}\n" for each in archives).encode()).digest()
-    return _time(int(max(each.modified for each in archives)) + int.from_bytes(digest[:4], "big") % _SECONDS / _SECONDS)
+    return _format_time(
+        int(max(each.modified for each in archives)) + int.from_bytes(digest[:4], "big") % _MICROSECONDS / _MICROSECONDS
+    )
 
 
-def _time(seconds: float) -> str:
+def _format_time(seconds: float) -> str:
     return dt.datetime.fromtimestamp(seconds, dt.UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
 
 
-def role_answer(query: str, roles: Iterable[Archive], base_url: str) -> dict[str, Any]:
-    """Return the answer to `api/v1/roles/?QUERY`: the one role OWNER.NAME that it names, with its versions."""
-    words = parse_qs(query)
-    owner, name = words.get("owner__username", [""])[0], words.get("name", [""])[0]
+def role_response(query: str, roles: Iterable[Archive], base_url: str) -> dict[str, Any]:
+    """Return the response to `api/v1/roles/?QUERY`: the role that `query` names, with its versions."""
+    parameters = parse_qs(query)
+    owner, name = parameters.get("owner__username", [""])[0], parameters.get("name", [""])[0]
     versions = [each for each in roles if each.name == f"{owner}.{name}"]
     version_entries = [
         {"name": each.version, "download_url": base_url.rstrip("/") + "/" + quote(each.path), "source": None}
@@ -142,9 +154,9 @@ def role_answer(query: str, roles: Iterable[Archive], base_url: str) -> dict[str
     return {"count": len(results), "next": None, "next_link": None, "previous": None, "results": results}
 
 
-def role_versions_answer(identity: str, roles: Iterable[Archive], base_url: str) -> dict[str, Any]:
-    """Return the answer to `api/v1/roles/ID/versions/`; an ID is OWNER.NAME here."""
+def role_versions_response(identity: str, roles: Iterable[Archive], base_url: str) -> dict[str, Any]:
+    """Return the response to `api/v1/roles/ID/versions/`. A mirror uses OWNER.NAME as the role's ID."""
     owner, _, name = identity.partition(".")
-    results = role_answer(f"owner__username={owner}&name={name}", roles, base_url)["results"]
+    results = role_response(f"owner__username={owner}&name={name}", roles, base_url)["results"]
     versions: list[Any] = results[0]["summary_fields"]["versions"] if results else []
     return {"count": len(versions), "next": None, "next_link": None, "previous": None, "results": versions}

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.names import is_collection_name, is_role_name
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
-_ROLE: dict[str, str] = {
+_ROLE_FILES: dict[str, str] = {
     "README.md": "# {name}\n\nWhat this role does, the variables that it takes, and an example play.\n",
     "defaults/main.yml": "---\n# defaults of {name}\n",
     "files/.keep": "",
@@ -26,7 +26,7 @@ _ROLE: dict[str, str] = {
     "tests/test.yml": "---\n- hosts: localhost\n  remote_user: root\n  roles:\n    - {name}\n",
     "vars/main.yml": "---\n# variables of {name}\n",
 }
-_COLLECTION: dict[str, str] = {
+_COLLECTION_FILES: dict[str, str] = {
     "README.md": "# {name}\n\nWhat this collection contains.\n",
     "docs/.keep": "",
     "galaxy.yml": (
@@ -40,33 +40,33 @@ _COLLECTION: dict[str, str] = {
 }
 
 
-def new_role(name: str, below: Path, *, force: bool) -> Path:
-    """Write the files of a new role into `below`/NAME; return that directory."""
+def new_role(name: str, parent: Path, *, force: bool) -> Path:
+    """Write the files of a new role into `parent`/NAME; return that directory."""
     if not is_role_name(name):
         raise ContentError.of(
             "name", f"'{name}' is not a valid role name", help="use letters and digits, with _ . + - allowed inside"
         )
-    return _write(below / name, _ROLE, {"name": name}, force=force)
+    return _write(parent / name, _ROLE_FILES, {"name": name}, force=force)
 
 
-def new_collection(name: str, below: Path, *, force: bool) -> Path:
-    """Write the files of a new collection into `below`/NAMESPACE/NAME; return that directory."""
+def new_collection(name: str, parent: Path, *, force: bool) -> Path:
+    """Write the files of a new collection into `parent`/NAMESPACE/NAME; return that directory."""
     if not is_collection_name(name):
         message = f"'{name}' is not a valid collection name"
         raise ContentError.of("name", message, help="write NAMESPACE.NAME in lowercase letters, digits and underscores")
     namespace, short = name.split(".")
-    words = {"name": name, "namespace": namespace, "short": short}
-    return _write(below / namespace / short, _COLLECTION, words, force=force)
+    substitutions = {"name": name, "namespace": namespace, "short": short}
+    return _write(parent / namespace / short, _COLLECTION_FILES, substitutions, force=force)
 
 
-def _write(directory: Path, files: Mapping[str, str], words: Mapping[str, str], *, force: bool) -> Path:
+def _write(directory: Path, files: Mapping[str, str], substitutions: Mapping[str, str], *, force: bool) -> Path:
     if directory.exists() and not force:
         raise ContentError.of("exists", f"{directory} already exists", help="use --force to recreate missing files")
     try:
         for name, text in files.items():
             path = directory / name
             path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_text(text.format_map(words), encoding="utf-8")
+            path.write_text(text.format_map(substitutions), encoding="utf-8")
     except OSError as error:
         message = f"cannot write {error.filename}: {error.strerror}"
         raise ContentError.of("unwritable", message, help="choose another directory with --init-path") from error

@@ -1,4 +1,4 @@
-"""`pyplay.yml`: where roles and collections come from, in their order, under `sources:`."""
+"""Parse the `sources:` list in `pyplay.yml`, which sets where roles and collections come from, and in which order."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from enum import StrEnum
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import outside
@@ -19,27 +19,27 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 NAME = "pyplay.yml"
-_TOP = ("sources",)
+_TOP_LEVEL_KEYS = ("sources",)
 
 
-class Method(StrEnum):
-    """How a source is reached: a mirror's directory, a mirror's web site, or Galaxy servers themselves."""
+class SourceMethod(StrEnum):
+    """The kind of a source: a mirror in a directory, a mirror on a web server, or a Galaxy server."""
 
     FILES = "filesystem_mirror"
     NETWORK = "network_mirror"
     DIRECT = "direct"
 
 
-_RULES = ("include", "exclude", "on_error", "unverified")
-_KEYS = (*Method, *_RULES)
+_RULE_KEYS = ("include", "exclude", "on_error", "unverified")
+_KEYS = (*SourceMethod, *_RULE_KEYS)
 
 
 @dataclass(frozen=True, slots=True)
 class SourceEntry:
-    """One entry of `sources:`. `place` is a directory, a URL, or "" for the Galaxy servers of the settings."""
+    """One entry of `sources:`. `location` is a directory, a URL, or "" for the Galaxy servers in the settings."""
 
-    method: Method
-    place: str
+    method: SourceMethod
+    location: str
     include: tuple[str, ...] = ()
     exclude: tuple[str, ...] = ()
     next_on_error: bool = False
@@ -48,71 +48,79 @@ class SourceEntry:
 
 
 def read_sources(path: Path) -> list[SourceEntry]:
-    """Return the entries of the file at `path`, none if it has no `sources`.
+    """Return the entries of `sources:` in the file at `path`, or an empty list if the key is missing.
 
-    Raises ContentError with every fault and its place.
+    Raises ContentError with every error and its location.
     """
     data = load_file(outside.named_by_user(str(path)))
-    faults: list[Diagnostic] = []
+    errors: list[Diagnostic] = []
     if not is_map(data):
         raise ContentError.of(
             "sources", f"{path.name} must be a mapping with the key `sources`", origin_of(data) or Origin(str(path)),
             help="write `sources:` followed by a list",
         )  # fmt: skip
-    _check_keys(data, _TOP, path, faults)
+    _check_keys(data, _TOP_LEVEL_KEYS, path, errors)
     entries: Any = data.get("sources") or []
     if not is_list(entries):
-        faults.append(_fault("`sources` is not a list", _place(data, "sources", path), "start each entry with `- `"))
+        errors.append(
+            _error("`sources` is not a list", _key_origin(data, "sources", path), "start each entry with `- `")
+        )
         entries = []
-    read = [each for entry in entries for each in _entry(entry, path, faults)]
-    if faults:
-        raise ContentError(faults)
-    return read
+    sources = [each for entry in entries for each in _parse_entry(entry, path, errors)]
+    if errors:
+        raise ContentError(errors)
+    return sources
 
 
-def _entry(entry: Any, path: Path, faults: list[Diagnostic]) -> Iterator[SourceEntry]:
+def _parse_entry(entry: Any, path: Path, errors: list[Diagnostic]) -> Iterator[SourceEntry]:
     origin = origin_of(entry) or Origin(str(path))
-    if entry == Method.DIRECT:
-        yield SourceEntry(Method.DIRECT, "", origin=origin)
+    if entry == SourceMethod.DIRECT:
+        yield SourceEntry(SourceMethod.DIRECT, "", origin=origin)
         return
     if not is_map(entry):
-        faults.append(
-            _fault("a source must be `direct` or a mapping", origin, "write `- network_mirror: https://HOST/`")
+        errors.append(
+            _error("a source must be `direct` or a mapping", origin, "write `- network_mirror: https://HOST/`")
         )
         return
-    before = len(faults)
-    _check_keys(entry, _KEYS, path, faults)
-    methods = [each for each in Method if each in entry]
+    errors_before = len(errors)
+    _check_keys(entry, _KEYS, path, errors)
+    methods = [each for each in SourceMethod if each in entry]
     if len(methods) != 1:
         problem = "has no location" if not methods else f"names {' and '.join(methods)}"
-        faults.append(_fault(f"a source {problem}", origin, f"give it one of {', '.join(Method)}"))
+        errors.append(_error(f"a source {problem}", origin, f"give it one of {', '.join(SourceMethod)}"))
         return
     method = methods[0]
     value: Any = entry.get(method)
-    place = "" if value is None or value is True else str(value)
-    at = _place(entry, method, path)
-    if not place and method is not Method.DIRECT:
-        faults.append(_fault(f"`{method}` has no location", at, "add a directory or a URL after it"))
-    if method is Method.NETWORK and not place.startswith("https://"):
-        faults.append(_fault(f"{place} does not start with https://", at, "serve the mirror over TLS"))
-    next_on_error = _choice(entry, "on_error", ("fail", "next"), path, faults) == "next"
+    location = "" if value is None or value is True else str(value)
+    key_origin = _key_origin(entry, method, path)
+    if not location and method is not SourceMethod.DIRECT:
+        errors.append(_error(f"`{method}` has no location", key_origin, "add a directory or a URL after it"))
+    if method is SourceMethod.NETWORK and not location.startswith("https://"):
+        errors.append(_error(f"{location} does not start with https://", key_origin, "serve the mirror over TLS"))
+    next_on_error = _read_choice(entry, "on_error", ("fail", "next"), path, errors) == "next"
     unverified = entry.get("unverified") or False
-    if not isinstance(unverified, bool) or (unverified and method is Method.DIRECT):
-        at = _place(entry, "unverified", path)
-        faults.append(
-            _fault("`unverified` must be true or false, and applies only to mirrors", at, "remove it, or write true")
+    if not isinstance(unverified, bool) or (unverified and method is SourceMethod.DIRECT):
+        key_origin = _key_origin(entry, "unverified", path)
+        errors.append(
+            _error(
+                "`unverified` must be true or false, and applies only to mirrors",
+                key_origin,
+                "remove it, or write true",
+            )
         )
-    if len(faults) == before:
-        place = str(path.parent / Path(place).expanduser()) if method is Method.FILES else place
+    if len(errors) == errors_before:
+        location = str(path.parent / Path(location).expanduser()) if method is SourceMethod.FILES else location
         include, exclude = (_patterns(entry.get(key)) for key in ("include", "exclude"))
-        yield SourceEntry(method, place, include, exclude, next_on_error, bool(unverified), origin)
+        yield SourceEntry(method, location, include, exclude, next_on_error, bool(unverified), origin)
 
 
-def _choice(entry: dict[Any, Any], key: str, known: tuple[str, ...], path: Path, faults: list[Diagnostic]) -> str:
-    value = str(entry.get(key) or known[0])
-    if value not in known:
-        help_ = did_you_mean(value, known) or f"one of {', '.join(known)}"
-        faults.append(_fault(f"`{key}` cannot be '{value}'", _place(entry, key, path), help_))
+def _read_choice(
+    entry: dict[Any, Any], key: str, allowed: tuple[str, ...], path: Path, errors: list[Diagnostic]
+) -> str:
+    value = str(entry.get(key) or allowed[0])
+    if value not in allowed:
+        help_ = did_you_mean(value, allowed) or f"one of {', '.join(allowed)}"
+        errors.append(_error(f"`{key}` cannot be '{value}'", _key_origin(entry, key, path), help_))
     return value
 
 
@@ -122,18 +130,18 @@ def _patterns(value: Any) -> tuple[str, ...]:
     return tuple(map(str, value)) if is_list(value) else (str(value),)
 
 
-def _check_keys(entry: dict[Any, Any], known: tuple[str, ...], path: Path, faults: list[Diagnostic]) -> None:
+def _check_keys(entry: dict[Any, Any], allowed: tuple[str, ...], path: Path, errors: list[Diagnostic]) -> None:
     for key in entry:
-        if key not in known:
-            help_ = did_you_mean(str(key), known) or f"choose from {', '.join(known)}"
-            faults.append(_fault(f"unknown key '{key}'", _place(entry, key, path), help_))
+        if key not in allowed:
+            help_ = did_you_mean(str(key), allowed) or f"choose from {', '.join(allowed)}"
+            errors.append(_error(f"unknown key '{key}'", _key_origin(entry, key, path), help_))
 
 
-def _fault(message: str, origin: Origin, help_: str) -> Diagnostic:
+def _error(message: str, origin: Origin, help_: str) -> Diagnostic:
     return Diagnostic("sources", message, origin, help=help_)
 
 
-def _place(entry: dict[Any, Any], key: str, path: Path) -> Origin:
+def _key_origin(entry: dict[Any, Any], key: str, path: Path) -> Origin:
     if isinstance(entry, SourceMap):
         return entry.key_origins.get(key) or entry.origin or Origin(str(path))
     return Origin(str(path))

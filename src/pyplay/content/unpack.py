@@ -1,6 +1,6 @@
 """Unpack untrusted archives, rejecting members that would escape the directory or replace a file.
 
-Links are made last, so nothing is ever written through one.
+Symbolic links are created last, so that no file is ever written through a link.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ import posixpath
 import tarfile
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -25,7 +25,7 @@ def unpack(archive: Path, directory: Path, *, max_bytes: int = MAX_BYTES, max_fi
     directory.mkdir(parents=True)
     try:
         with tarfile.open(archive, "r|*") as tar:
-            _Unpacking(archive.name, directory, max_bytes, max_files).all(tar)
+            _Unpacker(archive.name, directory, max_bytes, max_files).unpack_all(tar)
     except (tarfile.TarError, EOFError, UnicodeError, ValueError) as error:
         raise ContentError.of(
             "bad-archive", f"{archive.name} is not a complete tar archive: {error}", help="download or build it again"
@@ -35,21 +35,21 @@ def unpack(archive: Path, directory: Path, *, max_bytes: int = MAX_BYTES, max_fi
         raise ContentError.of("bad-archive", message, help="download it again, or free some disk space") from error
 
 
-class _Unpacking:
+class _Unpacker:
     def __init__(self, name: str, root: Path, max_bytes: int, max_files: int) -> None:
         self._name, self._root = name, root
-        self._left, self._files_left = max_bytes, max_files
+        self._bytes_left, self._files_left = max_bytes, max_files
         self._seen: dict[str, tuple[str, bool]] = {}
         self._files: set[str] = set()
         self._links: list[tuple[str, str]] = []
 
-    def all(self, tar: tarfile.TarFile) -> None:
+    def unpack_all(self, tar: tarfile.TarFile) -> None:
         for member in tar:
             name = self._safe_name(member)
             if name == ".":
                 continue
             self._count(member)
-            self._claim(name, member)
+            self._register_name(name, member)
             path = self._root / name
             if member.isdir():
                 path.mkdir(parents=True, exist_ok=True)
@@ -75,53 +75,53 @@ class _Unpacking:
     def _safe_name(self, member: tarfile.TarInfo) -> str:
         name = member.name
         if not (member.isreg() or member.isdir() or member.issym()):
-            raise self._refused(name, "is not a file, directory or symbolic link")
+            raise self._rejection(name, "is not a file, directory or symbolic link")
         if name.startswith("/"):
-            raise self._refused(name, "has an absolute path")
+            raise self._rejection(name, "has an absolute path")
         if any(ord(character) < 32 for character in name) or "\\" in name:
-            raise self._refused(name, "has a control character or a backslash in its name")
+            raise self._rejection(name, "has a control character or a backslash in its name")
         if ".." in name.split("/"):
-            raise self._refused(name, "would be unpacked outside the directory")
+            raise self._rejection(name, "would be unpacked outside the directory")
         return posixpath.normpath(name)
 
     def _safe_target(self, name: str, target: str) -> str:
-        way = posixpath.normpath(posixpath.join(posixpath.dirname(name), target))
-        if target.startswith("/") or way == ".." or way.startswith("../"):
-            raise self._refused(name, f"is a link that points outside, to {target!r}")
+        path = posixpath.normpath(posixpath.join(posixpath.dirname(name), target))
+        if target.startswith("/") or path == ".." or path.startswith("../"):
+            raise self._rejection(name, f"is a link that points outside, to {target!r}")
         return target
 
     def _check_links(self) -> None:
-        """Raise for links that lead out over other links."""
+        """Raise ContentError for a link that leaves the directory by way of other links."""
         root = os.path.realpath(self._root)
         for name, target in self._links:
             real = os.path.realpath(self._root / name)
             if real != root and not real.startswith(root + os.sep):
-                raise self._refused(name, f"is a link that points outside, to {target!r}")
+                raise self._rejection(name, f"is a link that points outside, to {target!r}")
 
     def _count(self, member: tarfile.TarInfo) -> None:
-        self._left -= member.size
+        self._bytes_left -= member.size
         self._files_left -= 1
-        if self._left < 0:
-            raise self._refused(member.name, "makes the unpacked archive too large")
+        if self._bytes_left < 0:
+            raise self._rejection(member.name, "makes the unpacked archive too large")
         if self._files_left < 0:
-            raise self._refused(member.name, "exceeds the limit on the number of files")
+            raise self._rejection(member.name, "exceeds the limit on the number of files")
 
-    def _claim(self, name: str, member: tarfile.TarInfo) -> None:
+    def _register_name(self, name: str, member: tarfile.TarInfo) -> None:
         """Raise if `name` or one of its parents already exists with another type or in another letter case."""
         parts = name.split("/")
         for end in range(1, len(parts) + 1):
-            way = "/".join(parts[:end])
+            path = "/".join(parts[:end])
             is_directory = end < len(parts) or member.isdir()
-            before, was_directory = self._seen.setdefault(way.casefold(), (way, is_directory))
-            if before != way:
-                raise self._refused(name, f"differs from {before!r} only in case")
+            before, was_directory = self._seen.setdefault(path.casefold(), (path, is_directory))
+            if before != path:
+                raise self._rejection(name, f"differs from {before!r} only in case")
             if was_directory != is_directory:
-                raise self._refused(name, f"needs {way!r} to be both a file and a directory")
+                raise self._rejection(name, f"needs {path!r} to be both a file and a directory")
         if not member.isdir():
             if name in self._files:
-                raise self._refused(name, "appears twice")
+                raise self._rejection(name, "appears twice")
             self._files.add(name)
 
-    def _refused(self, member: str, why: str) -> ContentError:
-        message = f"{self._name} is refused: {member!r} {why}"
+    def _rejection(self, member: str, reason: str) -> ContentError:
+        message = f"{self._name} is refused: {member!r} {reason}"
         return ContentError.of("hostile-archive", message, help="do not use this archive; report this to its author")

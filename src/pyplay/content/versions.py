@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 _SEMVER = re.compile(
     r"(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)(?:-([0-9A-Za-z.-]+))?(?:\+[0-9A-Za-z.-]+)?", re.ASCII
 )
-_SHORT = re.compile(r"[0-9]+(?:\.[0-9]+)?", re.ASCII)
+_SHORT_VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)?", re.ASCII)
 _TAG = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]{0,127}", re.ASCII)
 _CLAUSE = re.compile(r"\s*(==|!=|>=|<=|=|>|<)?\s*(\S+)\s*")
 _COMPARE: dict[str, Callable[[Any, Any], bool]] = {
@@ -30,7 +30,7 @@ _COMPARE: dict[str, Callable[[Any, Any], bool]] = {
 }
 _Key = tuple[int, int, int, tuple[Any, ...]]
 ANY = "*"
-_LONGEST = 128
+_MAX_LENGTH = 128
 
 
 class Version:
@@ -38,14 +38,14 @@ class Version:
 
     def __init__(self, text: str) -> None:
         match = _SEMVER.fullmatch(text)
-        if match is None or len(text) > _LONGEST:
-            raise ValueError(f"'{text[:_LONGEST]}' is not a semantic version such as 1.2.3")
+        if match is None or len(text) > _MAX_LENGTH:
+            raise ValueError(f"'{text[:_MAX_LENGTH]}' is not a semantic version such as 1.2.3")
         self.text = text
         self._parts = match.groups()
 
     @property
     def is_pre_release(self) -> bool:
-        """Whether it comes before the release of the same numbers."""
+        """Whether the version has a pre-release suffix, as `1.2.0-rc1` has."""
         return self._parts[3] is not None
 
     @cached_property
@@ -66,11 +66,11 @@ class Range:
 
     def __init__(self, text: str = ANY) -> None:
         self.text = text.strip() or ANY
-        self._clauses = [_clause(part) for part in self.text.split(",") if part.strip() != ANY]
+        self._clauses = [_parse_clause(part) for part in self.text.split(",") if part.strip() != ANY]
 
     @property
     def exact(self) -> str | None:
-        """The version that it names exactly, or None if it is a range."""
+        """The version, if the range allows exactly one (`==1.2.3`), otherwise None."""
         if len(self._clauses) == 1 and self._clauses[0][0] == "==":
             return self._clauses[0][1].text
         return None
@@ -81,39 +81,45 @@ class Range:
 
     @property
     def names_pre_release(self) -> bool:
-        """Whether a clause names a pre-release, so that such versions are wanted."""
+        """Whether the range mentions a pre-release, as `>=2.0.0-rc1` does. Pre-releases are then acceptable."""
         return any(bound.is_pre_release for _, bound in self._clauses)
 
     def __str__(self) -> str:
         return self.text
 
 
-def _clause(text: str) -> tuple[str, Version]:
+def _parse_clause(text: str) -> tuple[str, Version]:
     match = _CLAUSE.fullmatch(text)
     if match is None:
         raise ValueError(f"'{text.strip()}' is not a version constraint such as >=1.2.3")
     sign = match[1] or "=="
-    bound = ".".join([*match[2].split("."), "0", "0"][:3]) if _SHORT.fullmatch(match[2]) else match[2]
+    bound = ".".join([*match[2].split("."), "0", "0"][:3]) if _SHORT_VERSION.fullmatch(match[2]) else match[2]
     return "==" if sign == "=" else sign, Version(bound)
 
 
 def is_version(text: str) -> bool:
     """Whether `text` is a semantic version."""
-    return len(text) <= _LONGEST and _SEMVER.fullmatch(text) is not None
+    return len(text) <= _MAX_LENGTH and _SEMVER.fullmatch(text) is not None
 
 
 def is_tag(text: str) -> bool:
-    """Whether a mirror can list `text` as the version of a role: VERSION.json must be a plain, unused file name."""
+    """Whether a mirror can use `text` as a role's version.
+
+    The mirror stores a version in `VERSION.json`, so `text` must be a safe file name, and must not be `index`.
+    """
     return text != "index" and _TAG.fullmatch(text) is not None
 
 
 def tag_order(tag: str) -> tuple[Any, ...]:
-    """Return the sort key of a version of any form: numbered ones after other names, releases after pre-releases."""
+    """Return the sort key for a role's version, which may be any tag.
+
+    Numbered versions sort after other names, and a release sorts after its pre-releases.
+    """
     text = tag.removeprefix("v")
     if is_version(text):
         *numbers, pre = Version(text).key
         return tuple((1, number, "") for number in numbers), pre, tag
-    words = re.split(r"[.-]", text[:_LONGEST])
+    words = re.split(r"[.-]", text[:_MAX_LENGTH])
     return tuple((1, int(word), "") if word.isdecimal() else (0, 0, word) for word in words), (1,), tag
 
 

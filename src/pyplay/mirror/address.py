@@ -1,13 +1,13 @@
-"""Addresses of providers, `hostname/namespace/type`, and names of their archives.
+"""Parse provider addresses (`hostname/namespace/type`) and the file names of provider archives.
 
-Source: the provider network mirror protocol; RFC 5891 (host names beyond ASCII).
+Source: the provider network mirror protocol; RFC 5891 (internationalized host names).
 """
 
 from __future__ import annotations
 
 import re
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.versions import is_version
 from pyplay.startup.dataclass import dataclass
 
@@ -20,8 +20,8 @@ _HELP = "write HOSTNAME/NAMESPACE/TYPE, such as registry.terraform.io/hashicorp/
 
 
 @dataclass(frozen=True, slots=True)
-class Address:
-    """The address of a provider. `hostname` is part of the name, not a download location."""
+class ProviderAddress:
+    """The full name of a provider. `hostname` is part of the name, and need not be where it is downloaded from."""
 
     hostname: str
     namespace: str
@@ -43,8 +43,8 @@ class ArchiveName:
         return f"terraform-provider-{self.type}_{self.version}_{self.platform}.zip"
 
 
-def read_address(text: str) -> Address:
-    """Parse an address of one, two or three parts. Raises ContentError if it is invalid."""
+def read_address(text: str) -> ProviderAddress:
+    """Parse `[[HOSTNAME/]NAMESPACE/]TYPE`, filling in Terraform's defaults. Raises ContentError if it is invalid."""
     parts = text.split("/")
     if len(parts) > 3 or not all(parts):
         raise ContentError.of("mirror-address", f"'{text}' is not a valid provider address", help=_HELP)
@@ -52,10 +52,10 @@ def read_address(text: str) -> Address:
     for part in (namespace, name):
         if not _PART.fullmatch(part.lower()):
             raise ContentError.of("mirror-address", f"'{part}' in '{text}' is not a valid provider name", help=_HELP)
-    return Address(_hostname(hostname, text), namespace.lower(), name.lower())
+    return ProviderAddress(_normalize_hostname(hostname, text), namespace.lower(), name.lower())
 
 
-def _hostname(hostname: str, text: str) -> str:
+def _normalize_hostname(hostname: str, text: str) -> str:
     if ":" in hostname:
         raise ContentError.of(
             "mirror-address", f"'{text}' includes a port", help="remove the port: clients fail on such addresses"

@@ -1,7 +1,8 @@
-"""Add providers to a mirror: fetch them concurrently, check them, and publish them version by version.
+"""Add providers to a mirror: download them concurrently, verify them, and publish them version by version.
 
-Archives come first, then their `VERSION.json`, then `index.json`. Published archives are not downloaded again, and
-partial downloads of an earlier build are resumed.
+Each version's archives are written first, then its `VERSION.json`, and `index.json` last, so that clients never see a
+link to a missing file. Published archives are not downloaded again, and partial downloads of an earlier build are
+resumed.
 """
 
 from __future__ import annotations
@@ -12,51 +13,54 @@ from itertools import count
 from threading import Event
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError
-from pyplay.content.work import AT_ONCE
-from pyplay.mirror.address import Address, ArchiveName
+from pyplay.content.context import MAX_CONCURRENT_DOWNLOADS
+from pyplay.content.errors import ContentError
+from pyplay.mirror.address import ArchiveName, ProviderAddress
 from pyplay.mirror.hashes import archive_hashes
-from pyplay.mirror.layout import Source, check_archive
+from pyplay.mirror.layout import ProviderArchive, check_archive
 from pyplay.mirror.provider_lock import ProviderLock
 from pyplay.mirror.provider_source import ProviderSource
-from pyplay.mirror.staging import alone, download_path, remove_downloads
+from pyplay.mirror.staging import download_path, lock_mirror, remove_downloads
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    from pyplay.content.network.watcher import Watcher
-    from pyplay.mirror.layout import Layout
-    from pyplay.mirror.requirements import WantedProvider
+    from pyplay.content.network.watcher import DownloadReporter
+    from pyplay.mirror.layout import MirrorLayout
+    from pyplay.mirror.requirements import ProviderRequirement
 
-_VERSIONS_AHEAD = 4 * AT_ONCE
+_VERSIONS_AHEAD = 4 * MAX_CONCURRENT_DOWNLOADS
 _DOWNLOADS = "providers"
-_Plan = dict[tuple[Address, str], dict[str, ProviderSource]]
+_Plan = dict[tuple[ProviderAddress, str], dict[str, ProviderSource]]
 """For each wanted address and version, the source of every platform that is not published yet."""
-_Fetch = Future[tuple[Source, tuple[str, ...]]]
+_Fetch = Future[tuple[ProviderArchive, tuple[str, ...]]]
 
 
 class ProviderBuild:
-    """Publishes providers in `layout`, following `lock`. `source_of` returns where a requirement comes from."""
+    """Publishes providers in `layout`, in the versions that `lock` fixes.
+
+    `source_of` returns a requirement's source.
+    """
 
     def __init__(
         self,
-        layout: Layout,
-        source_of: Callable[[WantedProvider], ProviderSource],
-        watcher: Watcher,
+        layout: MirrorLayout,
+        source_of: Callable[[ProviderRequirement], ProviderSource],
+        watcher: DownloadReporter,
         lock: ProviderLock | None = None,
     ) -> None:
         self._layout, self._source_of, self._watcher = layout, source_of, watcher
         self._lock = lock or ProviderLock()
         self._stopped = Event()
 
-    def publish(self, wanted: Iterable[WantedProvider], *, frozen: bool = False) -> None:
+    def publish(self, requirements: Iterable[ProviderRequirement], *, frozen: bool = False) -> None:
         """Fetch and publish the missing providers; with `frozen`, exactly the locked platforms.
 
         Raises ContentError if an archive cannot be fetched; the versions that are complete by then are published.
         """
-        with alone(self._layout.root):
+        with lock_mirror(self._layout.root):
             plan: _Plan = {}
-            for each in wanted:
+            for each in requirements:
                 try:
                     self._add_to_plan(plan, each, frozen=frozen)
                 except ContentError as error:
@@ -67,22 +71,25 @@ class ProviderBuild:
                 self._write_indexes(plan)
             remove_downloads(self._layout.root, _DOWNLOADS)
 
-    def _add_to_plan(self, plan: _Plan, wanted: WantedProvider, *, frozen: bool) -> None:
-        source, address = self._source_of(wanted), wanted.address
-        for version in self._lock.choose_versions(wanted, source):
+    def _add_to_plan(self, plan: _Plan, requirement: ProviderRequirement, *, frozen: bool) -> None:
+        source, address = self._source_of(requirement), requirement.address
+        for version in self._lock.choose_versions(requirement, source):
             published, missing = self._layout.published(address, version), plan.setdefault((address, version), {})
             locked = self._lock.archives(address, version)
-            for platform in locked if frozen else wanted.platforms or source.platforms(address, version):
+            for platform in locked if frozen else requirement.platforms or source.platforms(address, version):
                 if platform in published:
                     self._lock.check_hashes(address, version, platform, published[platform].hashes)
                 else:
                     missing.setdefault(platform, source)
 
     def _download(self, plan: _Plan) -> None:
-        """Publish each version when its last archive has arrived; only a few are queued, however long the plan is."""
+        """Download the archives in `plan`, and publish each version as soon as all its archives have arrived.
+
+        At most `_VERSIONS_AHEAD` versions are queued at a time, however long the plan is.
+        """
         numbers, total = count(1), sum(map(len, plan.values()))
-        queue: deque[tuple[Address, str, list[_Fetch]]] = deque()
-        with ThreadPoolExecutor(AT_ONCE) as pool:
+        queue: deque[tuple[ProviderAddress, str, list[_Fetch]]] = deque()
+        with ThreadPoolExecutor(MAX_CONCURRENT_DOWNLOADS) as pool:
             try:
                 for (address, version), missing in plan.items():
                     names = {ArchiveName(address.type, version, platform): each for platform, each in missing.items()}
@@ -92,32 +99,35 @@ class ProviderBuild:
                     if fetches:
                         queue.append((address, version, fetches))
                     if len(queue) > _VERSIONS_AHEAD:
-                        self._add(*queue.popleft())
+                        self._publish_version(*queue.popleft())
                 while queue:
-                    self._add(*queue.popleft())
+                    self._publish_version(*queue.popleft())
             except BaseException:
                 self._stopped.set()
                 pool.shutdown(cancel_futures=True)
                 for address, version, fetches in queue:
                     if all(not each.cancelled() and each.exception() is None for each in fetches):
-                        self._add(address, version, fetches)
+                        self._publish_version(address, version, fetches)
                 raise
 
-    def _add(self, address: Address, version: str, fetches: list[_Fetch]) -> None:
-        self._layout.add_version(address, version, dict(each.result() for each in fetches), self._watcher.say)
+    def _publish_version(self, address: ProviderAddress, version: str, fetches: list[_Fetch]) -> None:
+        self._layout.add_version(address, version, dict(each.result() for each in fetches), self._watcher.print_line)
 
     def _write_indexes(self, plan: _Plan) -> None:
-        """List the planned versions that are published, including ones from a build killed before this step."""
-        versions: dict[Address, list[str]] = {}
+        """Add every published version in `plan` to its `index.json`.
+
+        This includes versions that an earlier build published before it was killed.
+        """
+        versions: dict[ProviderAddress, list[str]] = {}
         for address, version in plan:
             if self._layout.published(address, version):
                 versions.setdefault(address, []).append(version)
         for address, published in versions.items():
-            self._layout.list_versions(address, published)
+            self._layout.add_to_index(address, published)
 
     def _fetch(
-        self, address: Address, name: ArchiveName, source: ProviderSource, position: tuple[int, int]
-    ) -> tuple[Source, tuple[str, ...]]:
+        self, address: ProviderAddress, name: ArchiveName, source: ProviderSource, position: tuple[int, int]
+    ) -> tuple[ProviderArchive, tuple[str, ...]]:
         """Return a downloaded and checked archive, and its hashes."""
         label = f"{address} {name.version} {name.platform}"
         target = download_path(self._layout.root, _DOWNLOADS, f"{address} {source.shown}", str(name))
@@ -133,10 +143,10 @@ class ProviderBuild:
         finally:
             self._watcher.end(label)
         try:
-            check_archive(target, address.type, self._watcher.say)
+            check_archive(target, address.type, self._watcher.print_line)
             hashes = archive_hashes(target)
             self._lock.check_hashes(address, name.version, name.platform, hashes)
         except ContentError:
             target.unlink(missing_ok=True)
             raise
-        return Source(address, name, target), hashes
+        return ProviderArchive(address, name, target), hashes

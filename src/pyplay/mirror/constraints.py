@@ -1,6 +1,6 @@
-"""Which versions of a provider are wanted, as Terraform reads its version constraints: `>= 1.2, < 2.0`, `~> 3.4`.
+"""Terraform's version constraints, such as `>= 1.2, < 2.0` or `~> 3.4`.
 
-A pre-release is wanted only where it is named exactly. Source: Terraform's documentation, "Version Constraints".
+A pre-release matches only if the constraint names it exactly. Source: Terraform's documentation, "Version Constraints".
 """
 
 from __future__ import annotations
@@ -17,33 +17,33 @@ _CLAUSE = re.compile(
     r"\s*(=|!=|>=|<=|>|<|~>)?\s*([0-9]+)(?:\.([0-9]+))?(?:\.([0-9]+))?(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?\s*",
     re.ASCII,
 )
-_LONGEST = 200
+_MAX_LENGTH = 200
 _Key = tuple[Any, ...]
 
 
 class Constraint:
-    """A constraint on versions; raises ValueError for invalid text. Empty text wants every release."""
+    """A version constraint. Empty text matches every release. Raises ValueError for invalid text."""
 
     def __init__(self, text: str) -> None:
         self.text = text.strip()
         parts = self.text.split(",") if self.text else []
-        if len(self.text) > _LONGEST:
+        if len(self.text) > _MAX_LENGTH:
             raise ValueError("a version constraint can have at most 200 characters")
-        self._named: set[str] = set()
+        self._exact_versions: set[str] = set()
         self._tests: list[Callable[[_Key], bool]] = [self._clause(part) for part in parts]
 
     def __contains__(self, version: str) -> bool:
         parsed = Version(version)
-        if parsed.is_pre_release and version.partition("+")[0] not in self._named:
+        if parsed.is_pre_release and version.partition("+")[0] not in self._exact_versions:
             return False
         return all(test(parsed.key) for test in self._tests)
 
     def __str__(self) -> str:
         return self.text or "any version"
 
-    def among(self, versions: Iterable[str]) -> list[str]:
+    def select(self, versions: Iterable[str]) -> list[str]:
         """Return the matching `versions`, newest first."""
-        return sorted((each for each in versions if each in self), key=order_of, reverse=True)
+        return sorted((each for each in versions if each in self), key=version_sort_key, reverse=True)
 
     def _clause(self, text: str) -> Callable[[_Key], bool]:
         match = _CLAUSE.fullmatch(text)
@@ -52,25 +52,25 @@ class Constraint:
         sign, numbers, pre = match[1] or "=", [each for each in match.groups()[1:4] if each is not None], match[5] or ""
         if pre and len(numbers) < 3:
             raise ValueError(f"'{text.strip()}' has a pre-release suffix on an incomplete version")
-        whole = ".".join([*numbers, "0", "0"][:3]) + pre
-        bound = Version(whole)
+        full_version = ".".join([*numbers, "0", "0"][:3]) + pre
+        bound = Version(full_version)
         if sign == "=":
-            self._named.add(bound.text)
+            self._exact_versions.add(bound.text)
         if sign == "~>":
-            end = _end(numbers)
+            end = _upper_bound(numbers)
             return lambda key: bound.key <= key and key[: len(end)] < end
         return _COMPARE[sign](bound.key)
 
 
-def order_of(version: str) -> tuple[Any, str]:
+def version_sort_key(version: str) -> tuple[Any, str]:
     """Return a version's sort key. Versions that differ only in build metadata sort by their text."""
     return Version(version).key, version
 
 
-def _end(numbers: list[str]) -> tuple[int, ...]:
-    """Return the upper bound of a `~>` constraint, by incrementing its second to last number."""
-    kept = [int(each) for each in numbers[: max(1, len(numbers) - 1)]]
-    return (*kept[:-1], kept[-1] + 1)
+def _upper_bound(numbers: list[str]) -> tuple[int, ...]:
+    """Return the exclusive upper bound of a `~>` constraint: `~> 1.2.3` → `(1, 3)`, and `~> 1.2` → `(2,)`."""
+    prefix = [int(each) for each in numbers[: max(1, len(numbers) - 1)]]
+    return (*prefix[:-1], prefix[-1] + 1)
 
 
 _COMPARE: dict[str, Callable[[_Key], Callable[[_Key], bool]]] = {

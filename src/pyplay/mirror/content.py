@@ -1,7 +1,8 @@
-"""Roles and collections in a mirror: archives and the protocol's documents, and Galaxy's documents made from them.
+"""The roles and collections in a mirror.
 
-Files are written before the documents that refer to them: first the archive, then its `VERSION.json`, then
-`index.json`, and finally Galaxy's documents.
+They are stored below `content/`, with the same `index.json` and `VERSION.json` documents as providers. From these, a
+static copy of the Galaxy API is generated for `ansible-galaxy`. Files are written before the documents that refer to
+them: first the archive, then its `VERSION.json`, then `index.json`, and finally the Galaxy API.
 """
 
 from __future__ import annotations
@@ -12,37 +13,37 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
-from pyplay.content.choice import choose
-from pyplay.content.faults import ContentError
+from pyplay.content.choice import select_content
+from pyplay.content.errors import ContentError
 from pyplay.content.metadata import requires_ansible, sha256_of
 from pyplay.content.mirror_names import mirror_name, mirror_versions
-from pyplay.content.names import DEFAULT_HOST, Address, Kind, address_of
+from pyplay.content.names import DEFAULT_HOST, ContentAddress, ContentKind, address_of
 from pyplay.content.pack import pack_role
 from pyplay.content.site import Archive, documents, role_documents
 from pyplay.content.versions import is_tag, tag_order
 from pyplay.mirror.content_source import PLATFORM, directory_of
 from pyplay.mirror.documents import Package, index_document, packages_document, read_index, read_packages
 from pyplay.mirror.layout import CONTENT
-from pyplay.mirror.staging import alone, copy_file, download_path, read_document, remove_downloads, write_document
+from pyplay.mirror.staging import copy_file, download_path, lock_mirror, read_document, remove_downloads, write_document
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    from pyplay.content.lock import Locked, Locks
+    from pyplay.content.context import FetchContext, StagedContent
+    from pyplay.content.lock import LockEntries, LockEntry
     from pyplay.content.names import Requirement
-    from pyplay.content.work import FetchContext, Staged
 
-_API = "api/index.json"
+_API_INDEX = "api/index.json"
 
 
 @dataclass(frozen=True, slots=True)
-class _Published:
+class _PublishedVersion:
     """One version that the mirror holds."""
 
-    kind: Kind
-    address: Address
+    kind: ContentKind
+    address: ContentAddress
     archive: Archive
 
 
@@ -54,88 +55,88 @@ class ContentMirror:
 
     @property
     def base_url(self) -> str:
-        """The URL that an earlier build was given for the mirror, or "" if there was none."""
-        path = self.root / CONTENT / _API
+        """The mirror's public URL, as recorded by an earlier `--base-url`, or "" if there is none."""
+        path = self.root / CONTENT / _API_INDEX
         document: Any = read_document(path) if path.is_file() else None
         return str(document.get("base_url") or "") if is_map(document) else ""
 
-    def is_at(self, place: str) -> bool:
-        """Whether a URL or path names this mirror."""
-        if "://" in place:
-            return place.rstrip("/") == self.base_url.rstrip("/")
-        return bool(place) and Path(place).resolve() == self.root.resolve()
+    def is_at(self, location: str) -> bool:
+        """Whether `location`, a URL or path, refers to this mirror."""
+        if "://" in location:
+            return location.rstrip("/") == self.base_url.rstrip("/")
+        return bool(location) and Path(location).resolve() == self.root.resolve()
 
-    def archive(self, kind: Kind, address: Address, version: str, content_hash: str = "") -> Path | None:
+    def archive(self, kind: ContentKind, address: ContentAddress, version: str, content_hash: str = "") -> Path | None:
         """Return the archive of a version, or None if it is missing, damaged or has another `content_hash`."""
         path = self.root / directory_of(kind, address) / f"{version}.json"
         if not is_tag(version) or not path.is_file():
             return None
-        archive, hashes = _package(path)
+        archive, hashes = _read_package(path)
         return archive if content_hash in {"", *hashes} and f"zh:{sha256_of(archive)}" in hashes else None
 
     def download_path(self, url: str, name: str) -> Path:
         """Return where to download `url` as the file `name`, so that a later build can resume."""
         return download_path(self.root, CONTENT, url, name)
 
-    def publish(self, wanted: Sequence[Requirement], locks: Locks, work: FetchContext) -> None:
+    def publish(self, requirements: Sequence[Requirement], locks: LockEntries, context: FetchContext) -> None:
         """Fetch the requirements and their dependencies, and add them to the mirror."""
-        with alone(self.root), tempfile.TemporaryDirectory() as name:
-            fetched = choose(work, wanted, locks, dict.fromkeys(Kind, Path(name))).fetched
+        with lock_mirror(self.root), tempfile.TemporaryDirectory() as name:
+            fetched = select_content(context, requirements, locks, dict.fromkeys(ContentKind, Path(name))).fetched
             try:
                 for each in _dependencies_first(fetched):
-                    if added := self._add(each, work, Path(name)):
-                        users = ", ".join(other.locked.name for other in fetched if _needs(other, each))
-                        work.say(f"added {added}" + (f" (needed by {users})" if users else ""))
+                    if added := self._add(each, context, Path(name)):
+                        dependents = ", ".join(other.locked.name for other in fetched if _depends_on(other, each))
+                        context.print_line(f"added {added}" + (f" (needed by {dependents})" if dependents else ""))
             finally:
                 self._write_galaxy(self.base_url)
             remove_downloads(self.root, CONTENT)
 
     def move_to(self, base_url: str) -> None:
         """Rewrite Galaxy's documents for a mirror that is served at `base_url`."""
-        with alone(self.root):
+        with lock_mirror(self.root):
             self._write_galaxy(base_url)
 
-    def merge(self, other: ContentMirror, say: Callable[[str], None]) -> None:
+    def merge(self, other: ContentMirror, print_line: Callable[[str], None]) -> None:
         """Add the contents of another mirror. Raises ContentError if that mirror is damaged."""
-        fault = next(other.faults(), None)
-        if fault is not None:
-            raise ContentError.of("damaged", f"{other.root} is damaged: {fault}", help="rebuild that mirror")
-        with alone(self.root):
+        problem = next(other.find_problems(), None)
+        if problem is not None:
+            raise ContentError.of("damaged", f"{other.root} is damaged: {problem}", help="rebuild that mirror")
+        with lock_mirror(self.root):
             for index in other.indexes():
-                self._merge(index, self.root / index.parent.relative_to(other.root), say)
+                self._merge(index, self.root / index.parent.relative_to(other.root), print_line)
             self._write_galaxy(self.base_url)
 
-    def _merge(self, index: Path, directory: Path, say: Callable[[str], None]) -> None:
-        versions = _versions(index)
+    def _merge(self, index: Path, directory: Path, print_line: Callable[[str], None]) -> None:
+        versions = _read_versions(index)
         for version in versions:
             document = read_document(index.with_name(f"{version}.json"))
-            source = _package(index.with_name(f"{version}.json"))[0]
+            source = _read_package(index.with_name(f"{version}.json"))[0]
             target = directory / source.name
             if not target.exists():
                 copy_file(source, target)
-                say(f"added {directory.relative_to(self.root / CONTENT)} {version}")
+                print_line(f"added {directory.relative_to(self.root / CONTENT)} {version}")
             elif sha256_of(source) != sha256_of(target):
                 message = f"{source} differs from {target}, which is already published"
                 raise ContentError.of(
                     "changed-archive", message, help="existing locks have the old hashes: keep only one of them"
                 )
             write_document(directory / f"{version}.json", document)
-        _list_versions(directory / "index.json", versions)
+        _add_to_index(directory / "index.json", versions)
 
-    def prune(self, keep: int, say: Callable[[str], None]) -> None:
+    def prune(self, keep: int, print_line: Callable[[str], None]) -> None:
         """Keep the newest `keep` versions of each role and collection. The others are unlisted, then deleted."""
-        with alone(self.root):
-            gone: list[tuple[Path, str]] = []
+        with lock_mirror(self.root):
+            removed: list[tuple[Path, str]] = []
             for index in self.indexes():
-                versions = sorted(_versions(index), key=tag_order)
+                versions = sorted(_read_versions(index), key=tag_order)
                 old = versions[: max(0, len(versions) - keep)]
                 if old:
                     write_document(index, index_document(versions[len(old) :]))
-                    gone += [(index, version) for version in old]
+                    removed += [(index, version) for version in old]
             self._write_galaxy(self.base_url)
-            for index, version in gone:
+            for index, version in removed:
                 self._remove(index, version)
-                say(f"removed {index.parent.relative_to(self.root / CONTENT)} {version}")
+                print_line(f"removed {index.parent.relative_to(self.root / CONTENT)} {version}")
 
     def _remove(self, index: Path, version: str) -> None:
         path = index.with_name(f"{version}.json")
@@ -144,60 +145,63 @@ class ContentMirror:
         if kind == "collections" and not other_hosts:
             document = self.root / CONTENT / f"api/v3/collections/{namespace}/{name}/versions/{version}"
             shutil.rmtree(document, ignore_errors=True)
-        archive, _ = _package(path)
+        archive, _ = _read_package(path)
         path.unlink()
         archive.unlink(missing_ok=True)
 
     def indexes(self) -> list[Path]:
         """Return the indexes of all roles and collections."""
         root = self.root / CONTENT
-        return [path for kind in Kind for path in sorted(root.glob(f"{kind}s/*/*/*/index.json"))]
+        return [path for kind in ContentKind for path in sorted(root.glob(f"{kind}s/*/*/*/index.json"))]
 
     def _write_galaxy(self, url: str) -> None:
-        """Write the documents that `ansible-galaxy` asks for; nothing if no base URL was ever named."""
+        """Write the Galaxy API documents for a mirror that is served at `url`. Do nothing if `url` is empty."""
         root = self.root / CONTENT
         if not url:
             return
-        at = url.rstrip("/") + "/" + CONTENT + "/"
-        published = list(self._published())
-        collections = [each.archive for each in published if each.kind is Kind.COLLECTION]
-        roles = [each.archive for each in published if each.kind is Kind.ROLE]
-        made = {**documents(collections, at), **role_documents(roles, at)}
-        made[_API]["base_url"] = url
-        for path in sorted(made, key=lambda each: each.count("/"), reverse=True):
-            write_document(root / path, made[path])
+        content_url = url.rstrip("/") + "/" + CONTENT + "/"
+        published = list(self._published_versions())
+        collections = [each.archive for each in published if each.kind is ContentKind.COLLECTION]
+        roles = [each.archive for each in published if each.kind is ContentKind.ROLE]
+        by_path = {**documents(collections, content_url), **role_documents(roles, content_url)}
+        by_path[_API_INDEX]["base_url"] = url
+        for path in sorted(by_path, key=lambda each: each.count("/"), reverse=True):
+            write_document(root / path, by_path[path])
 
     def entries(self) -> list[str]:
         """Return a line for each version: kind, address, version."""
-        return [f"{each.kind} {each.address.host}/{each.address} {each.archive.version}" for each in self._published()]
+        return [
+            f"{each.kind} {each.address.host}/{each.address} {each.archive.version}"
+            for each in self._published_versions()
+        ]
 
-    def faults(self) -> Iterator[str]:
-        """Yield the errors in documents, and the archives that do not match their hashes."""
+    def find_problems(self) -> Iterator[str]:
+        """Yield a message for each invalid document, and for each archive that is missing or has the wrong hash."""
         for path in self.indexes():
             try:
-                yield from self._faults(path)
+                yield from self._find_problems_in(path)
             except ContentError as error:
                 yield str(error)
 
-    def _faults(self, index: Path) -> Iterator[str]:
-        for version in _versions(index):
+    def _find_problems_in(self, index: Path) -> Iterator[str]:
+        for version in _read_versions(index):
             path = index.with_name(f"{version}.json")
-            archive, hashes = _package(path)
+            archive, hashes = _read_package(path)
             if not archive.is_file():
                 yield f"{path} has no archive"
             elif f"zh:{sha256_of(archive)}" not in hashes:
                 yield f"{archive} does not match its entry in {path}"
 
-    def _add(self, ready: Staged, work: FetchContext, scratch: Path) -> str:
+    def _add(self, staged: StagedContent, context: FetchContext, scratch: Path) -> str:
         """Publish a role or collection; return its kind, name and version, or "" if it was published already."""
-        entry = ready.locked
-        address = work.sources.address(mirror_name(ready.served_as or entry.name))
-        directory, version = self.root / directory_of(entry.kind, address), self._free_version(entry, address)
+        entry = staged.locked
+        address = context.sources.address(mirror_name(staged.served_as or entry.name))
+        directory, version = self.root / directory_of(entry.kind, address), self._choose_version(entry, address)
         is_new = self.archive(entry.kind, address, version) is None
         if is_new:
-            source = ready.archive or pack_role(ready.directory, scratch / "role.tar.gz")
-            between = "-" if entry.kind is Kind.COLLECTION else "."
-            target = directory / f"{address.namespace}{between}{address.name}-{version}.tar.gz"
+            source = staged.archive or pack_role(staged.directory, scratch / "role.tar.gz")
+            separator = "-" if entry.kind is ContentKind.COLLECTION else "."
+            target = directory / f"{address.namespace}{separator}{address.name}-{version}.tar.gz"
             sha256 = sha256_of(source)
             if sha256_of(target) not in {"", sha256}:
                 message = f"the {entry} {version} differs from {target}, which is damaged"
@@ -205,50 +209,53 @@ class ContentMirror:
             copy_file(source, target)
             package = Package(quote(target.name, safe="+~"), (entry.content_hash, f"zh:{sha256}"))
             document = packages_document({PLATFORM: package})
-            if entry.kind is Kind.COLLECTION:
+            if entry.kind is ContentKind.COLLECTION:
                 document |= {
-                    "dependencies": dict(ready.dependencies),
-                    "signatures": list(ready.signatures),
-                    "requires_ansible": requires_ansible(ready.directory),
+                    "dependencies": dict(staged.dependencies),
+                    "signatures": list(staged.signatures),
+                    "requires_ansible": requires_ansible(staged.directory),
                 }
             write_document(directory / f"{version}.json", document)
-        _list_versions(directory / "index.json", [version])
+        _add_to_index(directory / "index.json", [version])
         return f"{entry.kind} {address} {version}" if is_new else ""
 
-    def _free_version(self, entry: Locked, address: Address) -> str:
+    def _choose_version(self, entry: LockEntry, address: ContentAddress) -> str:
         """Return the version to list `entry` under. Raises ContentError if other content is published under it."""
         for version in mirror_versions(entry):
             path = self.root / directory_of(entry.kind, address) / f"{version}.json"
-            if not path.is_file() or entry.content_hash in _package(path)[1]:
+            if not path.is_file() or entry.content_hash in _read_package(path)[1]:
                 return version
         message = f"the {entry} {entry.version} differs from the one already published under that version"
         raise ContentError.of(
             "changed-archive", message, help="existing locks have the old hashes: publish a new version"
         )
 
-    def _published(self) -> Iterator[_Published]:
-        """Yield all versions, the default host's first, so that they win name conflicts."""
+    def _published_versions(self) -> Iterator[_PublishedVersion]:
+        """Yield all published versions.
+
+        Those from the default Galaxy host come first, so that they win name conflicts.
+        """
         root = self.root / CONTENT
         for index in sorted(self.indexes(), key=lambda path: path.relative_to(root).parts[1] != DEFAULT_HOST):
             kind, host, namespace, name = index.relative_to(root).parts[:4]
             address = address_of(f"{namespace}.{name}", host)
-            for version in _versions(index):
+            for version in _read_versions(index):
                 path = index.with_name(f"{version}.json")
-                archive = _archive(address, version, path, root)
+                archive = _describe_archive(address, version, path, root)
                 if archive is not None:
-                    yield _Published(Kind(kind.removesuffix("s")), address, archive)
+                    yield _PublishedVersion(ContentKind(kind.removesuffix("s")), address, archive)
 
 
-def _versions(index: Path) -> list[str]:
+def _read_versions(index: Path) -> list[str]:
     return read_index(read_document(index), str(index), any_version=index.parts[-5] == "roles")
 
 
-def _list_versions(index: Path, versions: Sequence[str]) -> None:
-    before = _versions(index) if index.is_file() else []
+def _add_to_index(index: Path, versions: Sequence[str]) -> None:
+    before = _read_versions(index) if index.is_file() else []
     write_document(index, index_document(sorted({*before, *versions}, key=tag_order)))
 
 
-def _package(path: Path) -> tuple[Path, tuple[str, ...]]:
+def _read_package(path: Path) -> tuple[Path, tuple[str, ...]]:
     """Return the archive that the `VERSION.json` at `path` names, and its hashes."""
     package = read_packages(read_document(path), str(path)).get(PLATFORM)
     archive = package.file_in(path.parent) if package else None
@@ -257,20 +264,25 @@ def _package(path: Path) -> tuple[Path, tuple[str, ...]]:
     return archive, package.hashes
 
 
-def _needs(user: Staged, other: Staged) -> bool:
-    return user.locked.kind is other.locked.kind and other.locked.name in user.dependencies
+def _depends_on(dependent: StagedContent, other: StagedContent) -> bool:
+    return dependent.locked.kind is other.locked.kind and other.locked.name in dependent.dependencies
 
 
-def _dependencies_first(fetched: Sequence[Staged]) -> Iterator[Staged]:
-    """Yield each one after those that it needs, so that readers can install whatever they see; cycles in any order."""
-    left = list(fetched)
-    while left:
-        free = (number for number, each in enumerate(left) if not any(_needs(each, other) for other in left))
-        yield left.pop(next(free, 0))
+def _dependencies_first(fetched: Sequence[StagedContent]) -> Iterator[StagedContent]:
+    """Yield `fetched` with dependencies before their dependents. The order within a cycle is arbitrary.
+
+    Publishing in this order means that a client can install anything that it sees in the mirror.
+    """
+    remaining = list(fetched)
+    while remaining:
+        unblocked = (
+            number for number, each in enumerate(remaining) if not any(_depends_on(each, other) for other in remaining)
+        )
+        yield remaining.pop(next(unblocked, 0))
 
 
-def _archive(address: Address, version: str, path: Path, root: Path) -> Archive | None:
-    file, hashes = _package(path)
+def _describe_archive(address: ContentAddress, version: str, path: Path, root: Path) -> Archive | None:
+    file, hashes = _read_package(path)
     if not file.is_file():
         return None
     status, document = file.stat(), read_document(path)

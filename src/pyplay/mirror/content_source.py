@@ -1,6 +1,7 @@
-"""A mirror as a source of roles and collections: the protocol's two documents below `content/`.
+"""Read roles and collections from a mirror, using the `index.json` and `VERSION.json` documents below `content/`.
 
-For a collection, `VERSION.json` lists its dependencies and signatures beside the archive; unknown keys harm no client.
+A collection's `VERSION.json` also lists its dependencies and signatures. Terraform's protocol does not define these
+keys, but clients ignore unknown keys.
 """
 
 from __future__ import annotations
@@ -11,10 +12,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, unquote, urljoin, urlsplit
 
-from pyplay.content.faults import ContentError, NotFoundError
+from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.metadata import sha256_of
-from pyplay.content.names import Kind
-from pyplay.content.network.urls import resolved, shown
+from pyplay.content.names import ContentKind
+from pyplay.content.network.urls import display_url, resolve_link
 from pyplay.content.server import Release
 from pyplay.content.versions import newest_role
 from pyplay.mirror.documents import read_index, read_packages
@@ -25,7 +26,7 @@ from pyplay.source.shapes import is_list, is_map
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.content.names import Address
+    from pyplay.content.names import ContentAddress
     from pyplay.content.network.web import Web
     from pyplay.content.server import Progress
 
@@ -34,7 +35,7 @@ _SCHEMES = ("h1:", "zh:")
 
 
 class MirrorServer:
-    """The mirror at `url`, the directory of a mirror: `https:`, or `file:` with a slash at the end.
+    """The client for the mirror at `url`, which is an `https:` URL, or a `file:` URL for a local directory.
 
     With `unverified`, archives without hashes are accepted.
     """
@@ -44,82 +45,82 @@ class MirrorServer:
         self._web, self._unverified = web, unverified
         self.providers = NetworkMirror(self.url, web, unverified=unverified)
 
-    def versions(self, address: Address) -> list[str]:
+    def versions(self, address: ContentAddress) -> list[str]:
         """Return the versions of a collection that the mirror lists."""
-        return self._versions(Kind.COLLECTION, address)
+        return self._versions(ContentKind.COLLECTION, address)
 
-    def release(self, address: Address, version: str) -> Release:
+    def release(self, address: ContentAddress, version: str) -> Release:
         """Return the metadata of one version of a collection."""
-        return self._release(Kind.COLLECTION, address, version)
+        return self._release(ContentKind.COLLECTION, address, version)
 
-    def role(self, address: Address, version: str) -> Release:
-        """Return a role in `version`, "" for its newest."""
-        versions = self._versions(Kind.ROLE, address)
+    def role(self, address: ContentAddress, version: str) -> Release:
+        """Return `version` of a role, or its newest version if `version` is ""."""
+        versions = self._versions(ContentKind.ROLE, address)
         if version and version not in versions:
             message = f"{self.url} has no version {version} of the role {address}"
             raise NotFoundError.of("not-found", message, help=f"available versions: {', '.join(versions) or 'none'}")
         if not versions:
             raise NotFoundError.of("not-found", f"{self.url} has no version of the role {address}")
-        return self._release(Kind.ROLE, address, version or newest_role(versions))
+        return self._release(ContentKind.ROLE, address, version or newest_role(versions))
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
         """Write the archive to `target`. Raises ContentError if it does not match its announced hashes."""
         sha256 = self._web.download(release.url, target, progress=progress)
-        announced = [each for each in release.hashes if each.startswith("zh:")]
-        if any(each != f"zh:{sha256}" for each in announced):
+        listed_hashes = [each for each in release.hashes if each.startswith("zh:")]
+        if any(each != f"zh:{sha256}" for each in listed_hashes):
             target.unlink(missing_ok=True)
             message = (
-                f"{release.name} {release.version} from {shown(release.url)} does not match the checksum that "
+                f"{release.name} {release.version} from {display_url(release.url)} does not match the checksum that "
                 f"{self.url} lists"
             )
             raise ContentError.of(
                 "wrong-hash", message, help="report this to the mirror's maintainer; nothing was installed"
             )
 
-    def _versions(self, kind: Kind, address: Address) -> list[str]:
+    def _versions(self, kind: ContentKind, address: ContentAddress) -> list[str]:
         url = urljoin(self.url, f"{directory_of(kind, address)}/index.json")
-        answer, where = self._web.json(url)
-        return read_index(answer, where, any_version=kind is Kind.ROLE)
+        document, document_url = self._web.json(url)
+        return read_index(document, document_url, any_version=kind is ContentKind.ROLE)
 
-    def _release(self, kind: Kind, address: Address, version: str) -> Release:
+    def _release(self, kind: ContentKind, address: ContentAddress, version: str) -> Release:
         url = urljoin(self.url, f"{directory_of(kind, address)}/{quote(version, safe='+')}.json")
         try:
-            answer, where = self._web.json(url)
+            document, document_url = self._web.json(url)
         except NotFoundError as error:
             message = f"{self.url} lists {address} {version}, but does not have it"
             raise ContentError.of("bad-mirror", message, help="report this to the mirror's maintainer") from error
-        package = read_packages(answer, where).get(PLATFORM)
+        package = read_packages(document, document_url).get(PLATFORM)
         if package is None:
-            message = f"{where} has no archive for the platform `{PLATFORM}`"
+            message = f"{document_url} has no archive for the platform `{PLATFORM}`"
             raise ContentError.of("bad-mirror", message, help="report this to the mirror's maintainer")
-        self._check_hashes(package.hashes, where)
-        link = resolved(where, package.url)
+        self._check_hashes(package.hashes, document_url)
+        link = resolve_link(document_url, package.url)
         if urlsplit(link).scheme != urlsplit(self.url).scheme:
-            message = f"{where} points to {shown(link)}"
+            message = f"{document_url} points to {display_url(link)}"
             raise ContentError.of(
                 "insecure-archive", message, help="report this to the mirror's maintainer: only https:// is accepted"
             )
-        needs, signatures = answer.get("dependencies"), answer.get("signatures")
+        dependencies, signatures = document.get("dependencies"), document.get("signatures")
         return Release(
             str(address), version, link, package.hashes,
-            {str(key): str(value) for key, value in needs.items()} if is_map(needs) else {},
+            {str(key): str(value) for key, value in dependencies.items()} if is_map(dependencies) else {},
             tuple(map(str, signatures)) if is_list(signatures) else (),
         )  # fmt: skip
 
-    def _check_hashes(self, hashes: tuple[str, ...], where: str) -> None:
+    def _check_hashes(self, hashes: tuple[str, ...], document_url: str) -> None:
         if any(each.startswith(_SCHEMES) for each in hashes):
             return
         if hashes:
-            message = f"{where} has only unsupported hash schemes: {', '.join(hashes)[:100]}"
+            message = f"{document_url} has only unsupported hash schemes: {', '.join(hashes)[:100]}"
             raise ContentError.of(
                 "unknown-hash", message, help="report this to the mirror's maintainer: only h1: and zh: are supported"
             )
         if not self._unverified:
-            message = f"{where} has no hashes"
+            message = f"{document_url} has no hashes"
             raise ContentError.of("no-hash", message, help="set `unverified: true` on this source to accept it anyway")
 
 
-def directory_of(kind: Kind, address: Address) -> str:
+def directory_of(kind: ContentKind, address: ContentAddress) -> str:
     """Return the directory of a role or collection, relative to the mirror's root."""
     return f"{CONTENT}/{kind}s/{address.host}/{address.namespace}/{address.name}"
 

@@ -1,5 +1,6 @@
-"""The two documents of a mirror: the versions of a provider, and the archives of one version.
+"""Read and write a mirror's two kinds of JSON document.
 
+`index.json` lists the versions of a package, and `VERSION.json` lists the archives of one version by platform.
 Source: the provider network mirror protocol.
 """
 
@@ -8,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 from urllib.parse import unquote
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.versions import is_tag, is_version
 from pyplay.mirror.address import is_platform
 from pyplay.source.shapes import is_list, is_map
@@ -21,62 +22,64 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Package:
-    """One archive of a version: `url` is relative to its document."""
+    """The entry of one archive in a `VERSION.json`. `url` is relative to that document."""
 
     url: str
     hashes: tuple[str, ...]
 
     def file_in(self, directory: Path) -> Path | None:
-        """Return the archive in the directory of its document, or None if the URL leads elsewhere."""
+        """Return the archive's path in `directory`, where its document is, or None if `url` points anywhere else."""
         name = unquote(self.url)
         return None if set(name) & set("/:\0") or name.startswith(".") else directory / name
 
 
-def read_index(data: Any, place: str, *, any_version: bool = False) -> list[str]:
+def read_index(data: Any, location: str, *, any_version: bool = False) -> list[str]:
     """Return the valid versions in an index. Raises ContentError if it is malformed.
 
     With `any_version`, any valid tag name counts as a version.
     """
     versions: Any = data.get("versions") if is_map(data) else None
     if not is_map(versions):
-        raise _fault(place, "has no `versions` object")
+        raise _document_error(location, "has no `versions` object")
     for key, value in versions.items():
         if not is_map(value):
-            raise _fault(place, f"has no object for the version {key!r}")
-    fits = is_tag if any_version else is_version
-    return [str(key) for key in versions if fits(str(key))]
+            raise _document_error(location, f"has no object for the version {key!r}")
+    is_valid = is_tag if any_version else is_version
+    return [str(key) for key in versions if is_valid(str(key))]
 
 
-def read_packages(data: Any, place: str) -> dict[str, Package]:
-    """Return the archives of a version by platform. Raises ContentError for another shape."""
+def read_packages(data: Any, location: str) -> dict[str, Package]:
+    """Return the archives in a `VERSION.json` by platform. Raises ContentError if the document is malformed."""
     archives: Any = data.get("archives") if is_map(data) else None
     if not is_map(archives):
-        raise _fault(place, "has no `archives` object")
-    return {str(key): _package(entry, str(key), place) for key, entry in archives.items() if is_platform(str(key))}
+        raise _document_error(location, "has no `archives` object")
+    return {
+        str(key): _parse_package(entry, str(key), location) for key, entry in archives.items() if is_platform(str(key))
+    }
 
 
-def _package(entry: Any, platform: str, place: str) -> Package:
+def _parse_package(entry: Any, platform: str, location: str) -> Package:
     url: Any = entry.get("url") if is_map(entry) else None
     if not isinstance(url, str) or not url:
-        raise _fault(place, f"has no `url` for {platform}")
+        raise _document_error(location, f"has no `url` for {platform}")
     hashes: Any = entry.get("hashes")
     if hashes is None:
         hashes = []
     if not is_list(hashes) or not all(isinstance(each, str) for each in hashes):
-        raise _fault(place, f"has `hashes` for {platform} that are not a list of strings")
+        raise _document_error(location, f"has `hashes` for {platform} that are not a list of strings")
     return Package(url, tuple(hashes))
 
 
 def index_document(versions: Iterable[str]) -> dict[str, Any]:
-    """Return the index of these versions."""
+    """Return the content of an `index.json` that lists `versions`."""
     return {"versions": {version: {} for version in versions}}
 
 
 def packages_document(packages: Mapping[str, Package]) -> dict[str, Any]:
-    """Return the document of one version."""
-    made = {key: {"url": each.url, "hashes": list(each.hashes)} for key, each in sorted(packages.items())}
-    return {"archives": made}
+    """Return the content of a `VERSION.json` that lists `packages`, which are keyed by platform."""
+    archives = {key: {"url": each.url, "hashes": list(each.hashes)} for key, each in sorted(packages.items())}
+    return {"archives": archives}
 
 
-def _fault(place: str, what: str) -> ContentError:
-    return ContentError.of("bad-mirror", f"{place} {what}", help="rebuild the mirror, or contact its maintainer")
+def _document_error(location: str, problem: str) -> ContentError:
+    return ContentError.of("bad-mirror", f"{location} {problem}", help="rebuild the mirror, or contact its maintainer")

@@ -1,7 +1,7 @@
-"""Hashes of archives of providers: `h1:` of the names and contents of the entries within, `zh:` of the archive itself.
+"""Compute and check the hashes of provider archives.
 
-Terraform hashes directory entries too, and hashes duplicate names once per occurrence.
-
+`zh:` is the SHA-256 of the zip file. `h1:` is a hash of the names and contents of its entries. As in Terraform, `h1:`
+includes directory entries, and includes a duplicate name once per occurrence.
 Source: the provider network mirror protocol; Terraform's documentation of its lock file.
 """
 
@@ -11,7 +11,7 @@ import hashlib
 from base64 import b64encode
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.metadata import sha256_of
 from pyplay.diagnostics.render import escape
 from pyplay.mirror.archives import read_entries
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from pyplay.mirror.archives import ArchiveEntry
 
-_KNOWN = ("h1:", "zh:")
+_SUPPORTED_SCHEMES = ("h1:", "zh:")
 
 
 def archive_hashes(path: Path) -> tuple[str, str]:
@@ -43,32 +43,32 @@ def check_listed(listed: Iterable[str], name: str, *, unverified: bool = False) 
             "unverified", f"the mirror lists no hash for {name}",
             help="rebuild the mirror with hashes, or set `unverified: true` on this source",
         )  # fmt: skip
-    known = tuple(each for each in listed if each.startswith(_KNOWN))
-    if not known:
+    supported = tuple(each for each in listed if each.startswith(_SUPPORTED_SCHEMES))
+    if not supported:
         schemes = escape(", ".join(sorted({each.partition(":")[0] for each in listed})))[:200]
         raise ContentError.of(
             "unknown-hash", f"{name} has only unsupported hash schemes: {schemes}", help="list one with h1: or zh:"
         )
-    return known
+    return supported
 
 
 def check_hashes(path: Path, listed: Iterable[str], name: str, *, unverified: bool = False) -> None:
     """Raise ContentError unless the archive at `path` has every one of the `listed` hashes whose scheme is known."""
-    known = check_listed(listed, name, unverified=unverified)
-    if not known:
+    supported = check_listed(listed, name, unverified=unverified)
+    if not supported:
         return
     actual = archive_hashes(path)
-    for each in known:
+    for each in supported:
         if each not in actual:
-            have = next(own for own in actual if own[:3] == each[:3])
+            actual_hash = next(candidate for candidate in actual if candidate[:3] == each[:3])
             raise ContentError.of(
-                "wrong-hash", f"{name} has {have}, but {escape(each)[:100]} is listed",
+                "wrong-hash", f"{name} has {actual_hash}, but {escape(each)[:100]} is listed",
                 help="do not use this archive; download it again from its publisher",
             )  # fmt: skip
 
 
-def contradict(one: Iterable[str], other: Collection[str]) -> bool:
-    """Whether two lists of hashes cannot be of the same archive: they differ in a scheme that both have."""
+def hashes_conflict(one: Iterable[str], other: Collection[str]) -> bool:
+    """Whether two lists of hashes describe different archives, because they differ in a scheme that both use."""
     schemes = {each.partition(":")[0] for each in other}
     return any(each.partition(":")[0] in schemes and each not in other for each in one)
 

@@ -9,57 +9,58 @@ from functools import cache
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from pyplay.content.faults import ContentError, NotFoundError
-from pyplay.content.network.urls import checked_url, resolved, shown
+from pyplay.content.errors import ContentError, NotFoundError
+from pyplay.content.network.urls import checked_url, display_url, resolve_link
 from pyplay.mirror.documents import Package, read_index, read_packages
 from pyplay.mirror.hashes import check_hashes, check_listed
-from pyplay.mirror.provider_source import no_platform
+from pyplay.mirror.provider_source import no_platform_error
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from pyplay.content.network.web import Web
     from pyplay.content.server import Progress
-    from pyplay.mirror.address import Address
+    from pyplay.mirror.address import ProviderAddress
 
 _HELP = "write https://HOST/PATH/"
 
 
 class NetworkMirror:
-    """The mirror at `url`; with `unverified`, archives for which it lists no hash are accepted.
+    """The client for the providers in the mirror at `url`.
 
-    A directory is read by its `file:` URL, with a DirectoryWeb.
+    With `unverified`, archives without hashes are accepted. For a local mirror, pass a `file:` URL and a
+    `DirectoryWeb`.
     """
 
     def __init__(self, url: str, web: Web, *, unverified: bool = False) -> None:
         self.url = url if url.startswith("file:") else base_url(url)
-        self.shown = shown(self.url)
+        self.shown = display_url(self.url)
         self._web, self._unverified = web, unverified
-        self._packages = cache(self._ask)
+        self._packages = cache(self._fetch_packages)
 
-    def versions(self, address: Address) -> list[str]:
+    def versions(self, address: ProviderAddress) -> list[str]:
         """Return the versions that the mirror lists. Raises NotFoundError if it has no such provider."""
         try:
-            answer, where = self._web.json(resolved(self.url, f"{address}/index.json"))
+            document, document_url = self._web.json(resolve_link(self.url, f"{address}/index.json"))
         except NotFoundError as error:
             message = f"the mirror {self.shown} does not have {address}"
             raise NotFoundError.of("not-found", message, help="check the address and the mirror") from error
-        return read_index(answer, shown(where))
+        return read_index(document, display_url(document_url))
 
-    def packages(self, address: Address, version: str) -> dict[str, Package]:
+    def packages(self, address: ProviderAddress, version: str) -> dict[str, Package]:
         """Return the archives of a listed version by platform, with absolute URLs."""
         return self._packages(address, version)
 
-    def platforms(self, address: Address, version: str) -> list[str]:
+    def platforms(self, address: ProviderAddress, version: str) -> list[str]:
         """Return the platforms of a listed version."""
         return list(self.packages(address, version))
 
-    def fetch(self, address: Address, version: str, platform: str, target: Path, progress: Progress) -> None:
+    def fetch(self, address: ProviderAddress, version: str, platform: str, target: Path, progress: Progress) -> None:
         """Write an archive to `target`; every hash of a known scheme must match."""
         packages = self.packages(address, version)
         package = packages.get(platform)
         if package is None:
-            raise no_platform(address, version, platform, packages, self.shown)
+            raise no_platform_error(address, version, platform, packages, self.shown)
         name = f"{address} {version} {platform}"
         check_listed(package.hashes, name, unverified=self._unverified)
         self._web.download(package.url, target, progress=progress)
@@ -69,29 +70,34 @@ class NetworkMirror:
             target.unlink(missing_ok=True)
             raise
 
-    def _ask(self, address: Address, version: str) -> dict[str, Package]:
+    def _fetch_packages(self, address: ProviderAddress, version: str) -> dict[str, Package]:
         try:
-            answer, where = self._web.json(resolved(self.url, f"{address}/{version}.json"))
+            document, document_url = self._web.json(resolve_link(self.url, f"{address}/{version}.json"))
         except NotFoundError as error:
             message = f"the mirror {self.shown} lists {address} {version}, but does not have it"
             raise ContentError.of("bad-mirror", message, help="report this to the mirror's maintainer") from error
-        packages = read_packages(answer, shown(where))
-        return {key: Package(self._link(where, each.url), each.hashes) for key, each in packages.items()}
+        packages = read_packages(document, display_url(document_url))
+        return {key: Package(self._archive_url(document_url, each.url), each.hashes) for key, each in packages.items()}
 
-    def _link(self, where: str, url: str) -> str:
-        """Return where an archive is: relative to its document, after the redirects that led there."""
-        link = resolved(where, url)
+    def _archive_url(self, document_url: str, url: str) -> str:
+        """Return the absolute URL of an archive.
+
+        A relative `url` is resolved against the document's URL after redirects.
+        """
+        link = resolve_link(document_url, url)
         if self.url.startswith("file:"):
             return link
         if urlsplit(link).scheme != "https":
-            message = f"{shown(where)} points to {shown(link)}, which is not https"
+            message = f"{display_url(document_url)} points to {display_url(link)}, which is not https"
             raise ContentError.of("insecure-archive", message, help="report this to the mirror's maintainer")
         return checked_url(link, https_only=True)
 
 
 def base_url(url: str) -> str:
-    """Return the URL that documents are relative to, with a slash at its end. Raises ContentError if invalid."""
-    whole = checked_url(url, https_only=True)
+    """Validate a mirror's base URL, and return it with a trailing slash. Raises ContentError if it is invalid."""
+    normalized = checked_url(url, https_only=True)
     if "?" in url or "#" in url:
-        raise ContentError.of("bad-url", f"{shown(url)} is not a base URL: it has a query or a fragment", help=_HELP)
-    return whole if whole.endswith("/") else whole + "/"
+        raise ContentError.of(
+            "bad-url", f"{display_url(url)} is not a base URL: it has a query or a fragment", help=_HELP
+        )
+    return normalized if normalized.endswith("/") else normalized + "/"

@@ -1,4 +1,4 @@
-"""The configuration with which nginx serves a mirror as `pyplay mirror serve` does."""
+"""Generate the nginx configuration that serves a mirror in the same way as `pyplay mirror serve`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.content.site import NO_ROLE, ROLES, ROLES_API
 from pyplay.mirror.layout import CONTENT
-from pyplay.mirror.staging import alone, write_text
+from pyplay.mirror.staging import lock_mirror, write_text
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -47,8 +47,8 @@ location ~ ^{pattern}{CONTENT}/({ROLES}/[^/]+/index\\.json)$ {{
 
 
 def write_snippet(root: Path, prefix: str) -> Path:
-    """Write the snippet into the mirror, under a hidden name that it does not serve; return the path."""
+    """Write the snippet to `.nginx.conf` in the mirror, and return its path. Hidden files are not served."""
     path = root.absolute() / ".nginx.conf"
-    with alone(root):
+    with lock_mirror(root):
         write_text(path, nginx_snippet(root, prefix))
     return path

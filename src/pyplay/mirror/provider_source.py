@@ -1,17 +1,17 @@
-"""Places that providers come from: another mirror, the registry of their address, a directory of zips."""
+"""The interface of provider sources. It is implemented for other mirrors, registries and directories of zips."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Protocol
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
     from pathlib import Path
 
     from pyplay.content.server import Progress
-    from pyplay.mirror.address import Address
+    from pyplay.mirror.address import ProviderAddress
 
 
 class ProviderSource(Protocol):
@@ -23,15 +23,15 @@ class ProviderSource(Protocol):
 
     shown: str
 
-    def versions(self, address: Address) -> list[str]:
-        """Return the versions that there are."""
+    def versions(self, address: ProviderAddress) -> list[str]:
+        """Return the available versions of a provider."""
         ...
 
-    def platforms(self, address: Address, version: str) -> list[str]:
-        """Return the platforms of one of these versions."""
+    def platforms(self, address: ProviderAddress, version: str) -> list[str]:
+        """Return the platforms for which `version` is available."""
         ...
 
-    def fetch(self, address: Address, version: str, platform: str, target: Path, progress: Progress) -> None:
+    def fetch(self, address: ProviderAddress, version: str, platform: str, target: Path, progress: Progress) -> None:
         """Write an archive to `target`, verified against the source's metadata.
 
         On a mismatch, raises ContentError and leaves nothing at `target`.
@@ -39,9 +39,13 @@ class ProviderSource(Protocol):
         ...
 
 
-def no_platform(address: Address, version: str, platform: str, known: Iterable[str], place: str) -> ContentError:
+def no_platform_error(
+    address: ProviderAddress, version: str, platform: str, platforms: Iterable[str], source_name: str
+) -> ContentError:
     """Return the error for a version without an archive for a platform."""
-    there = ", ".join(sorted(known)) or "none"
+    available = ", ".join(sorted(platforms)) or "none"
     return ContentError.of(
-        "no-platform", f"{place} has no archive of {address} {version} for {platform}", help=f"available: {there}"
+        "no-platform",
+        f"{source_name} has no archive of {address} {version} for {platform}",
+        help=f"available: {available}",
     )

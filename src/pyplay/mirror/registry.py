@@ -1,5 +1,6 @@
-"""The registry of an address as a provider source: discovery, versions, checksums, signatures.
+"""Download providers from a Terraform registry, verifying their checksums and signatures.
 
+The registry's URL is normally discovered from the host name in the provider's address.
 Source: Terraform's documentation, "Remote Service Discovery" and "Provider Registry Protocol".
 """
 
@@ -10,11 +11,11 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
-from pyplay.content.faults import ContentError, NotFoundError
-from pyplay.content.network.urls import checked_url, resolved, shown
+from pyplay.content.errors import ContentError, NotFoundError
+from pyplay.content.network.urls import checked_url, display_url, resolve_link
 from pyplay.content.versions import is_version
 from pyplay.mirror.address import is_platform
-from pyplay.mirror.provider_source import no_platform
+from pyplay.mirror.provider_source import no_platform_error
 from pyplay.mirror.signing import check_signature
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
 
     from pyplay.content.network.web import HttpWeb
     from pyplay.content.server import Progress
-    from pyplay.mirror.address import Address
+    from pyplay.mirror.address import ProviderAddress
 
 _SERVICE = "providers.v1"
 _SUM = re.compile(r"([0-9a-fA-F]{64}) [ *](\S.*)", re.ASCII)
@@ -36,7 +37,7 @@ _HELP = "report this to the registry's maintainer"
 
 
 @dataclass(frozen=True, slots=True)
-class _Offer:
+class _DownloadInfo:
     """The registry's metadata for one archive. `keys` are public keys in ASCII armour."""
 
     url: str
@@ -48,132 +49,144 @@ class _Offer:
 
 
 class Registry:
-    """Provider registries, discovered by host name, or the one at `url` for all addresses if it is given.
+    """The client for provider registries.
 
-    `services` holds the user's configured URLs, which bypass discovery. With `unverified`, archives without checksums
-    or a signature are accepted.
+    If `url` is given, that registry is used for all addresses. Otherwise an address's host name is looked up in
+    `services`, the user's configured URLs, and then by service discovery. With `unverified`, archives without signed
+    checksums are accepted.
     """
 
     def __init__(
         self, web: HttpWeb, *, url: str = "", services: Mapping[str, str] | None = None, unverified: bool = False
     ) -> None:
         self._web, self._url, self._services, self._unverified = web, url, services or {}, unverified
-        self.shown = f"the registry {shown(url)}" if url else "the registry named in its address"
-        self._base, self._known, self._sums = cache(self._discover), cache(self._ask), cache(self._checked_sums)
+        self.shown = f"the registry {display_url(url)}" if url else "the registry named in its address"
+        self._base_url, self._platforms_by_version, self._sums = (
+            cache(self._discover),
+            cache(self._fetch_versions),
+            cache(self._fetch_verified_sums),
+        )
 
-    def versions(self, address: Address) -> list[str]:
+    def versions(self, address: ProviderAddress) -> list[str]:
         """Return the versions that the registry has. Raises NotFoundError if it has no such provider."""
-        return list(self._known(address))
+        return list(self._platforms_by_version(address))
 
-    def platforms(self, address: Address, version: str) -> list[str]:
+    def platforms(self, address: ProviderAddress, version: str) -> list[str]:
         """Return the platforms of a version."""
-        return self._known(address)[version]
+        return self._platforms_by_version(address)[version]
 
-    def fetch(self, address: Address, version: str, platform: str, target: Path, progress: Progress) -> None:
+    def fetch(self, address: ProviderAddress, version: str, platform: str, target: Path, progress: Progress) -> None:
         """Write an archive to `target`, verified against the registry's checksum and the signed checksum list."""
         name = f"{address} {version} {platform}"
         if platform not in self.platforms(address, version):
-            raise no_platform(address, version, platform, self.platforms(address, version), self._place(address))
-        offer = self._offer(address, version, platform)
-        expected = self._expected(offer, name)
-        actual = self._web.download(offer.url, target, progress=progress)
+            raise no_platform_error(
+                address, version, platform, self.platforms(address, version), self._display_name(address)
+            )
+        download = self._fetch_download_info(address, version, platform)
+        expected = self._expected_sha256(download, name)
+        actual = self._web.download(download.url, target, progress=progress)
         if expected and actual != expected:
             target.unlink(missing_ok=True)
-            message = f"{name} has the SHA-256 {actual}, but {self._place(address)} says {expected}"
+            message = f"{name} has the SHA-256 {actual}, but {self._display_name(address)} says {expected}"
             raise ContentError.of("wrong-hash", message, help="do not use this archive; " + _HELP)
 
-    def _place(self, address: Address) -> str:
-        return shown(self._url) if self._url else address.hostname
+    def _display_name(self, address: ProviderAddress) -> str:
+        return display_url(self._url) if self._url else address.hostname
 
     def _discover(self, host: str) -> str:
-        """Return the URL below which the registry of a host name answers."""
+        """Return the base URL of the provider API for `host`."""
         if not self._url and host in self._services:
             return self._services[host]
-        where = resolved(self._url or f"https://{host}/", "/.well-known/terraform.json")
+        document_url = resolve_link(self._url or f"https://{host}/", "/.well-known/terraform.json")
         try:
-            answer, where = self._web.json(checked_url(where, https_only=True))
+            document, document_url = self._web.json(checked_url(document_url, https_only=True))
         except NotFoundError as error:
             message = f"{host} is not a provider registry: {error}"
             raise NotFoundError.of("no-registry", message, help="specify another source for this provider") from error
-        link: Any = answer.get(_SERVICE) if is_map(answer) else None
+        link: Any = document.get(_SERVICE) if is_map(document) else None
         if not isinstance(link, str) or not link:
-            message = f"{host} is not a provider registry: {shown(where)} has no `{_SERVICE}`"
+            message = f"{host} is not a provider registry: {display_url(document_url)} has no `{_SERVICE}`"
             raise NotFoundError.of("no-registry", message, help="specify another source for this provider")
-        base = checked_url(resolved(where, link), https_only=True)
+        base = checked_url(resolve_link(document_url, link), https_only=True)
         return base if base.endswith("/") else base + "/"
 
-    def _ask(self, address: Address) -> dict[str, list[str]]:
+    def _fetch_versions(self, address: ProviderAddress) -> dict[str, list[str]]:
         """Return the platforms of each version."""
-        url = resolved(self._base(address.hostname), f"{address.namespace}/{address.type}/versions")
+        url = resolve_link(self._base_url(address.hostname), f"{address.namespace}/{address.type}/versions")
         try:
-            answer, where = self._web.json(url)
+            document, document_url = self._web.json(url)
         except NotFoundError as error:
-            message = f"the registry {self._place(address)} does not have {address}"
+            message = f"the registry {self._display_name(address)} does not have {address}"
             raise NotFoundError.of("not-found", message, help="check the address") from error
-        versions: Any = answer.get("versions") if is_map(answer) else None
+        versions: Any = document.get("versions") if is_map(document) else None
         if not is_list(versions):
-            raise _fault(where, "has no `versions` list")
-        known: dict[str, list[str]] = {}
+            raise _registry_error(document_url, "has no `versions` list")
+        by_version: dict[str, list[str]] = {}
         for each in versions:
             version = each.get("version") if is_map(each) else None
             if not isinstance(version, str):
-                raise _fault(where, "lists a version without `version`")
+                raise _registry_error(document_url, "lists a version without `version`")
             if is_version(version):
-                known[version] = _platforms(each.get("platforms"), where)
-        return known
+                by_version[version] = _platforms(each.get("platforms"), document_url)
+        return by_version
 
-    def _offer(self, address: Address, version: str, platform: str) -> _Offer:
+    def _fetch_download_info(self, address: ProviderAddress, version: str, platform: str) -> _DownloadInfo:
         system, _, machine = platform.partition("_")
-        tail = f"{address.namespace}/{address.type}/{quote(version, safe='+')}/download/{system}/{machine}"
+        path = f"{address.namespace}/{address.type}/{quote(version, safe='+')}/download/{system}/{machine}"
         try:
-            answer, where = self._web.json(resolved(self._base(address.hostname), tail))
+            document, document_url = self._web.json(resolve_link(self._base_url(address.hostname), path))
         except NotFoundError as error:
             message = f"the registry lists {address} {version} for {platform}, but does not have it"
             raise ContentError.of("bad-registry", message, help=_HELP) from error
-        table = answer if is_map(answer) else {}
+        table = document if is_map(document) else {}
         url, file, sha256 = (_text(table, key) for key in ("download_url", "filename", "shasum"))
         if not url or not _FILE.fullmatch(file):
-            raise _fault(where, "is missing `download_url` or a plain `filename`")
+            raise _registry_error(document_url, "is missing `download_url` or a plain `filename`")
         keys: Any = table.get("signing_keys")
         listed: Any = keys.get("gpg_public_keys") if is_map(keys) else None
         armours = tuple(_text(each, "ascii_armor") for each in listed if is_map(each)) if is_list(listed) else ()
-        links = [resolved(where, _text(table, key)) if _text(table, key) else "" for key in _LINKS]
-        return _Offer(resolved(where, url), file, sha256.lower(), links[0], links[1], tuple(filter(None, armours)))
+        links = [resolve_link(document_url, _text(table, key)) if _text(table, key) else "" for key in _LINKS]
+        return _DownloadInfo(
+            resolve_link(document_url, url), file, sha256.lower(), links[0], links[1], tuple(filter(None, armours))
+        )
 
-    def _expected(self, offer: _Offer, name: str) -> str:
+    def _expected_sha256(self, download: _DownloadInfo, name: str) -> str:
         """Return the SHA-256 that the archive must have, or "" if it is unknown and that is allowed."""
-        if not offer.sums_url or not offer.signature_url or not offer.keys:
+        if not download.sums_url or not download.signature_url or not download.keys:
             if not self._unverified:
                 raise ContentError.of(
                     "unverified", f"the registry has no signed checksums for {name}",
                     help="set `unverified: true` on this source to trust it anyway",
                 )  # fmt: skip
-            return offer.sha256
-        sums = self._sums(offer.sums_url, offer.signature_url, offer.keys)
-        listed = sums.get(offer.file, "")
+            return download.sha256
+        sums = self._sums(download.sums_url, download.signature_url, download.keys)
+        listed = sums.get(download.file, "")
         if not listed:
             raise ContentError.of(
-                "wrong-hash", f"the signed checksums of {name} do not list {offer.file}", help="do not use it; " + _HELP
+                "wrong-hash",
+                f"the signed checksums of {name} do not list {download.file}",
+                help="do not use it; " + _HELP,
             )
-        if offer.sha256 and offer.sha256 != listed:
+        if download.sha256 and download.sha256 != listed:
             message = (
-                f"the registry says that {name} has the SHA-256 {offer.sha256[:64]}, but the signed list says {listed}"
+                f"the registry says that {name} has the SHA-256 {download.sha256[:64]}, "
+                f"but the signed list says {listed}"
             )
             raise ContentError.of("wrong-hash", message, help="do not use it; " + _HELP)
         return listed
 
-    def _checked_sums(self, sums_url: str, signature_url: str, keys: tuple[str, ...]) -> dict[str, str]:
+    def _fetch_verified_sums(self, sums_url: str, signature_url: str, keys: tuple[str, ...]) -> dict[str, str]:
         sums = self._web.content(sums_url, _MAX_SUMS)
-        check_signature(sums, self._web.content(signature_url, _MAX_SIGNATURE), keys, shown(sums_url))
+        check_signature(sums, self._web.content(signature_url, _MAX_SIGNATURE), keys, display_url(sums_url))
         matches = map(_SUM.fullmatch, sums.decode("utf-8", errors="replace").splitlines())
         return {match[2]: match[1].lower() for match in matches if match is not None}
 
 
-def _platforms(value: Any, where: str) -> list[str]:
+def _platforms(value: Any, document_url: str) -> list[str]:
     if value is None:
         return []
     if not is_list(value):
-        raise _fault(where, "has `platforms` that are not a list")
+        raise _registry_error(document_url, "has `platforms` that are not a list")
     names = [f"{_text(each, 'os')}_{_text(each, 'arch')}" for each in value if is_map(each)]
     return [name for name in names if is_platform(name)]
 
@@ -183,5 +196,5 @@ def _text(table: Mapping[Any, Any], key: str) -> str:
     return value if isinstance(value, str) else ""
 
 
-def _fault(where: str, what: str) -> ContentError:
-    return ContentError.of("bad-registry", f"{shown(where)} {what}", help=_HELP)
+def _registry_error(document_url: str, problem: str) -> ContentError:
+    return ContentError.of("bad-registry", f"{display_url(document_url)} {problem}", help=_HELP)

@@ -1,4 +1,4 @@
-"""`providers:` of `requirements.yml`: which providers a mirror holds, and where they come from."""
+"""Parse `providers:` in `requirements.yml`, which lists the providers to mirror and their sources."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ import platform as machine
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.requirements import read_requirements
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.mirror.address import Address, is_platform, read_address
+from pyplay.mirror.address import ProviderAddress, is_platform, read_address
 from pyplay.mirror.constraints import Constraint
 from pyplay.mirror.network import base_url
 from pyplay.source import outside
@@ -33,61 +33,68 @@ _SOURCE_HELP = "write `registry`, the https:// URL of a mirror, or the path of a
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
-    """Where a provider comes from: a registry (its address's own if `at` is ""), a mirror or a directory."""
+class ProviderLocation:
+    """Where a provider is downloaded from. `kind` is `registry`, `mirror` or `directory`.
+
+    For a registry, an empty `url_or_path` means the registry at the host name in the provider's address.
+    """
 
     kind: str = "registry"
-    at: str = ""
+    url_or_path: str = ""
     unverified: bool = False
 
 
 @dataclass(frozen=True, slots=True)
-class WantedProvider:
-    """One entry. `newest` is the number of matches wanted for each of `versions`, or None for all.
+class ProviderRequirement:
+    """One entry of `providers:`.
 
-    Empty `platforms` means all.
+    For each constraint in `versions`, the `newest` matching versions are required, or all matching versions if `newest`
+    is None. An empty `platforms` means all platforms.
     """
 
-    address: Address
+    address: ProviderAddress
     versions: tuple[Constraint, ...]
     newest: int | None
     platforms: tuple[str, ...]
-    place: Place
+    location: ProviderLocation
     origin: Origin | None
 
 
-def read_providers(path: Path) -> list[WantedProvider]:
-    """Return the providers that the file at `path` wants. Raises ContentError with every fault, each with its place."""
+def read_providers(path: Path) -> list[ProviderRequirement]:
+    """Return the provider requirements in the file at `path`. Raises ContentError with every error and its location."""
     data = load_file(outside.named_by_user(str(path)))
     entries: Any = data.get(KEY) if is_map(data) else None
     if entries is None:
         return []
-    reader = _Reader(path)
+    reader = _ProvidersReader(path)
     if not is_list(entries):
-        reader.fault(f"`{KEY}` is not a list", reader.place(data, KEY), "start each entry with `- `")
+        reader.add_error(f"`{KEY}` is not a list", reader.key_origin(data, KEY), "start each entry with `- `")
         entries = []
-    at = reader.place(data, KEY) if is_map(data) else Origin(str(path))
-    wanted = [each for entry in entries if (each := reader.entry(entry, at)) is not None]
-    if reader.faults:
-        raise ContentError(reader.faults)
-    return wanted
+    key_origin = reader.key_origin(data, KEY) if is_map(data) else Origin(str(path))
+    requirements = [each for entry in entries if (each := reader.entry(entry, key_origin)) is not None]
+    if reader.errors:
+        raise ContentError(reader.errors)
+    return requirements
 
 
-def read_all(path: Path) -> tuple[list[Requirement], list[WantedProvider]]:
-    """Return the roles and collections, and the providers, that a file wants. Raises ContentError with all faults."""
-    faults: list[Diagnostic] = []
+def read_all(path: Path) -> tuple[list[Requirement], list[ProviderRequirement]]:
+    """Return two lists from a requirements file: the roles and collections, and the providers.
+
+    Raises ContentError with the errors of both parts.
+    """
+    errors: list[Diagnostic] = []
 
     def read(reader: Callable[[Path], list[_T]]) -> list[_T]:
         try:
             return reader(path)
         except ContentError as error:
-            faults.extend(error.diagnostics)
+            errors.extend(error.diagnostics)
             return []
 
-    wanted = read(read_requirements), read(read_providers)
-    if faults:
-        raise ContentError(faults)
-    return wanted
+    requirements = read(read_requirements), read(read_providers)
+    if errors:
+        raise ContentError(errors)
+    return requirements
 
 
 def own_platform() -> str:
@@ -96,59 +103,59 @@ def own_platform() -> str:
     return f"{machine.system().lower()}_{_MACHINES.get(name, name)}"
 
 
-class _Reader:
+class _ProvidersReader:
     def __init__(self, path: Path) -> None:
-        self.faults: list[Diagnostic] = []
+        self.errors: list[Diagnostic] = []
         self._path = path
 
-    def entry(self, entry: Any, at: Origin) -> WantedProvider | None:
+    def entry(self, entry: Any, at: Origin) -> ProviderRequirement | None:
         origin = origin_of(entry) or at
         table: dict[Any, Any] = entry if is_map(entry) else {"address": entry}
         if not is_map(entry) and not isinstance(entry, str):
-            self.fault("a provider must be an address or a mapping", origin, "write `- address: hashicorp/random`")
+            self.add_error("a provider must be an address or a mapping", origin, "write `- address: hashicorp/random`")
             return None
-        before = len(self.faults)
+        errors_before = len(self.errors)
         for key in table:
             if key not in _KEYS:
                 help_ = did_you_mean(str(key), _KEYS) or f"choose from {', '.join(_KEYS)}"
-                self.fault(f"unknown key '{key}'", self.place(table, key), help_)
+                self.add_error(f"unknown key '{key}'", self.key_origin(table, key), help_)
         address = self._read(table, "address", lambda value: read_address(str(value or "")))
-        versions = self._read(table, "versions", _constraints)
-        platforms = self._read(table, "platforms", _platforms)
-        newest = self._read(table, "newest", _newest)
-        place = self._read(table, "source", lambda value: _place(value, self._path.parent))
+        versions = self._read(table, "versions", _parse_constraints)
+        platforms = self._read(table, "platforms", _parse_platforms)
+        newest = self._read(table, "newest", _parse_newest)
+        location = self._read(table, "source", lambda value: _parse_source(value, self._path.parent))
         unverified: Any = table.get("unverified", False)
-        if not isinstance(unverified, bool) or (unverified and place is not None and place.kind == "directory"):
-            at = self.place(table, "unverified")
-            self.fault(
+        if not isinstance(unverified, bool) or (unverified and location is not None and location.kind == "directory"):
+            at = self.key_origin(table, "unverified")
+            self.add_error(
                 "`unverified` must be true or false, and applies only to registries and mirrors",
                 at,
                 "remove it, or write true",
             )
-        if len(self.faults) > before or not address or versions is None or platforms is None or place is None:
+        if len(self.errors) > errors_before or not address or versions is None or platforms is None or location is None:
             return None
-        place = Place(place.kind, place.at, bool(unverified))
-        return WantedProvider(address, versions, newest or None, platforms, place, origin)
+        location = ProviderLocation(location.kind, location.url_or_path, bool(unverified))
+        return ProviderRequirement(address, versions, newest or None, platforms, location, origin)
 
     def _read(self, table: dict[Any, Any], key: str, read: Callable[[Any], Any]) -> Any:
         try:
             return read(table.get(key))
         except ContentError as error:
-            self.faults.extend(error.with_origin(self.place(table, key)).diagnostics)
+            self.errors.extend(error.with_origin(self.key_origin(table, key)).diagnostics)
         except ValueError as error:
-            self.fault(str(error), self.place(table, key), "")
+            self.add_error(str(error), self.key_origin(table, key), "")
         return None
 
-    def place(self, table: dict[Any, Any], key: Any) -> Origin:
+    def key_origin(self, table: dict[Any, Any], key: Any) -> Origin:
         if isinstance(table, SourceMap):
             return table.key_origins.get(key) or table.origin or Origin(str(self._path))
         return Origin(str(self._path))
 
-    def fault(self, message: str, origin: Origin, help_: str) -> None:
-        self.faults.append(Diagnostic("requirements", message, origin, help=help_))
+    def add_error(self, message: str, origin: Origin, help_: str) -> None:
+        self.errors.append(Diagnostic("requirements", message, origin, help=help_))
 
 
-def _constraints(value: Any) -> tuple[Constraint, ...]:
+def _parse_constraints(value: Any) -> tuple[Constraint, ...]:
     if value is None:
         return (Constraint(""),)
     texts: list[Any] = value if is_list(value) else [value]
@@ -159,23 +166,23 @@ def _constraints(value: Any) -> tuple[Constraint, ...]:
     return tuple(Constraint(str(each)) for each in texts)
 
 
-def _platforms(value: Any) -> tuple[str, ...]:
+def _parse_platforms(value: Any) -> tuple[str, ...]:
     if value is None:
         return (own_platform(),)
     if value == ALL:
         return ()
     names = [str(each) for each in value] if is_list(value) else [str(value)]
-    wrong = [name for name in names if not is_platform(name) or "_" not in name]
-    if wrong or not names:
+    invalid = [name for name in names if not is_platform(name) or "_" not in name]
+    if invalid or not names:
         raise ContentError.of(
-            "requirements", f"'{', '.join(wrong)}' is not a valid platform" if wrong else "`platforms` is empty",
+            "requirements", f"'{', '.join(invalid)}' is not a valid platform" if invalid else "`platforms` is empty",
             help=f"write OS_ARCH, such as linux_amd64, or `{ALL}`",
         )  # fmt: skip
     return tuple(dict.fromkeys(names))
 
 
-def _newest(value: Any) -> int:
-    """Return how many are wanted, 0 for all."""
+def _parse_newest(value: Any) -> int:
+    """Return the number of versions to mirror, or 0 for all."""
     if value is None:
         return 1
     if value == ALL:
@@ -187,17 +194,21 @@ def _newest(value: Any) -> int:
     return value
 
 
-def _place(value: Any, base: Path) -> Place:
+def _parse_source(value: Any, base: Path) -> ProviderLocation:
     if value is None or value == "registry":
-        return Place()
-    kind, at = ("mirror" if str(value).startswith("https://") else "directory"), value
+        return ProviderLocation()
+    kind, url_or_path = ("mirror" if str(value).startswith("https://") else "directory"), value
     if is_map(value):
-        kind, at = next(iter(value.items()), ("", None))
-    if (is_map(value) and (len(value) != 1 or kind not in _KINDS)) or not isinstance(at, str) or not at:
+        kind, url_or_path = next(iter(value.items()), ("", None))
+    if (
+        (is_map(value) and (len(value) != 1 or kind not in _KINDS))
+        or not isinstance(url_or_path, str)
+        or not url_or_path
+    ):
         raise ContentError.of("requirements", "a source must be a single location", help=_SOURCE_HELP)
     if kind == "directory":
-        path = base / Path(at).expanduser()
-        if "://" in at or not path.is_dir():
-            raise ContentError.of("requirements", f"{at} is not a directory", help=_SOURCE_HELP)
-        return Place(kind, str(path))
-    return Place(kind, base_url(at))
+        path = base / Path(url_or_path).expanduser()
+        if "://" in url_or_path or not path.is_dir():
+            raise ContentError.of("requirements", f"{url_or_path} is not a directory", help=_SOURCE_HELP)
+        return ProviderLocation(kind, str(path))
+    return ProviderLocation(kind, base_url(url_or_path))

@@ -1,4 +1,4 @@
-"""A small web server over TLS for a mirror: types, ranges, ETag. For tests and small sites.
+"""A small HTTPS server for a mirror, with content types, range requests and ETags. For tests and small sites.
 
 Source: RFC 9110, sections 8.8.3 (ETag), 13.1.2 (If-None-Match), 14.2 (Range).
 """
@@ -14,7 +14,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import TYPE_CHECKING, Any, BinaryIO
 from urllib.parse import parse_qs, unquote, urlsplit
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.site import NO_ROLE, ROLES, ROLES_API
 from pyplay.mirror.layout import CONTENT
 
@@ -23,24 +23,26 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 _RANGE = re.compile(r"bytes=([0-9]{0,18})-([0-9]{0,18})", re.ASCII)
-_TYPES = {".json": "application/json", ".zip": "application/zip"}
+_CONTENT_TYPES = {".json": "application/json", ".zip": "application/zip"}
 _CHUNK = 1 << 18
 
 
-class Server(ThreadingHTTPServer):
-    """Serves the directory `root`; the handshake of TLS is made in the connection's own thread."""
+class MirrorHttpServer(ThreadingHTTPServer):
+    """Serves the directory `root`. Each TLS handshake runs in its connection's thread, so it cannot block others."""
 
     daemon_threads = True
     request_queue_size = 128
 
-    def __init__(self, root: Path, place: tuple[str, int], context: ssl.SSLContext, say: Callable[[str], None]) -> None:
-        self.root, self.say, self._context = root.resolve(), say, context
-        if ":" in place[0]:
+    def __init__(
+        self, root: Path, bind_address: tuple[str, int], context: ssl.SSLContext, print_line: Callable[[str], None]
+    ) -> None:
+        self.root, self.print_line, self._context = root.resolve(), print_line, context
+        if ":" in bind_address[0]:
             self.address_family = socket.AF_INET6
-        super().__init__(place, _Handler)
+        super().__init__(bind_address, _Handler)
 
     def get_request(self) -> tuple[Any, Any]:
-        """Return the next connection, wrapped; its handshake comes with the first read."""
+        """Accept a connection and wrap it in TLS. The handshake is deferred until the first read."""
         connection, peer = super().get_request()
         connection.settimeout(60)
         return self._context.wrap_socket(connection, server_side=True, do_handshake_on_connect=False), peer
@@ -52,21 +54,21 @@ class Server(ThreadingHTTPServer):
 class _Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True  # headers and body are separate writes: the second would wait 40 ms
-    server: Server  # pyright: ignore[reportIncompatibleVariableOverride]
+    server: MirrorHttpServer  # pyright: ignore[reportIncompatibleVariableOverride]
 
-    def do_GET(self) -> None:  # the standard library's
-        self._answer(body=True)
+    def do_GET(self) -> None:
+        self._respond(body=True)
 
-    def do_HEAD(self) -> None:  # the standard library's
-        self._answer(body=False)
+    def do_HEAD(self) -> None:
+        self._respond(body=False)
 
-    def log_message(self, format: str, *args: Any) -> None:  # noqa: A002  # the standard library's
-        self.server.say(format % args)
+    def log_message(self, format: str, *args: Any) -> None:  # noqa: A002  # http.server defines this signature
+        self.server.print_line(format % args)
 
-    def _answer(self, *, body: bool) -> None:
-        path = self._path()
+    def _respond(self, *, body: bool) -> None:
+        path = self._requested_path()
         if path is not None and path.is_dir() and not urlsplit(self.path).path.endswith("/"):
-            self._moved()
+            self._redirect_to_directory()
             return
         path = path and self._document(path)
         try:
@@ -78,9 +80,9 @@ class _Handler(BaseHTTPRequestHandler):
             self.send_error(HTTPStatus.NOT_FOUND)
             return
         with stream:
-            self._file(stream, path, body=body)
+            self._send_file(stream, path, body=body)
 
-    def _moved(self) -> None:
+    def _redirect_to_directory(self) -> None:
         parts = urlsplit(self.path)
         self.send_response(HTTPStatus.MOVED_PERMANENTLY)
         self.send_header("Location", parts.path + "/" + ("?" + parts.query if parts.query else ""))
@@ -93,13 +95,13 @@ class _Handler(BaseHTTPRequestHandler):
         if path == content / "api":
             return content / ROLES_API
         if path == content / ROLES:
-            words = parse_qs(urlsplit(self.path).query)
-            name = ".".join(words.get(key, [""])[0] for key in ("owner__username", "name"))
-            answer = path / name / "index.json"
-            return answer if "/" not in name and answer.is_file() else content / NO_ROLE
+            parameters = parse_qs(urlsplit(self.path).query)
+            name = ".".join(parameters.get(key, [""])[0] for key in ("owner__username", "name"))
+            role_file = path / name / "index.json"
+            return role_file if "/" not in name and role_file.is_file() else content / NO_ROLE
         return path / "index.json" if path.is_dir() else path
 
-    def _file(self, stream: BinaryIO, path: Path, *, body: bool) -> None:
+    def _send_file(self, stream: BinaryIO, path: Path, *, body: bool) -> None:
         status = os.fstat(stream.fileno())
         size, tag = status.st_size, f'"{status.st_mtime_ns:x}-{status.st_size:x}"'
         if tag in self.headers.get("If-None-Match", ""):
@@ -107,28 +109,28 @@ class _Handler(BaseHTTPRequestHandler):
             self.send_header("ETag", tag)
             self.end_headers()
             return
-        wanted = self.headers.get("Range") if self.headers.get("If-Range", tag) == tag else None
-        first, end = _range(wanted, size)
-        if first >= end and wanted and size:
+        range_header = self.headers.get("Range") if self.headers.get("If-Range", tag) == tag else None
+        first, end = _parse_range(range_header, size)
+        if first >= end and range_header and size:
             self.send_response(HTTPStatus.REQUESTED_RANGE_NOT_SATISFIABLE)
             self.send_header("Content-Range", f"bytes */{size}")
             self.send_header("Content-Length", "0")
             self.end_headers()
             return
-        part = (first, end) != (0, size)
-        self.send_response(HTTPStatus.PARTIAL_CONTENT if part else HTTPStatus.OK)
-        self.send_header("Content-Type", _TYPES.get(path.suffix, "application/octet-stream"))
+        is_partial = (first, end) != (0, size)
+        self.send_response(HTTPStatus.PARTIAL_CONTENT if is_partial else HTTPStatus.OK)
+        self.send_header("Content-Type", _CONTENT_TYPES.get(path.suffix, "application/octet-stream"))
         self.send_header("Content-Length", str(end - first))
         self.send_header("Accept-Ranges", "bytes")
         self.send_header("ETag", tag)
-        if part:
+        if is_partial:
             self.send_header("Content-Range", f"bytes {first}-{end - 1}/{size}")
         self.end_headers()
         if body:
             stream.seek(first)
             _send(stream, self.wfile, end - first)
 
-    def _path(self) -> Path | None:
+    def _requested_path(self) -> Path | None:
         """Return the requested file, or None if it is hidden or outside the root."""
         parts = unquote(urlsplit(self.path).path).split("/")[1:]
         if any(part.startswith(".") or "\0" in part for part in parts):
@@ -137,7 +139,7 @@ class _Handler(BaseHTTPRequestHandler):
         return path if path.is_relative_to(self.server.root) else None
 
 
-def _range(text: str | None, size: int) -> tuple[int, int]:
+def _parse_range(text: str | None, size: int) -> tuple[int, int]:
     """Return the start and end of the requested `Range`; the whole file if it is absent or may be ignored."""
     match = _RANGE.fullmatch(text or "")
     if match is None or match[0] == "bytes=-":
@@ -153,7 +155,7 @@ def _send(source: BinaryIO, target: Any, size: int) -> None:
         size -= len(chunk)
 
 
-def tls(cert: Path, key: Path) -> ssl.SSLContext:
+def make_tls_context(cert: Path, key: Path) -> ssl.SSLContext:
     """Return a TLS context with this certificate and key. Raises ContentError if they are invalid."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     try:

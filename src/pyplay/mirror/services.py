@@ -19,9 +19,9 @@ def read_services(environ: Mapping[str, str]) -> dict[str, str]:
     path = cli_config_path(environ)
     services: dict[str, str] = {}
     for block in read_cli_config(path).blocks if path.is_file() else ():
-        named: Any = block.values.get("services") if block.type == "host" and len(block.labels) == 1 else None
-        url: Any = named.get(_SERVICE) if is_map(named) else None
+        block_services: Any = block.values.get("services") if block.type == "host" and len(block.labels) == 1 else None
+        url: Any = block_services.get(_SERVICE) if is_map(block_services) else None
         if isinstance(url, str) and url:
-            whole = checked_url(url, https_only=True)
-            services[block.labels[0].lower()] = whole if whole.endswith("/") else whole + "/"
+            normalized = checked_url(url, https_only=True)
+            services[block.labels[0].lower()] = normalized if normalized.endswith("/") else normalized + "/"
     return services

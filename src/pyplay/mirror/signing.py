@@ -1,4 +1,4 @@
-"""Signatures of lists of checksums, by the keys that the registry names for their author; checked by the system's gpg.
+"""Verify the signature of a provider's checksum file with the system's gpg, using the keys that the registry lists.
 
 Source: gpg's doc/DETAILS (the status lines).
 """
@@ -10,14 +10,14 @@ import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
 _MAX_KEYS, _MAX_KEY = 20, 1 << 20
-_GOOD = frozenset({"GOODSIG", "EXPKEYSIG"})  # a key may expire after signing; a revoked one is rejected
-_BAD = frozenset({"BADSIG", "REVKEYSIG", "EXPSIG", "ERRSIG"})
+_GOOD_STATUSES = frozenset({"GOODSIG", "EXPKEYSIG"})  # a key may expire after signing; a revoked one is rejected
+_BAD_STATUSES = frozenset({"BADSIG", "REVKEYSIG", "EXPSIG", "ERRSIG"})
 
 
 def check_signature(content: bytes, signature: bytes, keys: Sequence[str], name: str) -> None:
@@ -35,21 +35,21 @@ def check_signature(content: bytes, signature: bytes, keys: Sequence[str], name:
         verification = _gpg(
             home, "--no-default-keyring", *rings, "--verify", str(home / "signature"), str(home / "content")
         )
-    words = {line.split(" ")[1] for line in verification.splitlines() if line.startswith("[GNUPG:] ")}
-    if words & _BAD or not words & _GOOD or "VALIDSIG" not in words:
-        why = ", ".join(sorted(words & (_BAD | {"NO_PUBKEY", "NODATA"}))) or "there is none"
+    statuses = {line.split(" ")[1] for line in verification.splitlines() if line.startswith("[GNUPG:] ")}
+    if statuses & _BAD_STATUSES or not statuses & _GOOD_STATUSES or "VALIDSIG" not in statuses:
+        reason = ", ".join(sorted(statuses & (_BAD_STATUSES | {"NO_PUBKEY", "NODATA"}))) or "there is none"
         raise ContentError.of(
-            "signature", f"the signature of {name} is not valid: {why}",
+            "signature", f"the signature of {name} is not valid: {reason}",
             help="do not use it; report this to the registry's maintainer",
         )  # fmt: skip
 
 
-def _gpg(home: Path, *words: str) -> str:
-    """Return the status lines of gpg, with `home` as its own directory."""
-    command = ["gpg", "--homedir", str(home), "--batch", "--no-tty", "--no-autostart", "--status-fd=1", *words]
+def _gpg(home: Path, *arguments: str) -> str:
+    """Run gpg with `home` as its home directory, and return its status lines."""
+    command = ["gpg", "--homedir", str(home), "--batch", "--no-tty", "--no-autostart", "--status-fd=1", *arguments]
     try:
-        done = subprocess.run(command, capture_output=True, check=False, stdin=subprocess.DEVNULL)
+        completed = subprocess.run(command, capture_output=True, check=False, stdin=subprocess.DEVNULL)
     except FileNotFoundError as error:
         message = "checking a registry's signatures needs gpg, which is not installed"
         raise ContentError.of("no-gpg", message, help="install gnupg") from error
-    return done.stdout.decode(errors="replace")
+    return completed.stdout.decode(errors="replace")

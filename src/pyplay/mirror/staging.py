@@ -1,4 +1,4 @@
-"""Change a mirror's files atomically, so that it can be served meanwhile."""
+"""Change a mirror's files atomically, so that the mirror can be served while it is being updated."""
 
 from __future__ import annotations
 
@@ -12,47 +12,47 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 
 if TYPE_CHECKING:
     from collections.abc import Generator
 
-_LOCK, _STAGE, _DOWNLOADS = ".pyplay-mirror.lock", ".pyplay-stage-", ".pyplay-downloads"
+_LOCK_FILE, _STAGE_PREFIX, _DOWNLOADS_PREFIX = ".pyplay-mirror.lock", ".pyplay-stage-", ".pyplay-downloads"
 
 
 @contextmanager
-def alone(root: Path) -> Generator[None]:
+def lock_mirror(root: Path) -> Generator[None]:
     """Lock the mirror at `root` for writing, and remove partial files left by a killed process."""
     try:
         root.mkdir(parents=True, exist_ok=True)
-        descriptor = os.open(root / _LOCK, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
+        descriptor = os.open(root / _LOCK_FILE, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     except OSError as error:
-        raise _unwritable(root, error) from error
+        raise _unwritable_error(root, error) from error
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
-        for old in root.rglob(f"{_STAGE}*"):
+        for old in root.rglob(f"{_STAGE_PREFIX}*"):
             old.unlink(missing_ok=True)
         yield
     except OSError as error:
-        raise _unwritable(root, error) from error
+        raise _unwritable_error(root, error) from error
     finally:
         os.close(descriptor)
 
 
 def download_path(root: Path, group: str, source: str, name: str) -> Path:
     """Return where the file `name` from `source` is downloaded; it stays there until `remove_downloads`."""
-    directory = root / f"{_DOWNLOADS}-{group}"
+    directory = root / f"{_DOWNLOADS_PREFIX}-{group}"
     directory.mkdir(mode=0o700, exist_ok=True)
     return directory / f"{hashlib.sha256(source.encode()).hexdigest()[:16]}-{name}"
 
 
 def remove_downloads(root: Path, group: str) -> None:
     """Remove the downloads of one group, providers or content, once all of it is published."""
-    shutil.rmtree(root / f"{_DOWNLOADS}-{group}", ignore_errors=True)
+    shutil.rmtree(root / f"{_DOWNLOADS_PREFIX}-{group}", ignore_errors=True)
 
 
 def read_document(path: Path) -> Any:
-    """Return the JSON document at `path`. Raises ContentError for a file that holds none."""
+    """Return the JSON document at `path`. Raises ContentError if the file cannot be read or parsed."""
     try:
         return json.loads(path.read_bytes())
     except (OSError, ValueError, RecursionError) as error:
@@ -69,19 +69,19 @@ def write_text(path: Path, text: str) -> None:
     path.parent.mkdir(parents=True, exist_ok=True)
     if path.is_file() and path.read_bytes() == text.encode():
         return
-    with _staged(path) as stage:
+    with _replacing(path) as stage:
         stage.write_text(text)
 
 
 def copy_file(source: Path, target: Path) -> None:
-    """Copy a file to `target` in one step."""
+    """Copy a file to `target` atomically."""
     target.parent.mkdir(parents=True, exist_ok=True)
-    with _staged(target) as stage:
+    with _replacing(target) as stage:
         shutil.copyfile(source, stage)
 
 
 def move_file(source: Path, target: Path) -> None:
-    """Move a file to `target`, on the same file system, in one step."""
+    """Move a file to `target` atomically. Both must be on the same file system."""
     target.parent.mkdir(parents=True, exist_ok=True)
     with source.open("rb") as stream:
         os.fsync(stream.fileno())
@@ -90,9 +90,9 @@ def move_file(source: Path, target: Path) -> None:
 
 
 @contextmanager
-def _staged(target: Path) -> Generator[Path]:
+def _replacing(target: Path) -> Generator[Path]:
     """Yield a temporary file that replaces `target` once it is written, and is removed on failure."""
-    descriptor, name = tempfile.mkstemp(prefix=_STAGE, dir=target.parent)
+    descriptor, name = tempfile.mkstemp(prefix=_STAGE_PREFIX, dir=target.parent)
     stage = Path(name)
     try:
         yield stage
@@ -104,6 +104,6 @@ def _staged(target: Path) -> Generator[Path]:
         stage.unlink(missing_ok=True)
 
 
-def _unwritable(root: Path, error: OSError) -> ContentError:
+def _unwritable_error(root: Path, error: OSError) -> ContentError:
     message = f"cannot write the mirror {root}: {error.strerror} ({error.filename2 or error.filename or 'file'})"
     return ContentError.of("unwritable", message, help="free some space, or choose a writable directory")

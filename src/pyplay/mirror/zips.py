@@ -6,27 +6,30 @@ import shutil
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError, NotFoundError
+from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.mirror.address import read_archive_name
-from pyplay.mirror.provider_source import no_platform
+from pyplay.mirror.provider_source import no_platform_error
 
 if TYPE_CHECKING:
     from pathlib import Path
 
     from pyplay.content.server import Progress
-    from pyplay.mirror.address import Address
+    from pyplay.mirror.address import ProviderAddress
 
 
 class ZipDirectory:
-    """The archives in `root`, flat, or in HOSTNAME/NAMESPACE/TYPE/ below it: they are trusted without verification."""
+    """The provider archives directly in `root`, or in `HOSTNAME/NAMESPACE/TYPE/` below it.
+
+    They have no checksums to verify, and are trusted as they are.
+    """
 
     def __init__(self, root: Path) -> None:
         self.root, self.shown = root, str(root)
-        self._of = cache(self._scan)
+        self._archives_of = cache(self._scan)
 
-    def versions(self, address: Address) -> list[str]:
+    def versions(self, address: ProviderAddress) -> list[str]:
         """Return the versions that have archives. Raises NotFoundError if there is none."""
-        versions = list(self._of(address))
+        versions = list(self._archives_of(address))
         if not versions:
             message = f"no zip of {address} was found in {self.root} or {self.root / str(address)}"
             raise NotFoundError.of(
@@ -34,15 +37,15 @@ class ZipDirectory:
             )
         return versions
 
-    def platforms(self, address: Address, version: str) -> list[str]:
+    def platforms(self, address: ProviderAddress, version: str) -> list[str]:
         """Return the platforms of a version."""
-        return sorted(self._of(address)[version])
+        return sorted(self._archives_of(address)[version])
 
-    def fetch(self, address: Address, version: str, platform: str, target: Path, progress: Progress) -> None:
+    def fetch(self, address: ProviderAddress, version: str, platform: str, target: Path, progress: Progress) -> None:
         """Copy an archive to `target`."""
-        path = self._of(address)[version].get(platform)
+        path = self._archives_of(address)[version].get(platform)
         if path is None:
-            raise no_platform(address, version, platform, self.platforms(address, version), self.shown)
+            raise no_platform_error(address, version, platform, self.platforms(address, version), self.shown)
         try:
             size = path.stat().st_size
             shutil.copyfile(path, target)
@@ -51,11 +54,16 @@ class ZipDirectory:
             raise ContentError.of("unreadable", message, help="check its permissions and the free space") from error
         progress(size, size)
 
-    def _scan(self, address: Address) -> dict[str, dict[str, Path]]:
-        """Return the archives of a provider by version and platform: from its own directory if it has one."""
-        own = self.root / str(address)
+    def _scan(self, address: ProviderAddress) -> dict[str, dict[str, Path]]:
+        """Return a provider's archives by version and platform.
+
+        Its own subdirectory is used if it exists, else `root`.
+        """
+        provider_directory = self.root / str(address)
         archives: dict[str, dict[str, Path]] = {}
-        for path in (own if own.is_dir() else self.root).glob(f"terraform-provider-{address.type}_*.zip"):
+        for path in (provider_directory if provider_directory.is_dir() else self.root).glob(
+            f"terraform-provider-{address.type}_*.zip"
+        ):
             if name := read_archive_name(path.name):
                 archives.setdefault(name.version, {})[name.platform] = path
         return archives

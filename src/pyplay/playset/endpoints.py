@@ -10,10 +10,10 @@ import urllib.error
 from http.client import HTTPException
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.network.download import chunks
 from pyplay.content.network.transport import Transport
-from pyplay.content.network.urls import shown
+from pyplay.content.network.urls import display_url
 from pyplay.content.network.web import HttpWeb
 from pyplay.playset.definition.parse import seconds
 from pyplay.playset.errors import PlaysetError
@@ -72,7 +72,7 @@ class Endpoint:
 
     def _post(self, body: bytes, route: str) -> bytes:
         url = self._options["url"].rstrip("/") + route if route else self._options["url"]
-        server = "/".join(shown(url).split("/")[:3])  # the path of a webhook is often its secret
+        server = "/".join(display_url(url).split("/")[:3])  # the path of a webhook is often its secret
         headers = {"Content-Type": "application/json", **self.headers()}
         answer = bytearray()
         try:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 import pytest
 from galaxy_site import Galaxy
 
-from pyplay.content.faults import ContentError, NotFoundError
+from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.network.retries import ATTEMPTS
 from pyplay.content.network.web import HttpWeb
 

@@ -1,7 +1,7 @@
-"""The `ansible-galaxy` command line, implemented on top of `pyplay install`.
+"""The `ansible-galaxy` command line, implemented with the same code as `pyplay install`.
 
-Source: `ansible-galaxy --help`; the lines that community.general's `ansible_galaxy_install`, ansible-lint and Molecule
-read were observed with ansible-core 2.21.
+Some output lines are parsed by community.general's `ansible_galaxy_install`, ansible-lint and Molecule, so they must
+keep their form. Source: `ansible-galaxy --help`, and the output observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -16,18 +16,18 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.cli.tools.download_progress import watcher
-from pyplay.cli.tools.install_places import InstallPlaces, home_of_process
+from pyplay.cli.tools.download_progress import make_download_reporter
+from pyplay.cli.tools.install_places import InstallEnvironment, current_environment
 from pyplay.content import installed
-from pyplay.content.collections import Collections
-from pyplay.content.faults import ContentError
+from pyplay.content.collections import CollectionSelector
+from pyplay.content.context import FetchContext, InstallOptions
+from pyplay.content.errors import ContentError
 from pyplay.content.install import Installer
 from pyplay.content.metadata import read_collection
-from pyplay.content.names import Kind, Requirement
+from pyplay.content.names import ContentKind, Requirement
 from pyplay.content.pack import build_collection
-from pyplay.content.requirements import checked, collection_of_text, read_requirements, role_of_text
+from pyplay.content.requirements import parse_collection, parse_role, read_requirements, validate_requirement
 from pyplay.content.skeleton import new_collection, new_role
-from pyplay.content.work import FetchContext, Options
 from pyplay.diagnostics.render import escape
 from pyplay.startup.dataclass import replace
 from pyplay.startup.yaml_library import yaml
@@ -35,7 +35,7 @@ from pyplay.startup.yaml_library import yaml
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.content.lock import Locked
+    from pyplay.content.lock import LockEntry
 
 HELP = {"help_option_names": ["-h", "--help"]}
 _SERVER = (
@@ -72,7 +72,7 @@ _FORMAT = o.option(
     "--format", "form", type=click.Choice(["human", "yaml", "json"]), default="human", help="The checksum algorithm."
 )
 _NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
-_REFUSED: dict[str, dict[str, str]] = {
+_UNSUPPORTED: dict[str, dict[str, str]] = {
     "collection": {"publish": "upload the archive with ansible-core's own ansible-galaxy"},
     "role": dict.fromkeys(
         ("delete", "import", "search", "setup"), "manage roles on a server with ansible-core's own ansible-galaxy"
@@ -84,8 +84,8 @@ class _ContentGroup(click.Group):
     """The command group for roles or collections. It suggests alternatives for unsupported subcommands."""
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
-        """Return the command called `cmd_name`. Raises UsageError for those that pyplay does not have."""
-        hint = _REFUSED[str(self.name)].get(cmd_name)
+        """Return the command `cmd_name`. Raises UsageError for a subcommand of ansible-galaxy that pyplay lacks."""
+        hint = _UNSUPPORTED[str(self.name)].get(cmd_name)
         if hint:
             raise click.UsageError(f"`ansible-galaxy {self.name} {cmd_name}` is not supported: {hint}")
         return super().get_command(ctx, cmd_name)
@@ -96,12 +96,12 @@ class _Group(click.Group):
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Insert `role` before a bare role subcommand."""
-        if args and args[0] in {*role.commands, *_REFUSED["role"]} - {"install"}:
+        if args and args[0] in {*role.commands, *_UNSUPPORTED["role"]} - {"install"}:
             args = ["role", *args]
         return super().parse_args(ctx, args)
 
 
-def _say(line: str) -> None:
+def _print_line(line: str) -> None:
     click.echo(escape(line))
 
 
@@ -135,13 +135,13 @@ def role(**_flags: Any) -> None:
 @_NAMES
 def install_both(names: tuple[str, ...], **flags: Any) -> int:
     """Install roles and, unless -p is given, the collections in the same requirements file."""
-    wanted = _wanted(names, flags["requirements"], Kind.ROLE)
-    parts = [each for each in wanted if each.kind is Kind.ROLE]
+    requirements = _read_requirements(names, flags["requirements"], ContentKind.ROLE)
+    selected = [each for each in requirements if each.kind is ContentKind.ROLE]
     if not flags["path"]:
-        parts = wanted
-    elif len(parts) < len(wanted):
-        _say("the file's collections are skipped, because -p names a roles directory")
-    return _install(parts, flags)
+        selected = requirements
+    elif len(selected) < len(requirements):
+        _print_line("the file's collections are skipped, because -p names a roles directory")
+    return _install(selected, flags)
 
 
 @role.command("install", cls=o.Command, context_settings=HELP)
@@ -152,8 +152,8 @@ def install_both(names: tuple[str, ...], **flags: Any) -> int:
 @_NAMES
 def install_roles(names: tuple[str, ...], **flags: Any) -> int:
     """Install roles."""
-    wanted = _wanted(names, flags["requirements"], Kind.ROLE)
-    return _install([each for each in wanted if each.kind is Kind.ROLE], flags)
+    requirements = _read_requirements(names, flags["requirements"], ContentKind.ROLE)
+    return _install([each for each in requirements if each.kind is ContentKind.ROLE], flags)
 
 
 @collection.command("install", cls=o.Command, context_settings=HELP)
@@ -166,74 +166,77 @@ def install_roles(names: tuple[str, ...], **flags: Any) -> int:
 @_NAMES
 def install_collections(names: tuple[str, ...], **flags: Any) -> int:
     """Install collections."""
-    wanted = _wanted(names, flags["requirements"], Kind.COLLECTION)
-    parts = [
+    requirements = _read_requirements(names, flags["requirements"], ContentKind.COLLECTION)
+    selected = [
         replace(each, signatures=(*each.signatures, *flags["signatures"]))
-        for each in wanted if each.kind is Kind.COLLECTION
+        for each in requirements if each.kind is ContentKind.COLLECTION
     ]  # fmt: skip
-    return _install(parts, flags)
+    return _install(selected, flags)
 
 
-def _wanted(names: tuple[str, ...], file: str | None, kind: Kind) -> list[Requirement]:
+def _read_requirements(names: tuple[str, ...], file: str | None, kind: ContentKind) -> list[Requirement]:
     if bool(names) == bool(file):
         raise click.UsageError("give either names or -r FILE, not both")
     if file:
         return read_requirements(Path(file))
-    read = role_of_text if kind is Kind.ROLE else collection_of_text
-    return [checked(read(name, Path())) for name in names]
+    parse = parse_role if kind is ContentKind.ROLE else parse_collection
+    return [validate_requirement(parse(name, Path())) for name in names]
 
 
-def _install(wanted: Sequence[Requirement], flags: Mapping[str, Any]) -> int:
+def _install(requirements: Sequence[Requirement], flags: Mapping[str, Any]) -> int:
     if flags.get("keep_scm_meta"):
         raise click.UsageError("git metadata is never installed: clone the role's repository if you need it")
-    home = _home(flags)
+    environment = _environment(flags)
     force = flags["force"] or flags["force_with_deps"]
     installer = Installer(
-        _work(home, flags, force=force),
-        home.collections(flags["path"])[0],
-        home.roles(flags["path"])[0],
-        search=home.collections() if not flags["path"] else [],
-        placed=_tell_placed,
+        _fetch_context(environment, flags, force=force),
+        environment.collections(flags["path"])[0],
+        environment.roles(flags["path"])[0],
+        search=environment.collections() if not flags["path"] else [],
+        on_installed=_report_installed,
     )
     if not flags["ignore_errors"]:
-        installer.install(wanted, {})
+        installer.install(requirements, {})
         return 0
-    for each in wanted:
+    for each in requirements:
         try:
             installer.install([each], {})
         except ContentError as error:
-            _say(f"[WARNING]: {each.shown} was not installed: {error}")
+            _print_line(f"[WARNING]: {each.shown} was not installed: {error}")
     return 0
 
 
-def _tell_placed(locked: Locked, target: Path) -> None:
+def _report_installed(locked: LockEntry, target: Path) -> None:
     """Report an installation in the format that wrappers parse."""
-    if locked.kind is Kind.COLLECTION:
-        _say(f"Installing '{locked.name}:{locked.version}' to '{target}'")
-        _say(f"{locked.name}:{locked.version} was installed successfully")
+    if locked.kind is ContentKind.COLLECTION:
+        _print_line(f"Installing '{locked.name}:{locked.version}' to '{target}'")
+        _print_line(f"{locked.name}:{locked.version} was installed successfully")
     else:
-        _say(f"- {locked.name} ({locked.version}) was installed successfully")
+        _print_line(f"- {locked.name} ({locked.version}) was installed successfully")
 
 
-def _home(flags: Mapping[str, Any]) -> InstallPlaces:
-    return home_of_process(
+def _environment(flags: Mapping[str, Any]) -> InstallEnvironment:
+    return current_environment(
         timeout=flags.get("timeout"), insecure=bool(flags.get("ignore_certs")), token=flags.get("token") or ""
     )
 
 
-def _work(home: InstallPlaces, flags: Mapping[str, Any], *, force: bool = False) -> FetchContext:
-    keys = home.keys(flags.get("keyring"), disabled=flags.get("disable_gpg_verify", False))
+def _fetch_context(environment: InstallEnvironment, flags: Mapping[str, Any], *, force: bool = False) -> FetchContext:
+    keys = environment.signature_options(flags.get("keyring"), disabled=flags.get("disable_gpg_verify", False))
     keys = replace(
         keys, required=flags.get("required") or keys.required,
         ignored=frozenset(flags.get("ignored") or keys.ignored),
     )  # fmt: skip
     offline = flags.get("offline", False)
-    options = Options(
+    options = InstallOptions(
         force=force, upgrade=flags.get("upgrade", False), dependencies=not flags.get("no_deps", False),
         pre=flags.get("pre", False), offline=offline, keys=keys,
     )  # fmt: skip
     return FetchContext(
-        home.sources(flags.get("server"), offline=offline, say=_say), home.web(), options, watcher(_say)
+        environment.sources(flags.get("server"), offline=offline, print_line=_print_line),
+        environment.web(),
+        options,
+        make_download_reporter(_print_line),
     )
 
 
@@ -246,26 +249,26 @@ def _work(home: InstallPlaces, flags: Mapping[str, Any], *, force: bool = False)
 @_NAMES
 def download(names: tuple[str, ...], **flags: Any) -> int:
     """Download collections and their dependencies, with a requirements.yml that installs them from there."""
-    wanted = _wanted(names, flags["requirements"], Kind.COLLECTION)
+    requirements = _read_requirements(names, flags["requirements"], ContentKind.COLLECTION)
     target = Path(flags["path"]).expanduser().absolute()
     target.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
-        chooser = Collections(_work(_home(flags), flags), Path(scratch), {}, {})
-        parts = [each for each in wanted if each.kind is Kind.COLLECTION]
+        selector = CollectionSelector(_fetch_context(_environment(flags), flags), Path(scratch), {}, {})
+        selected = [each for each in requirements if each.kind is ContentKind.COLLECTION]
         lines: list[dict[str, str]] = []
-        for each in chooser.choose(parts)[0]:
+        for each in selector.choose(selected)[0]:
             locked = each.locked
             archive = f"{locked.name.replace('.', '-')}-{locked.version}.tar.gz"
             if each.archive is not None:
                 shutil.copyfile(each.archive, target / archive)
             lines.append({"name": archive, "version": locked.version})
-            _say(f"Collection '{locked.name}:{locked.version}' was downloaded successfully")
-    (target / "requirements.yml").write_text(_yaml({"collections": lines}), encoding="utf-8")
+            _print_line(f"Collection '{locked.name}:{locked.version}' was downloaded successfully")
+    (target / "requirements.yml").write_text(_dump_yaml({"collections": lines}), encoding="utf-8")
     return 0
 
 
-def _yaml(data: Any) -> str:
-    dump: Any = vars(yaml)["safe_dump"]  # its stubs are partial
+def _dump_yaml(data: Any) -> str:
+    dump: Any = vars(yaml)["safe_dump"]  # PyYAML's type stubs are incomplete
     return str(dump(data, sort_keys=False))
 
 
@@ -276,20 +279,20 @@ def _yaml(data: Any) -> str:
 @click.argument("name", required=False)
 def list_collections(name: str | None, path: str | None, form: str, **_flags: Any) -> int:
     """List the collections that are installed."""
-    home = home_of_process()
-    roots = [*(home.collections(path) if path else ()), *home.collections()]
+    environment = current_environment()
+    roots = [*(environment.collections(path) if path else ()), *environment.collections()]
     by_root: dict[str, dict[str, str]] = {}
     for each in installed.collections(list(dict.fromkeys(roots))):
         if name in {None, each.name}:
-            by_root.setdefault(str(each.root / installed.HOME), {})[each.name] = each.version or "*"
+            by_root.setdefault(str(each.root / installed.COLLECTIONS_DIRECTORY), {})[each.name] = each.version or "*"
     table = {root: {key: {"version": value} for key, value in rows.items()} for root, rows in by_root.items()}
     if form == "json":
-        _say(json.dumps(table))
+        _print_line(json.dumps(table))
     elif form == "yaml":
-        _say(_yaml(table).rstrip("\n"))
+        _print_line(_dump_yaml(table).rstrip("\n"))
     else:
         for root, rows in by_root.items():
-            _say(_table(root, rows))
+            _print_line(_format_table(root, rows))
     if name and not by_root:
         raise ContentError.of(
             "not-installed", f"the collection {name} is not installed", help="use -p to search another directory"
@@ -297,11 +300,11 @@ def list_collections(name: str | None, path: str | None, form: str, **_flags: An
     return 0
 
 
-def _table(root: str, rows: Mapping[str, str]) -> str:
-    wide = max(len("Collection"), *map(len, rows))
+def _format_table(root: str, rows: Mapping[str, str]) -> str:
+    name_width = max(len("Collection"), *map(len, rows))
     version = max(len("Version"), *map(len, rows.values()))
-    lines = [f"{name:{wide}} {each:{version}}" for name, each in sorted(rows.items())]
-    head = f"{'Collection':{wide}} {'Version':{version}}\n{'-' * wide} {'-' * version}"
+    lines = [f"{name:{name_width}} {each:{version}}" for name, each in sorted(rows.items())]
+    head = f"{'Collection':{name_width}} {'Version':{version}}\n{'-' * name_width} {'-' * version}"
     return "\n".join((f"\n# {root}", head, *lines))
 
 
@@ -311,15 +314,15 @@ def _table(root: str, rows: Mapping[str, str]) -> str:
 @click.argument("name", required=False)
 def list_roles(name: str | None, path: str | None, **_flags: Any) -> int:
     """List the roles that are installed."""
-    last = None
-    for each in installed.roles(home_of_process().roles(path)):
+    last_root = None
+    for each in installed.roles(current_environment().roles(path)):
         if name in {None, each.name}:
-            if each.root != last:
-                _say(f"# {each.root}")
-                last = each.root
-            _say(f"- {each.name}, {each.version or '(unknown version)'}")
-    if name and last is None:
-        _say(f"- the role {name} was not found")
+            if each.root != last_root:
+                _print_line(f"# {each.root}")
+                last_root = each.root
+            _print_line(f"- {each.name}, {each.version or '(unknown version)'}")
+    if name and last_root is None:
+        _print_line(f"- the role {name} was not found")
     return 0
 
 
@@ -331,8 +334,8 @@ def list_roles(name: str | None, path: str | None, **_flags: Any) -> int:
 def info_of_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     """Show the version and location of installed roles."""
     for name in names:
-        each = installed.find(name, Kind.ROLE, home_of_process().roles(path))
-        _say(f"Role: {each.name}\n  version: {each.version or 'unknown'}\n  path: {each.path}")
+        each = installed.find(name, ContentKind.ROLE, current_environment().roles(path))
+        _print_line(f"Role: {each.name}\n  version: {each.version or 'unknown'}\n  path: {each.path}")
     return 0
 
 
@@ -342,13 +345,13 @@ def info_of_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> in
 @_NAMES
 def remove_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     """Remove roles that are installed."""
-    roots = home_of_process().roles(path)
+    roots = current_environment().roles(path)
     for name in names:
         if any(each.name == name for each in installed.roles(roots)):
-            installed.remove(installed.find(name, Kind.ROLE, roots))
-            _say(f"- successfully removed {name}")
+            installed.remove(installed.find(name, ContentKind.ROLE, roots))
+            _print_line(f"- successfully removed {name}")
         else:
-            _say(f"- {name} is not installed, skipping.")
+            _print_line(f"- {name} is not installed, skipping.")
     return 0
 
 
@@ -361,33 +364,37 @@ def remove_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int
 @_NAMES
 def verify(names: tuple[str, ...], **flags: Any) -> int:
     """Verify collections against their own checksums and against their server."""
-    wanted = [each for each in _wanted(names, flags["requirements"], Kind.COLLECTION) if each.kind is Kind.COLLECTION]
-    home, code = _home(flags), 0
-    for each in wanted:
+    requirements = [
+        each
+        for each in _read_requirements(names, flags["requirements"], ContentKind.COLLECTION)
+        if each.kind is ContentKind.COLLECTION
+    ]
+    environment, code = _environment(flags), 0
+    for each in requirements:
         try:
-            faults = _faults(each, home, flags)
+            problems = _find_problems(each, environment, flags)
         except ContentError as error:
             if not flags["ignore_errors"]:
                 raise
-            faults = [str(error)]
-        for fault in faults:
-            _say(f"{each.shown}: {fault}")
-        if not faults:
-            _say(f"Successfully verified that checksums for '{each.shown}' match its manifest.")
-        code = 1 if faults and not flags["ignore_errors"] else code
+            problems = [str(error)]
+        for problem in problems:
+            _print_line(f"{each.shown}: {problem}")
+        if not problems:
+            _print_line(f"Successfully verified that checksums for '{each.shown}' match its manifest.")
+        code = 1 if problems and not flags["ignore_errors"] else code
     return code
 
 
-def _faults(wanted: Requirement, home: InstallPlaces, flags: Mapping[str, Any]) -> list[str]:
-    present = installed.find(wanted.name, Kind.COLLECTION, home.collections(flags["path"]))
-    faults = installed.verify(present)
-    if faults or flags["offline"]:
-        return faults
+def _find_problems(requirement: Requirement, environment: InstallEnvironment, flags: Mapping[str, Any]) -> list[str]:
+    installed_copy = installed.find(requirement.name, ContentKind.COLLECTION, environment.collections(flags["path"]))
+    problems = installed.verify(installed_copy)
+    if problems or flags["offline"]:
+        return problems
     with tempfile.TemporaryDirectory() as scratch:
-        chooser = Collections(_work(home, {**flags, "no_deps": True}), Path(scratch), {}, {})
-        exact = replace(wanted, version=f"=={present.version}")
-        served = chooser.choose([exact])[0][0]
-        return installed.differences(present, served.directory)
+        selector = CollectionSelector(_fetch_context(environment, {**flags, "no_deps": True}), Path(scratch), {}, {})
+        exact = replace(requirement, version=f"=={installed_copy.version}")
+        served = selector.choose([exact])[0][0]
+        return installed.differences(installed_copy, served.directory)
 
 
 @collection.command("build", cls=o.Command, context_settings=HELP)
@@ -400,24 +407,24 @@ def build(directories: tuple[str, ...], *, output_path: str, force: bool, **_fla
     for directory in directories or (".",):
         root = Path(directory).absolute()
         archive = build_collection(root, Path(output_path).absolute(), force=force)
-        _say(f"Created collection for {read_collection(root).name} at {archive}")
+        _print_line(f"Created collection for {read_collection(root).name} at {archive}")
     return 0
 
 
-def _init(make: Callable[..., Path], kind: str) -> Callable[..., int]:
+def _make_init_command(make: Callable[..., Path], kind: str) -> Callable[..., int]:
     @o.option("--init-path", metavar="DIR", default=".", help="Directory to create it in.")
     @o.option("-f", "--force", is_flag=True, help="Overwrite existing files.")
     @o.option("--offline", is_flag=True, help="No effect: no server is contacted.")
     @o.shared(_SERVER, o.COMMON)
     @click.argument("name")
     def init(name: str, *, init_path: str, force: bool, **_flags: Any) -> int:
-        made = make(name, Path(init_path).expanduser().absolute(), force=force)
-        _say(f"- {kind} {name} was created in {made}")
+        directory = make(name, Path(init_path).expanduser().absolute(), force=force)
+        _print_line(f"- {kind} {name} was created in {directory}")
         return 0
 
     init.__doc__ = f"Create the skeleton of a new {kind.lower()}."
     return init
 
 
-collection.command("init", cls=o.Command, context_settings=HELP)(_init(new_collection, "Collection"))
-role.command("init", cls=o.Command, context_settings=HELP)(_init(new_role, "Role"))
+collection.command("init", cls=o.Command, context_settings=HELP)(_make_init_command(new_collection, "Collection"))
+role.command("init", cls=o.Command, context_settings=HELP)(_make_init_command(new_role, "Role"))

@@ -1,4 +1,4 @@
-"""`pyplay install`: roles and collections for playbooks, from Galaxy servers, git, archives and directories."""
+"""`pyplay install`: install roles and collections from Galaxy servers, git, archives and directories."""
 
 from __future__ import annotations
 
@@ -10,23 +10,23 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.cli.tools.download_progress import watcher
+from pyplay.cli.tools.download_progress import make_download_reporter
 from pyplay.cli.tools.install_lock import LOCK_OPTIONS, open_lock
-from pyplay.cli.tools.install_places import home_of_process
+from pyplay.cli.tools.install_places import current_environment
 from pyplay.content import installed
+from pyplay.content.context import FetchContext, InstallOptions
 from pyplay.content.install import Installer
 from pyplay.content.lock import write_lock
 from pyplay.content.metadata import read_collection
-from pyplay.content.names import Kind, Requirement
+from pyplay.content.names import ContentKind, Requirement
 from pyplay.content.pack import build_collection
-from pyplay.content.requirements import checked, collection_of_text, role_of_text
-from pyplay.content.work import FetchContext, Options
+from pyplay.content.requirements import parse_collection, parse_role, validate_requirement
 from pyplay.diagnostics.render import escape
 from pyplay.mirror.provider_lock import ProviderLock
-from pyplay.mirror.requirements import WantedProvider, read_all
+from pyplay.mirror.requirements import ProviderRequirement, read_all
 
 HELP = {"help_option_names": ["-h", "--help"]}
-INSTALL = "add"
+DEFAULT_SUBCOMMAND = "add"
 _ROLE = o.option("--role", is_flag=True, help="Treat the names as roles.")
 _PATH = o.option("-p", "--path", metavar="DIR", help="Install into DIR instead of the first configured path.")
 _NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
@@ -38,11 +38,11 @@ class Group(click.Group):
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Insert the default subcommand if the arguments name none."""
         if not args or (args[0] not in self.commands and args[0] not in {"-h", "--help", "--version"}):
-            args = [INSTALL, *args]
+            args = [DEFAULT_SUBCOMMAND, *args]
         return super().parse_args(ctx, args)
 
 
-def _say(line: str) -> None:
+def _print_line(line: str) -> None:
     click.echo(escape(line))
 
 
@@ -55,7 +55,7 @@ def command() -> None:
     """
 
 
-@command.command(INSTALL, cls=o.Command, context_settings=HELP)
+@command.command(DEFAULT_SUBCOMMAND, cls=o.Command, context_settings=HELP)
 @o.option("-r", "--requirements", metavar="FILE", help="The requirements file: roles and collections.")
 @_ROLE
 @_PATH
@@ -70,10 +70,10 @@ def command() -> None:
 @_NAMES
 def add(names: tuple[str, ...], **flags: Any) -> int:
     """Install NAME, NAME:RANGE, a URL, a path, or the entries of a requirements file."""
-    home, strict = home_of_process(), flags["frozen"] or flags["locked"]
-    wanted, providers = _wanted(names, flags["requirements"], role=flags["role"])
+    environment, strict = current_environment(), flags["frozen"] or flags["locked"]
+    requirements, providers = _read_requirements(names, flags["requirements"], role=flags["role"])
     path, lock = open_lock(flags)
-    options = Options(
+    options = InstallOptions(
         force=flags["force"],
         upgrade=flags["upgrade"],
         dependencies=not flags["no_deps"],
@@ -81,35 +81,39 @@ def add(names: tuple[str, ...], **flags: Any) -> int:
         offline=flags["offline"],
         frozen=flags["frozen"],
         locked=flags["locked"],
-        keys=home.keys(flags["keyring"], disabled=flags["disable_gpg_verify"]),
+        keys=environment.signature_options(flags["keyring"], disabled=flags["disable_gpg_verify"]),
     )
-    sources = home.sources(flags["server"], offline=options.offline, say=_say)
-    work = FetchContext(sources, home.web(), options, watcher(_say), path.parent if path else None)
+    sources = environment.sources(flags["server"], offline=options.offline, print_line=_print_line)
+    context = FetchContext(
+        sources, environment.web(), options, make_download_reporter(_print_line), path.parent if path else None
+    )
     provider_lock, locked_providers = ProviderLock(lock.providers, upgrade=options.upgrade), lock.providers
     if options.locked:
         provider_lock.check_requirements(providers)
     elif path and not strict:
-        locked_providers = provider_lock.updated(providers, lambda each: home.provider_mirror(each, work))
+        locked_providers = provider_lock.updated(providers, lambda each: environment.provider_mirror(each, context))
     installer = Installer(
-        work,
-        home.collections(flags["path"])[0],
-        home.roles(flags["path"])[0],
-        search=home.collections() if not flags["path"] else [],
-        placed=lambda locked, target: _say(f"{locked.name} {locked.version} -> {target}"),
+        context,
+        environment.collections(flags["path"])[0],
+        environment.roles(flags["path"])[0],
+        search=environment.collections() if not flags["path"] else [],
+        on_installed=lambda locked, target: _print_line(f"{locked.name} {locked.version} -> {target}"),
     )
-    entries = installer.install(wanted, lock.content)
+    entries = installer.install(requirements, lock.content)
     if path and not strict and write_lock(path, [*entries, *locked_providers]):
-        _say(f"wrote {path}")
+        _print_line(f"wrote {path}")
     return 0
 
 
-def _wanted(names: tuple[str, ...], file: str | None, *, role: bool) -> tuple[list[Requirement], list[WantedProvider]]:
+def _read_requirements(
+    names: tuple[str, ...], file: str | None, *, role: bool
+) -> tuple[list[Requirement], list[ProviderRequirement]]:
     if bool(names) == bool(file):
         raise click.UsageError("give either names or -r FILE, not both")
     if file:
         return read_all(Path(file))
-    read = role_of_text if role else collection_of_text
-    return [checked(read(name, Path())) for name in names], []
+    parse = parse_role if role else parse_collection
+    return [validate_requirement(parse(name, Path())) for name in names], []
 
 
 @command.command("list", cls=o.Command, context_settings=HELP)
@@ -117,9 +121,9 @@ def _wanted(names: tuple[str, ...], file: str | None, *, role: bool) -> tuple[li
 @o.shared(o.COMMON)
 def list_(path: str | None, **_flags: Any) -> int:
     """List installed roles and collections, with their locations."""
-    home = home_of_process()
-    for each in (*installed.collections(home.collections(path)), *installed.roles(home.roles(path))):
-        _say(f"{each.kind} {each.name} {each.version or '-'} {each.path}")
+    environment = current_environment()
+    for each in (*installed.collections(environment.collections(path)), *installed.roles(environment.roles(path))):
+        _print_line(f"{each.kind} {each.name} {each.version or '-'} {each.path}")
     return 0
 
 
@@ -130,13 +134,13 @@ def list_(path: str | None, **_flags: Any) -> int:
 @_NAMES
 def info(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: Any) -> int:
     """Show version, location and dependencies."""
-    kind = Kind.ROLE if role else Kind.COLLECTION
+    kind = ContentKind.ROLE if role else ContentKind.COLLECTION
     for name in names:
-        each = installed.find(name, kind, home_of_process().roots(kind, path))
-        _say(f"{each.name} {each.version or '-'}\n  path: {each.path}")
-        if kind is Kind.COLLECTION:
-            for other, wanted in sorted(read_collection(each.path).dependencies.items()):
-                _say(f"  depends on: {other} {wanted}")
+        each = installed.find(name, kind, current_environment().roots(kind, path))
+        _print_line(f"{each.name} {each.version or '-'}\n  path: {each.path}")
+        if kind is ContentKind.COLLECTION:
+            for other, version_range in sorted(read_collection(each.path).dependencies.items()):
+                _print_line(f"  depends on: {other} {version_range}")
     return 0
 
 
@@ -147,11 +151,11 @@ def info(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: Any)
 @_NAMES
 def remove(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: Any) -> int:
     """Remove installed roles or collections."""
-    kind = Kind.ROLE if role else Kind.COLLECTION
-    roots = home_of_process().roots(kind, path)
+    kind = ContentKind.ROLE if role else ContentKind.COLLECTION
+    roots = current_environment().roots(kind, path)
     for each in [installed.find(name, kind, roots) for name in names]:
         installed.remove(each)
-        _say(f"removed {each.name} from {each.path}")
+        _print_line(f"removed {each.name} from {each.path}")
     return 0
 
 
@@ -161,15 +165,17 @@ def remove(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: An
 @_NAMES
 def verify(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     """Report changes to collections since they were built (default: all collections)."""
-    roots = home_of_process().collections(path)
-    chosen = [installed.find(name, Kind.COLLECTION, roots) for name in names] or list(installed.collections(roots))
+    roots = current_environment().collections(path)
+    chosen = [installed.find(name, ContentKind.COLLECTION, roots) for name in names] or list(
+        installed.collections(roots)
+    )
     code = 0
     for each in chosen:
-        faults = installed.verify(each)
-        _say(f"{each.name} {each.version or '-'}: {'intact' if not faults else ''}".rstrip())
-        for fault in faults:
-            _say(f"  {fault}")
-        code = 1 if faults else code
+        problems = installed.verify(each)
+        _print_line(f"{each.name} {each.version or '-'}: {'intact' if not problems else ''}".rstrip())
+        for problem in problems:
+            _print_line(f"  {problem}")
+        code = 1 if problems else code
     return code
 
 

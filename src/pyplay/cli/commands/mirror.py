@@ -1,4 +1,4 @@
-"""`pyplay mirror`: a mirror of roles, collections and Terraform's providers as a static web site."""
+"""`pyplay mirror`: build, verify and serve a static mirror of roles, collections and Terraform providers."""
 
 from __future__ import annotations
 
@@ -12,24 +12,24 @@ from urllib.parse import urlsplit
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.tools.download_progress import watcher
+from pyplay.cli.tools.download_progress import make_download_reporter
 from pyplay.cli.tools.install_lock import LOCK_OPTIONS, UPGRADE, lock_path, open_lock
-from pyplay.cli.tools.install_places import home_of_process
-from pyplay.content.choice import choose
+from pyplay.cli.tools.install_places import current_environment
+from pyplay.content.choice import select_content
+from pyplay.content.context import FetchContext, InstallOptions
 from pyplay.content.lock import Lock, read_lock, write_lock
-from pyplay.content.names import Kind
-from pyplay.content.sources import Source, Sources
-from pyplay.content.work import FetchContext, Options
+from pyplay.content.names import ContentKind
+from pyplay.content.sources import ConfiguredSource, Sources
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.render import escape
 from pyplay.mirror.build import ProviderBuild
 from pyplay.mirror.content import ContentMirror
-from pyplay.mirror.layout import CONTENT, Layout, mirror_sources, zips_of
+from pyplay.mirror.layout import CONTENT, MirrorLayout, find_zips, verified_archives
 from pyplay.mirror.network import base_url
 from pyplay.mirror.nginx import DEFAULT_PREFIX, write_snippet
 from pyplay.mirror.provider_lock import ProviderLock
 from pyplay.mirror.requirements import read_all
-from pyplay.mirror.serve import Server, tls
+from pyplay.mirror.serve import MirrorHttpServer, make_tls_context
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -38,11 +38,11 @@ _BASE_URL = re.compile(r"https://[^/]+[A-Za-z0-9._~/-]*")
 _HELP = {"help_option_names": ["-h", "--help"]}
 
 
-def _say(line: str) -> None:
+def _print_line(line: str) -> None:
     click.echo(escape(line))
 
 
-def _there(directory: str) -> Path:
+def _existing_directory(directory: str) -> Path:
     path = Path(directory)
     if not path.is_dir():
         raise OptionsError.of("no-directory", f"{directory} is not a directory", help="choose an existing directory")
@@ -52,7 +52,7 @@ def _there(directory: str) -> Path:
 @click.group(context_settings=_HELP)
 def command() -> None:
     """Keep a mirror of roles, collections and Terraform's providers: a directory that any web server may serve."""
-    gc.enable()  # start-up disabled it, but a server or a large build would grow without bound
+    gc.enable()  # `cli.main` disabled it, but a server or a large build would grow without bound
 
 
 @command.command(cls=o.Command, context_settings=_HELP)
@@ -85,40 +85,49 @@ def build(directory: str, **flags: Any) -> int:
     if url:
         content.move_to(base_url(url))
     if flags["from_"]:
-        Layout(root).publish(zips_of(_there(flags["from_"]), flags["as_"]), _say)
+        MirrorLayout(root).publish(find_zips(_existing_directory(flags["from_"]), flags["as_"]), _print_line)
     if flags["requirements"]:
         _publish(content, lock_file, lock, flags)
     url = base_url(content.base_url) if content.base_url else f"https://HOST{DEFAULT_PREFIX}"
-    _say(f"\nTerraform, pyplay: network_mirror {url}")
+    _print_line(f"\nTerraform, pyplay: network_mirror {url}")
     if content.indexes():
-        _say(f"ansible-galaxy:    -s {url}{CONTENT}/" if content.base_url else "ansible-galaxy:    needs --base-url")
-    _say(f'nginx:             include "{write_snippet(root, urlsplit(url).path)}";')
+        _print_line(
+            f"ansible-galaxy:    -s {url}{CONTENT}/" if content.base_url else "ansible-galaxy:    needs --base-url"
+        )
+    _print_line(f'nginx:             include "{write_snippet(root, urlsplit(url).path)}";')
     return 0
 
 
 def _publish(content: ContentMirror, lock_file: Path | None, lock: Lock, flags: Mapping[str, Any]) -> None:
-    home, (wanted, providers) = home_of_process(), read_all(Path(flags["requirements"]))
-    options = Options(
+    environment, (requirements, providers) = current_environment(), read_all(Path(flags["requirements"]))
+    options = InstallOptions(
         upgrade=flags["upgrade"],
         dependencies=not flags["no_deps"],
         pre=flags["pre"],
         frozen=flags["frozen"],
         locked=flags["locked"],
-        keys=home.keys(None, disabled=False),
+        keys=environment.signature_options(None, disabled=False),
     )
     provider_lock = ProviderLock(lock.providers, upgrade=options.upgrade)
     if options.frozen or options.locked:
         provider_lock.check_requirements(providers)
     elif (lock.content or lock.providers) and not options.upgrade:
-        _say(f"using the versions in {lock_file}; add --upgrade for the newest")
-    provider_build = ProviderBuild(Layout(content.root), home.provider_source, watcher(_say), provider_lock)
+        _print_line(f"using the versions in {lock_file}; add --upgrade for the newest")
+    provider_build = ProviderBuild(
+        MirrorLayout(content.root), environment.provider_source, make_download_reporter(_print_line), provider_lock
+    )
     provider_build.publish(providers, frozen=options.frozen)
-    if wanted or lock.content:
-        sources = home.sources(flags["server"], offline=False, say=_say, building=content)
-        work = FetchContext(
-            sources, home.web(), options, watcher(_say), lock_file.parent if lock_file else None, content
+    if requirements or lock.content:
+        sources = environment.sources(flags["server"], offline=False, print_line=_print_line, building=content)
+        context = FetchContext(
+            sources,
+            environment.web(),
+            options,
+            make_download_reporter(_print_line),
+            lock_file.parent if lock_file else None,
+            content,
         )
-        content.publish(wanted, lock.content, work)
+        content.publish(requirements, lock.content, context)
 
 
 @command.command("lock", cls=o.Command, context_settings=_HELP)
@@ -130,17 +139,19 @@ def _publish(content: ContentMirror, lock_file: Path | None, lock: Lock, flags: 
 @click.argument("mirror")
 def lock_(mirror: str, *, requirements: str, upgrade: bool, **_flags: Any) -> int:
     """Write pyplay.lock for all platforms from MIRROR, a directory or URL; install nothing."""
-    home, path = home_of_process(), lock_path(requirements)
-    wanted, providers = read_all(Path(requirements))
-    server, lock = home.mirror(mirror), read_lock(path)
+    environment, path = current_environment(), lock_path(requirements)
+    content_requirements, providers = read_all(Path(requirements))
+    server, lock = environment.mirror(mirror), read_lock(path)
     provider_lock = ProviderLock(lock.providers, upgrade=upgrade)
     locked_providers = provider_lock.updated(providers, lambda _: server.providers, refresh=True)
-    sources = Sources([Source(server)], make=home.server, offline=False, say=_say)
-    options = Options(upgrade=upgrade, keys=home.keys(None, disabled=False))
-    work = FetchContext(sources, home.web(), options, watcher(_say), path.parent)
+    sources = Sources([ConfiguredSource(server)], make_server=environment.server, offline=False, print_line=_print_line)
+    options = InstallOptions(upgrade=upgrade, keys=environment.signature_options(None, disabled=False))
+    context = FetchContext(sources, environment.web(), options, make_download_reporter(_print_line), path.parent)
     with tempfile.TemporaryDirectory() as scratch:
-        entries = choose(work, wanted, lock.content, dict.fromkeys(Kind, Path(scratch))).entries
-    _say(f"wrote {path}" if write_lock(path, [*entries, *locked_providers]) else f"{path} is up to date")
+        entries = select_content(
+            context, content_requirements, lock.content, dict.fromkeys(ContentKind, Path(scratch))
+        ).entries
+    _print_line(f"wrote {path}" if write_lock(path, [*entries, *locked_providers]) else f"{path} is up to date")
     return 0
 
 
@@ -150,10 +161,12 @@ def lock_(mirror: str, *, requirements: str, upgrade: bool, **_flags: Any) -> in
 @click.argument("others", nargs=-1, required=True, metavar="OTHER...")
 def merge(directory: str, others: tuple[str, ...], **_flags: Any) -> int:
     """Add the contents of the OTHER mirrors to the mirror DIRECTORY, verifying each archive."""
-    root, roots = Path(directory), [_there(other) for other in others]
-    Layout(root).publish([source for other in roots for source in mirror_sources(Layout(other))], _say)
+    root, roots = Path(directory), [_existing_directory(other) for other in others]
+    MirrorLayout(root).publish(
+        [source for other in roots for source in verified_archives(MirrorLayout(other))], _print_line
+    )
     for other in roots:
-        ContentMirror(root).merge(ContentMirror(other), _say)
+        ContentMirror(root).merge(ContentMirror(other), _print_line)
     return 0
 
 
@@ -162,13 +175,13 @@ def merge(directory: str, others: tuple[str, ...], **_flags: Any) -> int:
 @click.argument("directory")
 def verify(directory: str, **_flags: Any) -> int:
     """Check every document, and every archive against its hashes."""
-    root = _there(directory)
-    faults = [*Layout(root).faults(), *ContentMirror(root).faults()]
-    for fault in faults:
-        _say(fault)
-    if not faults:
-        _say(f"{root}: every archive matches its hashes")
-    return 1 if faults else 0
+    root = _existing_directory(directory)
+    problems = [*MirrorLayout(root).find_problems(), *ContentMirror(root).find_problems()]
+    for problem in problems:
+        _print_line(problem)
+    if not problems:
+        _print_line(f"{root}: every archive matches its hashes")
+    return 1 if problems else 0
 
 
 @command.command("list", cls=o.Command, context_settings=_HELP)
@@ -176,12 +189,12 @@ def verify(directory: str, **_flags: Any) -> int:
 @click.argument("directory")
 def list_(directory: str, **_flags: Any) -> int:
     """List providers, versions and platforms; roles and collections."""
-    layout = Layout(_there(directory))
+    layout = MirrorLayout(_existing_directory(directory))
     for address in layout.addresses():
         for version in layout.versions(address):
-            _say(f"{address} {version} {' '.join(sorted(layout.packages(address, version)))}")
+            _print_line(f"{address} {version} {' '.join(sorted(layout.packages(address, version)))}")
     for line in ContentMirror(layout.root).entries():
-        _say(line)
+        _print_line(line)
     return 0
 
 
@@ -193,9 +206,9 @@ def list_(directory: str, **_flags: Any) -> int:
 @click.argument("directory")
 def prune(directory: str, *, keep: int, **_flags: Any) -> int:
     """Remove all but the newest versions of each provider, role and collection."""
-    root = _there(directory)
-    Layout(root).prune(keep, _say)
-    ContentMirror(root).prune(keep, _say)
+    root = _existing_directory(directory)
+    MirrorLayout(root).prune(keep, _print_line)
+    ContentMirror(root).prune(keep, _print_line)
     return 0
 
 
@@ -213,13 +226,13 @@ def serve(directory: str, *, bind: str, cert: str, key: str, **_flags: Any) -> i
         raise OptionsError.of(
             "bad-place", f"expected ADDRESS:PORT, not '{bind}'", help="for example, 127.0.0.1:8443 or [::1]:8443"
         )
-    context = tls(Path(cert), Path(key))
+    context = make_tls_context(Path(cert), Path(key))
     try:
-        server = Server(_there(directory), (host, int(port)), context, _say)
+        server = MirrorHttpServer(_existing_directory(directory), (host, int(port)), context, _print_line)
     except OSError as error:
         raise OptionsError.of("bad-place", f"cannot listen on {bind}: {error.strerror}", help="try another") from error
     with server:
         shown = f"[{host}]" if ":" in host else host
-        _say(f"serving https://{shown}:{server.server_address[1]}/")
+        _print_line(f"serving https://{shown}:{server.server_address[1]}/")
         server.serve_forever()
     return 0

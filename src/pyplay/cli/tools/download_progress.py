@@ -6,44 +6,47 @@ import sys
 import time
 from typing import TYPE_CHECKING
 
-from pyplay.content.network.watcher import Watcher
+from pyplay.content.network.watcher import DownloadReporter
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-_EVERY = 0.2
+_REDRAW_SECONDS = 0.2
 
 
-class TerminalWatcher(Watcher):
-    """Writes the line with `write`; `clock` is `time.monotonic`."""
+class TerminalDownloadReporter(DownloadReporter):
+    """Shows download progress in one line that is redrawn in place. `write` sends raw text to the terminal."""
 
     def __init__(
-        self, say: Callable[[str], None], write: Callable[[str], None], clock: Callable[[], float] = time.monotonic
+        self,
+        print_line: Callable[[str], None],
+        write: Callable[[str], None],
+        clock: Callable[[], float] = time.monotonic,
     ) -> None:
-        super().__init__(say)
+        super().__init__(print_line)
         self._write, self._clock = write, clock
         self._running: dict[str, tuple[int, int | None]] = {}
-        self._number, self._count, self._received, self._shown = 0, 0, 0, 0.0
+        self._number, self._count, self._received, self._last_drawn = 0, 0, 0, 0.0
 
-    def say(self, line: str) -> None:
-        """Print a permanent line in place of the live one."""
+    def print_line(self, line: str) -> None:
+        """Erase the progress line and print `line`."""
         with self._lock:
             self._write("\r\x1b[K")
-            self._say(line)
+            self._print_line(line)
 
     def begin(self, name: str, number: int, count: int) -> None:
         """Record the start of a download."""
         with self._lock:
             self._running[name] = (0, None)
             self._number, self._count = max(self._number, number), count
-            self._show()
+            self._draw()
 
     def progress(self, name: str, done: int, total: int | None) -> None:
         """Record a download's progress in bytes."""
         with self._lock:
             self._running[name] = (done, total)
-            if self._clock() - self._shown >= _EVERY:
-                self._show()
+            if self._clock() - self._last_drawn >= _REDRAW_SECONDS:
+                self._draw()
 
     def end(self, name: str) -> None:
         """Record the end of a download."""
@@ -51,26 +54,26 @@ class TerminalWatcher(Watcher):
             self._received += self._running.pop(name, (0, None))[0]
             self._write("\r\x1b[K")
 
-    def _show(self) -> None:
-        self._shown = self._clock()
+    def _draw(self) -> None:
+        self._last_drawn = self._clock()
         done = sum(each for each, _ in self._running.values())
-        whole = [total for _, total in self._running.values()]
-        of = f" of {_size(sum(each or 0 for each in whole))}" if all(whole) and whole else ""
-        before = f", {_size(self._received)} before" if self._received else ""
-        self._write(f"\r\x1b[Kfetching {self._number} of {self._count}: {_size(done)}{of}{before}")
+        totals = [total for _, total in self._running.values()]
+        of_total = f" of {_format_size(sum(each or 0 for each in totals))}" if all(totals) and totals else ""
+        before = f", {_format_size(self._received)} before" if self._received else ""
+        self._write(f"\r\x1b[Kfetching {self._number} of {self._count}: {_format_size(done)}{of_total}{before}")
 
 
-def _size(count: int) -> str:
+def _format_size(count: int) -> str:
     return f"{count / (1 << 20):.1f} MB"
 
 
-def watcher(say: Callable[[str], None]) -> Watcher:
+def make_download_reporter(print_line: Callable[[str], None]) -> DownloadReporter:
     """Return the download reporter: a live line on a terminal, otherwise one line per download."""
     if not sys.stderr.isatty():
-        return Watcher(say)
+        return DownloadReporter(print_line)
 
     def write(text: str) -> None:
         sys.stderr.write(text)
         sys.stderr.flush()
 
-    return TerminalWatcher(say, write)
+    return TerminalDownloadReporter(print_line, write)

@@ -1,4 +1,4 @@
-"""The options that `pyplay install` and `pyplay mirror build` have for the lock."""
+"""The lock file options that `pyplay install` and `pyplay mirror build` share."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ def lock_path(requirements: str) -> Path:
 
 
 def open_lock(flags: Mapping[str, Any]) -> tuple[Path | None, Lock]:
-    """Return the path and entries of the lock; None and no entries if the command line uses none."""
-    strict, used = flags["frozen"] or flags["locked"], flags["requirements"] and not flags["no_lock"]
-    if strict and not used:
+    """Return the lock file's path and content, or None and an empty lock if the options disable the lock."""
+    strict, uses_lock = flags["frozen"] or flags["locked"], flags["requirements"] and not flags["no_lock"]
+    if strict and not uses_lock:
         raise click.UsageError("--frozen and --locked need -r, and a lock file beside the requirements file")
     if flags["frozen"] and flags["upgrade"]:
         raise click.UsageError("--frozen and --upgrade are mutually exclusive")
-    if not used:
+    if not uses_lock:
         return None, Lock({})
     path = lock_path(flags["requirements"])
     return path, read_lock(path, required=strict)

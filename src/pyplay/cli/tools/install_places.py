@@ -1,4 +1,4 @@
-"""The install locations and sources of roles and collections, from the settings and `pyplay.yml`."""
+"""Determine where roles and collections are installed and where they come from, from the settings and `pyplay.yml`."""
 
 from __future__ import annotations
 
@@ -7,15 +7,15 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content import installed
-from pyplay.content.faults import ContentError, NotFoundError
+from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.galaxy import GalaxyServer
-from pyplay.content.names import DEFAULT_HOST, Kind
+from pyplay.content.names import DEFAULT_HOST, ContentKind
 from pyplay.content.network.credentials import read_credentials
 from pyplay.content.network.web import HttpWeb
-from pyplay.content.signatures import Keys
-from pyplay.content.sources import Source, Sources
+from pyplay.content.signatures import SignatureOptions
+from pyplay.content.sources import ConfiguredSource, Sources
 from pyplay.content.sources_file import NAME as SOURCES
-from pyplay.content.sources_file import Method, SourceEntry, read_sources
+from pyplay.content.sources_file import SourceEntry, SourceMethod, read_sources
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.mirror.content_source import DirectoryWeb, MirrorServer
 from pyplay.mirror.network import NetworkMirror, base_url
@@ -32,20 +32,20 @@ from pyplay.source.yaml import load_file
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-    from pyplay.content.server import Server
-    from pyplay.content.work import FetchContext
+    from pyplay.content.context import FetchContext
+    from pyplay.content.server import ContentServer
     from pyplay.mirror.content import ContentMirror
     from pyplay.mirror.provider_source import ProviderSource
-    from pyplay.mirror.requirements import Place, WantedProvider
+    from pyplay.mirror.requirements import ProviderLocation, ProviderRequirement
 
 _REFUSED_OPTIONS = ("username", "password", "auth_url", "client_id", "client_secret")
 
 
-class InstallPlaces:
-    """The settings, and the directories and servers that they name.
+class InstallEnvironment:
+    """Provides the directories, servers and HTTP clients for the commands `install`, `galaxy` and `mirror`.
 
-    `timeout` (seconds) and `insecure` (accept any certificate) override the settings. `token` is for the server named
-    on the command line.
+    `timeout` (in seconds) and `insecure` (accept any certificate) override the settings. `token` is for the server
+    named on the command line.
     """
 
     def __init__(
@@ -55,20 +55,20 @@ class InstallPlaces:
         self._timeout, self._insecure, self._token_option = timeout, insecure, token
         self.settings: Settings = load_settings(environ, cwd)
         self._environ = environ
-        self._provider_sources: dict[Place, ProviderSource] = {}
+        self._provider_sources: dict[ProviderLocation, ProviderSource] = {}
         self._catalogue, self._cwd = Catalogue(self.settings, environ, cwd), Path(cwd)
 
     def collections(self, path: str | None = None) -> list[Path]:
         """Return the directories that hold collections, or only `path` if it is given."""
-        return [_plain(path)] if path else [Path(each) for each in self.settings.collections_path]
+        return [_collections_root(path)] if path else [Path(each) for each in self.settings.collections_path]
 
     def roles(self, path: str | None = None) -> list[Path]:
         """Return the directories that hold roles, or only `path` if it is given."""
         return [Path(path).expanduser().absolute()] if path else [Path(each) for each in self.settings.roles_path]
 
-    def roots(self, kind: Kind, path: str | None) -> list[Path]:
+    def roots(self, kind: ContentKind, path: str | None) -> list[Path]:
         """Return the directories that hold content of `kind`."""
-        return self.collections(path) if kind is Kind.COLLECTION else self.roles(path)
+        return self.collections(path) if kind is ContentKind.COLLECTION else self.roles(path)
 
     def web(self) -> HttpWeb:
         """Return the HTTP client for servers."""
@@ -78,118 +78,139 @@ class InstallPlaces:
         return HttpWeb(seconds, verify=not (self._insecure or (ignore and ignore.value)))
 
     def _mirror_web(self) -> HttpWeb:
-        """Return the HTTP client for mirrors, which follows their protocol and has per-host credentials."""
+        """Return the HTTP client for mirrors and registries.
+
+        It requires https and sends the user's per-host credentials.
+        """
         web, credentials = self.web(), read_credentials(self._environ)
         return HttpWeb(web.timeout, verify=web.verify, https_only=True, json_type=True, credentials=credentials)
 
-    def provider_source(self, wanted: WantedProvider) -> ProviderSource:
-        """Return the source of a provider. Providers from the same place share one source object."""
-        place = wanted.place
-        if place not in self._provider_sources:
-            self._provider_sources[place] = self._provider_source(place)
-        return self._provider_sources[place]
+    def provider_source(self, requirement: ProviderRequirement) -> ProviderSource:
+        """Return the source of a provider. Providers from the same location share one source object."""
+        location = requirement.location
+        if location not in self._provider_sources:
+            self._provider_sources[location] = self._provider_source(location)
+        return self._provider_sources[location]
 
-    def _provider_source(self, place: Place) -> ProviderSource:
-        if place.kind == "directory":
-            return ZipDirectory(Path(place.at))
+    def _provider_source(self, location: ProviderLocation) -> ProviderSource:
+        if location.kind == "directory":
+            return ZipDirectory(Path(location.url_or_path))
         web = self._mirror_web()
-        if place.kind == "mirror":
-            return NetworkMirror(place.at, web, unverified=place.unverified)
-        return Registry(web, url=place.at, services=read_services(self._environ), unverified=place.unverified)
+        if location.kind == "mirror":
+            return NetworkMirror(location.url_or_path, web, unverified=location.unverified)
+        return Registry(
+            web, url=location.url_or_path, services=read_services(self._environ), unverified=location.unverified
+        )
 
     def sources(
-        self, named: str | None, *, offline: bool, say: Callable[[str], None], building: ContentMirror | None = None
+        self,
+        server_name: str | None,
+        *,
+        offline: bool,
+        print_line: Callable[[str], None],
+        building: ContentMirror | None = None,
     ) -> Sources:
-        """Return the Galaxy server `named` (a URL or a configured name), or else the sources in `pyplay.yml`.
+        """Return the sources of roles and collections.
 
-        Without that file, return the configured servers in order. A mirror that is `building` is left out:
-        as its own source it would never get a newer version.
+        If `server_name` (a URL or a configured name) is given, that Galaxy server is the only source. Otherwise the
+        sources come from `pyplay.yml`, or without that file, from the configured Galaxy servers. The mirror that is
+        being built (`building`) is left out, because it would never get a newer version if it were its own source.
         """
-        if named:
-            sources = [Source(self.server(named), direct=True)]
+        if server_name:
+            sources = [ConfiguredSource(self.server(server_name), direct=True)]
         else:
             path = self._cwd / SOURCES
-            entries = self._entries(path) if path.is_file() else []
-            entries = [each for each in entries if not (building and building.is_at(each.place))]
-            sources = [source for entry in entries or [SourceEntry(Method.DIRECT, "")] for source in self._of(entry)]
-        return Sources(sources, make=self.server, offline=offline, say=say)
+            entries = self._read_entries(path) if path.is_file() else []
+            entries = [each for each in entries if not (building and building.is_at(each.location))]
+            sources = [
+                source
+                for entry in entries or [SourceEntry(SourceMethod.DIRECT, "")]
+                for source in self._sources_of(entry)
+            ]
+        return Sources(sources, make_server=self.server, offline=offline, print_line=print_line)
 
-    def server(self, named: str) -> GalaxyServer:
-        """Return the Galaxy server called `named` in the settings, or the one at this URL."""
-        return next((each for each in self._known() if each.name == named), None) or self._other(named)
+    def server(self, server_name: str) -> GalaxyServer:
+        """Return the Galaxy server for `server_name`, which is a name from the settings or a URL."""
+        return next((each for each in self._configured_servers() if each.name == server_name), None) or self._server_at(
+            server_name
+        )
 
-    def mirror(self, place: str, *, unverified: bool = False) -> MirrorServer:
+    def mirror(self, location: str, *, unverified: bool = False) -> MirrorServer:
         """Return the mirror at a URL or in a directory."""
-        if "://" in place:
-            return MirrorServer(base_url(place), self._mirror_web(), unverified=unverified)
-        root = Path(place)
+        if "://" in location:
+            return MirrorServer(base_url(location), self._mirror_web(), unverified=unverified)
+        root = Path(location)
         if not root.is_dir():
             raise ContentError.of("sources", f"{root} is not a directory", help="specify a mirror's directory")
         return MirrorServer(root.resolve().as_uri(), DirectoryWeb(root), unverified=unverified)
 
-    def provider_mirror(self, wanted: WantedProvider, work: FetchContext) -> NetworkMirror | None:
-        """Return the first mirror of the sources that has a provider, else the mirror that its requirement names."""
+    def provider_mirror(self, requirement: ProviderRequirement, context: FetchContext) -> NetworkMirror | None:
+        """Return the first source mirror that has the provider, else the mirror in its requirement, else None."""
 
-        def ask(server: Server) -> NetworkMirror:
-            if not isinstance(server, MirrorServer) or not server.providers.versions(wanted.address):
-                raise NotFoundError.of("not-found", f"{server.url} does not have {wanted.address}")
+        def query(server: ContentServer) -> NetworkMirror:
+            if not isinstance(server, MirrorServer) or not server.providers.versions(requirement.address):
+                raise NotFoundError.of("not-found", f"{server.url} does not have {requirement.address}")
             return server.providers
 
-        if answer := work.sources.ask_mirrors(str(wanted.address), ask):
+        if answer := context.sources.query_mirrors(str(requirement.address), query):
             return answer[1]
-        if wanted.place.kind == "mirror" and not work.options.offline:
-            return self.mirror(wanted.place.at).providers
-        work.say(f"none of the source mirrors has the provider {wanted.address}: lock it with `pyplay mirror lock`")
+        if requirement.location.kind == "mirror" and not context.options.offline:
+            return self.mirror(requirement.location.url_or_path).providers
+        context.print_line(
+            f"none of the source mirrors has the provider {requirement.address}: lock it with `pyplay mirror lock`"
+        )
         return None
 
-    def _of(self, entry: SourceEntry) -> list[Source]:
+    def _sources_of(self, entry: SourceEntry) -> list[ConfiguredSource]:
         """Return the sources for an entry of `pyplay.yml`: a single source, or all configured servers."""
-        servers: Sequence[Server]
-        if entry.method is not Method.DIRECT:
+        servers: Sequence[ContentServer]
+        if entry.method is not SourceMethod.DIRECT:
             try:
-                servers = [self.mirror(entry.place, unverified=entry.unverified)]
+                servers = [self.mirror(entry.location, unverified=entry.unverified)]
             except ContentError as error:
                 raise error.with_origin(entry.origin) from error
-        elif entry.place:
-            servers = [self.server(entry.place)]
+        elif entry.location:
+            servers = [self.server(entry.location)]
         else:
-            servers = self._known() or [self._default()]
-        direct = entry.method is Method.DIRECT
-        return [Source(each, entry.include, entry.exclude, direct, entry.next_on_error) for each in servers]
+            servers = self._configured_servers() or [self._default_server()]
+        direct = entry.method is SourceMethod.DIRECT
+        return [ConfiguredSource(each, entry.include, entry.exclude, direct, entry.next_on_error) for each in servers]
 
-    def _entries(self, path: Path) -> list[SourceEntry]:
+    def _read_entries(self, path: Path) -> list[SourceEntry]:
         """Return the entries of `pyplay.yml`. Neither the file nor its directory may be world-writable."""
         if any(map(is_world_writable, (str(path), str(path.parent)))):
             message = f"{path} is ignored: it or its directory is world-writable"
             raise OptionsError.of("writable-by-all", message, help="remove the write permission: chmod o-w")
         return read_sources(path)
 
-    def _known(self) -> list[GalaxyServer]:
-        return [self._server(name, {e.name: e.value for e in rows}) for name, rows in self._rows().items()]
+    def _configured_servers(self) -> list[GalaxyServer]:
+        return [
+            self._make_server(name, {e.name: e.value for e in rows}) for name, rows in self._server_settings().items()
+        ]
 
-    def _default(self) -> GalaxyServer:
+    def _default_server(self) -> GalaxyServer:
         server = self._catalogue.find("GALAXY_SERVER")
-        return self._other(str(server.value) if server else f"https://{DEFAULT_HOST}")
+        return self._server_at(str(server.value) if server else f"https://{DEFAULT_HOST}")
 
-    def keys(self, keyring: str | None, *, disabled: bool) -> Keys:
-        """Return the keys for verifying signatures; `keyring` overrides the setting."""
+    def signature_options(self, keyring: str | None, *, disabled: bool) -> SignatureOptions:
+        """Return the settings for verifying signatures. `keyring` overrides the configured keyring."""
 
         def value(name: str) -> Any:
             entry = self._catalogue.find(f"GALAXY_{name}")
             return entry.value if entry else None
 
         path = keyring or value("GPG_KEYRING")
-        return Keys(
+        return SignatureOptions(
             Path(str(path)).expanduser().absolute() if path else None,
             str(value("REQUIRED_VALID_SIGNATURE_COUNT") or "1"),
             frozenset(map(str, value("IGNORE_INVALID_SIGNATURE_STATUS_CODES") or ())),
             disabled=disabled or bool(value("DISABLE_GPG_VERIFY")),
         )
 
-    def _rows(self) -> dict[str, Any]:
+    def _server_settings(self) -> dict[str, Any]:
         return self._catalogue.galaxy_servers()
 
-    def _server(self, name: str, values: dict[str, Any]) -> GalaxyServer:
+    def _make_server(self, name: str, values: dict[str, Any]) -> GalaxyServer:
         refused = [word for word in _REFUSED_OPTIONS if values.get(word)]
         if refused:
             message = f"the server {name} is configured with {', '.join(refused)}, which pyplay cannot use to log in"
@@ -204,10 +225,10 @@ class InstallPlaces:
             str(values["url"]), web, token=self._token_option or str(values.get("token") or ""), name=name
         )
 
-    def _other(self, url: str) -> GalaxyServer:
+    def _server_at(self, url: str) -> GalaxyServer:
         server = self._catalogue.find("GALAXY_SERVER")
-        own = server is not None and url.rstrip("/") == str(server.value).rstrip("/")
-        return GalaxyServer(url, self.web(), token=self._token_option or (self._token() if own else ""))
+        is_configured = server is not None and url.rstrip("/") == str(server.value).rstrip("/")
+        return GalaxyServer(url, self.web(), token=self._token_option or (self._token() if is_configured else ""))
 
     def _token(self) -> str:
         """Return the token from `ansible-galaxy`'s token file; it is used only for the configured server."""
@@ -219,16 +240,19 @@ class InstallPlaces:
         return str(data.get("token") or "") if is_map(data) else ""
 
 
-def _plain(path: str) -> Path:
-    """Return the install root. A path to `ansible_collections` itself means its parent."""
+def _collections_root(path: str) -> Path:
+    """Return the absolute root for collections at `path`.
+
+    If `path` ends in `ansible_collections`, that is its parent.
+    """
     directory = Path(path).expanduser().absolute()
-    return directory.parent if directory.name == installed.HOME else directory
+    return directory.parent if directory.name == installed.COLLECTIONS_DIRECTORY else directory
 
 
-def home_of_process(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> InstallPlaces:
+def current_environment(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> InstallEnvironment:
     """Return the InstallPlaces for this process's environment and working directory.
 
     `timeout` (seconds), `insecure` (accept any certificate) and the server's `token` come from the command line.
     """
     cwd = os.getcwd()  # noqa: PTH109  # str paths
-    return InstallPlaces(os.environ, cwd, timeout=timeout, insecure=insecure, token=token)
+    return InstallEnvironment(os.environ, cwd, timeout=timeout, insecure=insecure, token=token)

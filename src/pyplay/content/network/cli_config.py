@@ -1,5 +1,6 @@
-"""Terraform's CLI configuration, in HCL or JSON: its blocks and attributes, as far as settings need them.
+"""Parse Terraform's CLI configuration file (`.terraformrc`), in HCL or JSON.
 
+pyplay reads credentials and registry URLs from it, so only blocks and literal values are supported.
 Source: the HCL native syntax specification (lexical elements, structural elements); Terraform's documentation of the
 CLI configuration file.
 """
@@ -11,7 +12,7 @@ import re
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.diagnostics.model import Origin
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
 MAX_BYTES = 1 << 20
-_DEEPEST = 20
+_MAX_DEPTH = 20
 _TOKEN = re.compile(
     r"""(?P<space>[ \t\r]+|\#[^\n]*|//[^\n]*|/\*.*?\*/)"""
     r"""|(?P<line>\n)"""
@@ -33,13 +34,13 @@ _TOKEN = re.compile(
 )
 _ESCAPE = re.compile(r"\\(u[0-9A-Fa-f]{4}|U[0-9A-Fa-f]{8}|.)", re.DOTALL)
 _ESCAPES = {"n": "\n", "r": "\r", "t": "\t", '"': '"', "\\": "\\"}
-_NAMES = {"true": True, "false": False, "null": None}
+_LITERALS = {"true": True, "false": False, "null": None}
 _HELP = 'blocks look like this: credentials "HOST" { token = "…" }'
 
 
 @dataclass(frozen=True, slots=True)
 class Block:
-    """One block: its type, its labels, the values of its attributes, the blocks in it."""
+    """An HCL block, such as `credentials "example.com" { token = "…" }`, with its attributes in `values`."""
 
     type: str
     labels: tuple[str, ...]
@@ -57,9 +58,9 @@ class _Token:
 
 
 def cli_config_path(environ: Mapping[str, str]) -> Path:
-    """Return where the file is, if there is one."""
-    named = environ.get("TF_CLI_CONFIG_FILE") or environ.get("TERRAFORM_CONFIG")
-    return Path(named) if named else Path(environ.get("HOME") or "/nonexistent") / ".terraformrc"
+    """Return the path of Terraform's CLI configuration file, which may not exist."""
+    path = environ.get("TF_CLI_CONFIG_FILE") or environ.get("TERRAFORM_CONFIG")
+    return Path(path) if path else Path(environ.get("HOME") or "/nonexistent") / ".terraformrc"
 
 
 def read_cli_config(path: Path) -> Block:
@@ -73,12 +74,12 @@ def read_cli_config(path: Path) -> Block:
     if len(raw) > MAX_BYTES:
         raise ContentError.of("cli-config", f"{path} is larger than {MAX_BYTES >> 20} MB")
     if text.lstrip().startswith("{"):
-        return _of_json(text, path)
-    return _Parser(list(_tokens(text, str(path))), str(path)).top()
+        return _parse_json(text, path)
+    return _Parser(list(_tokenize(text, str(path))), str(path)).parse_file()
 
 
-def _of_json(text: str, path: Path) -> Block:
-    """Return the block that JSON stands for: `{"TYPE": {"LABEL": {…}}}`."""
+def _parse_json(text: str, path: Path) -> Block:
+    """Parse the JSON form of the file, `{"TYPE": {"LABEL": {…}}}`, into a block without a type."""
     try:
         data = json.loads(text)
     except json.JSONDecodeError as error:
@@ -96,27 +97,27 @@ def _of_json(text: str, path: Path) -> Block:
     return Block("", (), {}, tuple(blocks), origin)
 
 
-def _tokens(text: str, path: str) -> Iterator[_Token]:
-    at, line, start = 0, 1, 0
-    while at < len(text):
-        match = _TOKEN.match(text, at)
+def _tokenize(text: str, path: str) -> Iterator[_Token]:
+    position, line, line_start = 0, 1, 0
+    while position < len(text):
+        match = _TOKEN.match(text, position)
         if match is None:
-            message = f"{text[at]!r} is not allowed here"
-            raise ContentError.of("cli-config", message, Origin(path, line, at - start + 1), help=_HELP)
+            message = f"{text[position]!r} is not allowed here"
+            raise ContentError.of("cli-config", message, Origin(path, line, position - line_start + 1), help=_HELP)
         kind = match.lastgroup or ""
         kind = "text" if match["heredoc"] is not None else kind
         value = match["heredoc"] if match["heredoc"] is not None else match[kind]
         if kind == "text" and match["heredoc"] is None:
-            value = _ESCAPE.sub(_unescaped, value)
+            value = _ESCAPE.sub(_unescape, value)
         if kind != "space":
-            yield _Token(kind, value, line, at - start + 1)
+            yield _Token(kind, value, line, position - line_start + 1)
         newlines = match[0].count("\n")
         if newlines:
-            line, start = line + newlines, at + match[0].rfind("\n") + 1
-        at = match.end()
+            line, line_start = line + newlines, position + match[0].rfind("\n") + 1
+        position = match.end()
 
 
-def _unescaped(match: re.Match[str]) -> str:
+def _unescape(match: re.Match[str]) -> str:
     word = match[1]
     if word[0] in "uU" and len(word) > 1:
         code = int(word[1:], 16)
@@ -126,9 +127,9 @@ def _unescaped(match: re.Match[str]) -> str:
 
 class _Parser:
     def __init__(self, tokens: list[_Token], path: str) -> None:
-        self._tokens, self._path, self._at = tokens, path, 0
+        self._tokens, self._path, self._position = tokens, path, 0
 
-    def top(self) -> Block:
+    def parse_file(self) -> Block:
         return self._body("", (), Origin(self._path), depth=0)
 
     def _body(self, type_: str, labels: tuple[str, ...], origin: Origin, *, depth: int) -> Block:
@@ -136,7 +137,7 @@ class _Parser:
         blocks: list[Block] = []
         while (token := self._next(lines=True)) is not None and token.value != "}":
             if token.kind not in {"word", "text"}:
-                raise self._fault(token)
+                raise self._syntax_error(token)
             if self._peek() == "=":
                 self._next()
                 values[token.value] = self._value(depth)
@@ -144,29 +145,29 @@ class _Parser:
             words = [token.value]
             while (word := self._next()) is not None and word.kind in {"word", "text"}:
                 words.append(word.value)
-            if word is None or word.kind != "sign" or word.value != "{" or depth >= _DEEPEST:
-                raise self._fault(word or token)
+            if word is None or word.kind != "sign" or word.value != "{" or depth >= _MAX_DEPTH:
+                raise self._syntax_error(word or token)
             at = Origin(self._path, token.line, token.column)
             blocks.append(self._body(words[0], tuple(words[1:]), at, depth=depth + 1))
         if (token is None) != (depth == 0):
-            raise self._fault(token)
+            raise self._syntax_error(token)
         return Block(type_, labels, values, tuple(blocks), origin)
 
     def _value(self, depth: int) -> Any:
         token = self._next()
-        if token is None or depth >= _DEEPEST:
-            raise self._fault(token)
+        if token is None or depth >= _MAX_DEPTH:
+            raise self._syntax_error(token)
         if token.kind == "text":
             return token.value
-        if token.kind == "word" and token.value in _NAMES:
-            return _NAMES[token.value]
+        if token.kind == "word" and token.value in _LITERALS:
+            return _LITERALS[token.value]
         if token.kind == "number":
             return token.value
         if token.kind == "sign" and token.value == "[":
             return self._list(depth)
         if token.kind == "sign" and token.value == "{":
             return self._map(depth)
-        raise self._fault(token)
+        raise self._syntax_error(token)
 
     def _list(self, depth: int) -> list[Any]:
         values: list[Any] = []
@@ -175,7 +176,7 @@ class _Parser:
             if self._peek(lines=True) == ",":
                 self._next(lines=True)
             elif self._peek(lines=True) != "]":
-                raise self._fault(self._next(lines=True))
+                raise self._syntax_error(self._next(lines=True))
         self._next(lines=True)
         return values
 
@@ -184,7 +185,7 @@ class _Parser:
         while self._peek(lines=True) != "}":
             key, sign = self._next(lines=True), self._next()
             if key is None or key.kind not in {"word", "text"} or sign is None or sign.value not in {"=", ":"}:
-                raise self._fault(sign or key)
+                raise self._syntax_error(sign or key)
             values[key.value] = self._value(depth + 1)
             if self._peek(lines=True) == ",":
                 self._next(lines=True)
@@ -197,20 +198,20 @@ class _Parser:
 
     def _peek(self, *, lines: bool = False) -> str | None:
         """Return the next punctuation token, "" for any other token, or None at the end; `lines` skips newlines."""
-        while lines and self._at < len(self._tokens) and self._tokens[self._at].kind == "line":
-            self._at += 1
-        if self._at >= len(self._tokens):
+        while lines and self._position < len(self._tokens) and self._tokens[self._position].kind == "line":
+            self._position += 1
+        if self._position >= len(self._tokens):
             return None
-        token = self._tokens[self._at]
+        token = self._tokens[self._position]
         return token.value if token.kind == "sign" else ""
 
     def _next(self, *, lines: bool = False) -> _Token | None:
         if self._peek(lines=lines) is None:
             return None
-        self._at += 1
-        return self._tokens[self._at - 1]
+        self._position += 1
+        return self._tokens[self._position - 1]
 
-    def _fault(self, token: _Token | None) -> ContentError:
+    def _syntax_error(self, token: _Token | None) -> ContentError:
         if token is None:
             return ContentError.of("cli-config", "the file ends inside a block", Origin(self._path), help="close it: }")
         what = "the end of the line" if token.kind == "line" else f"{token.value[:40]!r}"

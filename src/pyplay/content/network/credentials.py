@@ -1,8 +1,9 @@
-"""Tokens and passwords by server, read from the locations that Terraform and other tools use.
+"""Read the user's tokens and passwords for servers, from the locations that Terraform and other tools use.
 
-They belong to one host, or to host:port where the port is not 443, and are sent only to https URLs. They are read in
-this order: `TF_TOKEN_host_name`, `credentials` blocks of Terraform's CLI configuration, `credentials.tfrc.json`,
-`.netrc`.
+A credential belongs to one host, or to `host:port` if the port is not 443, and is sent only over https. In order of
+precedence, the locations are: `TF_TOKEN_host_name` variables, `credentials` blocks in Terraform's CLI configuration,
+`credentials.tfrc.json`, and `.netrc`.
+
 Source: Terraform's documentation of the CLI configuration file; the GNU inetutils manual (the .netrc file).
 """
 
@@ -14,7 +15,7 @@ from base64 import b64encode
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.network.cli_config import cli_config_path, read_cli_config
 from pyplay.content.network.urls import host_key
 from pyplay.diagnostics.model import Origin
@@ -29,7 +30,7 @@ _HOST = re.compile(r"(?P<host>[^:/@\s]+)(?P<port>:[0-9]{1,5})?")
 
 @dataclass(frozen=True, slots=True)
 class Credentials:
-    """The value of the header `Authorization` by host or host:port."""
+    """Maps each `host` or `host:port` to the value of its `Authorization` header."""
 
     by_host: Mapping[str, str]
 
@@ -42,22 +43,22 @@ def read_credentials(environ: Mapping[str, str]) -> Credentials:
     """Return the credentials of the user. Raises ContentError for invalid files."""
     home = Path(environ.get("HOME") or "/nonexistent")
     by_host: dict[str, str] = {}
-    for read in (_of_netrc(environ, home), _of_files(environ, home), _of_environment(environ)):
-        by_host.update(read)
+    for entries in (_read_netrc(environ, home), _read_terraform_files(environ, home), _read_environment(environ)):
+        by_host.update(entries)
     return Credentials(by_host)
 
 
-def _of_environment(environ: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+def _read_environment(environ: Mapping[str, str]) -> Iterator[tuple[str, str]]:
     """Yield the tokens from variables like `TF_TOKEN_app_example_com`, where `_` means a dot and `__` a hyphen."""
     for name, token in environ.items():
         if name.startswith(_PREFIX) and token:
             host = name.removeprefix(_PREFIX).replace("__", "-").replace("_", ".")
-            key = _host(host)
+            key = _normalize_host(host)
             if key:
                 yield key, _bearer(token, name, None)
 
 
-def _of_files(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str]]:
+def _read_terraform_files(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str]]:
     paths = [home / ".terraform.d" / "credentials.tfrc.json", cli_config_path(environ)]
     for path in paths:
         if not path.is_file():
@@ -65,7 +66,7 @@ def _of_files(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str
         for block in read_cli_config(path).blocks:
             if block.type != "credentials" or len(block.labels) != 1:
                 continue
-            key, token = _host(block.labels[0]), block.values.get("token")
+            key, token = _normalize_host(block.labels[0]), block.values.get("token")
             if not key:
                 message = f"'{block.labels[0]}' is not a valid host name"
                 raise ContentError.of("credentials", message, block.origin, help="write HOST or HOST:PORT")
@@ -73,7 +74,7 @@ def _of_files(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str
                 yield key, _bearer(token, f"credentials of {key}", block.origin)
 
 
-def _of_netrc(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str]]:
+def _read_netrc(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str]]:
     """Yield the machines of a netrc file, ignoring its `default` entry."""
     path = Path(environ["NETRC"]) if environ.get("NETRC") else home / ".netrc"
     if not path.is_file():
@@ -88,13 +89,13 @@ def _of_netrc(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str
     except (OSError, UnicodeError) as error:
         raise ContentError.of("netrc", f"{path} cannot be read", help="check its permissions") from error
     for name, (login, _, password) in hosts.items():
-        key = "" if name == "default" else _host(name)
+        key = "" if name == "default" else _normalize_host(name)
         if key and password:
             pair = f"{login or ''}:{password}".encode()
             yield key, "Basic " + b64encode(pair).decode()
 
 
-def _host(text: str) -> str:
+def _normalize_host(text: str) -> str:
     """Return a server's key: lower case, punycode, without port 443; "" for an invalid name."""
     match = _HOST.fullmatch(text)
     if match is None:

@@ -1,7 +1,8 @@
-"""Resumable downloads, also across runs.
+"""Downloads that resume after an interruption, even in a later run of pyplay.
 
-NAME.resume, next to a partial file, records its URL and the server's validator; a download resumes only if the content
-is the same. Source: RFC 9110, sections 8.8 (validators), 13.1.5 (If-Range) and 14.
+Next to a partial file, `NAME.resume` records its URL and the server's *validator* (an ETag or modification time). The
+download resumes only if the validator shows that the content has not changed.
+Source: RFC 9110, sections 8.8 (validators), 13.1.5 (If-Range) and 14.
 """
 
 from __future__ import annotations
@@ -16,30 +17,30 @@ from contextlib import contextmanager
 from email.utils import parsedate_to_datetime
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.network.retries import SlowError
-from pyplay.content.network.urls import shown
+from pyplay.content.network.urls import display_url
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterator
     from pathlib import Path
 
 CHUNK = 1 << 18
-LEAST_PER_SECOND = 1 << 10
+MIN_BYTES_PER_SECOND = 1 << 10
 _DISK_ERRORS = frozenset({
     errno.ENOSPC, errno.EDQUOT, errno.EACCES, errno.EROFS, errno.EFBIG, errno.EIO, errno.ENOENT, errno.ENOTDIR,
     errno.EISDIR, errno.EPERM,
 })  # fmt: skip
-_PART = re.compile(r"bytes ([0-9]{1,18})-([0-9]{1,18})/([0-9]{1,18})", re.ASCII)
+_CONTENT_RANGE = re.compile(r"bytes ([0-9]{1,18})-([0-9]{1,18})/([0-9]{1,18})", re.ASCII)
 
 
 class Download:
-    """One file that is fetched from `url` to `target`, in one answer or several."""
+    """The download of `url` to `target`, which may take several HTTP responses."""
 
     def __init__(self, url: str, target: Path, *, max_bytes: int, progress: Callable[[int, int | None], None]) -> None:
         self._url, self._target, self._max_bytes, self._progress = url, target, max_bytes, progress
-        self._notes = target.with_name(target.name + ".resume")
-        self._validator = self._known()
+        self._resume_file = target.with_name(target.name + ".resume")
+        self._validator = self._read_validator()
         self._digest: Any = None
 
     @property
@@ -57,30 +58,30 @@ class Download:
             return {}
         return {"Range": f"bytes={self.size}-", "If-Range": self._validator}
 
-    def forget(self) -> None:
+    def discard_resume_state(self) -> None:
         """Discard the resume state."""
         self._validator = ""
-        self._notes.unlink(missing_ok=True)
+        self._resume_file.unlink(missing_ok=True)
 
-    def take(self, answer: Any, *, timeout: float, clock: Callable[[], float]) -> None:
-        """Write the response body. Raise IncompleteRead where it ends too early."""
-        start, total = self._place(answer)
+    def receive(self, response: Any, *, timeout: float, clock: Callable[[], float]) -> None:
+        """Write the body of `response` to the file. Raises IncompleteRead if the body ends too early."""
+        start, total = self._parse_range(response)
         if total is not None and total > self._max_bytes:
-            raise self._too_large()
-        with _writing(self._target), self._target.open("r+b" if start else "wb") as stream:
+            raise self._too_large_error()
+        with _translating_disk_errors(self._target), self._target.open("r+b" if start else "wb") as stream:
             self._digest = hashlib.sha256()
             if start:
                 while chunk := stream.read(CHUNK):
                     self._digest.update(chunk)
             else:
-                self._note(answer)
+                self._save_validator(response)
         size = start
         self._progress(size, total)
-        with _writing(self._target), self._target.open("ab") as stream:
-            for chunk in chunks(answer, timeout=timeout, clock=clock):
+        with _translating_disk_errors(self._target), self._target.open("ab") as stream:
+            for chunk in chunks(response, timeout=timeout, clock=clock):
                 size += len(chunk)
                 if size > self._max_bytes:
-                    raise self._too_large()
+                    raise self._too_large_error()
                 stream.write(chunk)
                 self._digest.update(chunk)
                 self._progress(size, total)
@@ -89,43 +90,43 @@ class Download:
 
     def finish(self) -> str:
         """Discard the resume state and return the SHA-256 of the complete file."""
-        self._notes.unlink(missing_ok=True)
+        self._resume_file.unlink(missing_ok=True)
         return str(self._digest.hexdigest())
 
-    def _place(self, answer: Any) -> tuple[int, int | None]:
-        """Return where the answer begins in the file, and the size of the file, or None if the server does not say."""
-        length = answer.headers.get("Content-Length", "")
+    def _parse_range(self, response: Any) -> tuple[int, int | None]:
+        """Return the file offset at which `response` begins, and the file's total size, or None if unknown."""
+        length = response.headers.get("Content-Length", "")
         count = int(length) if length.isascii() and length.isdecimal() and len(length) < 19 else None
-        if answer.status != 206:
+        if response.status != 206:
             return 0, count
-        match = _PART.fullmatch(answer.headers.get("Content-Range", ""))
+        match = _CONTENT_RANGE.fullmatch(response.headers.get("Content-Range", ""))
         if match is None or int(match[1]) != self.size or int(match[2]) + 1 != int(match[3]):
-            self.forget()
+            self.discard_resume_state()
             raise http.client.HTTPException("the server sent a different range than requested")
         return int(match[1]), int(match[3])
 
-    def _note(self, answer: Any) -> None:
-        self._validator = _validator(answer.headers)
+    def _save_validator(self, response: Any) -> None:
+        self._validator = _validator_of(response.headers)
         if self._validator:
-            self._notes.write_text(json.dumps({"url": self._url, "validator": self._validator}))
+            self._resume_file.write_text(json.dumps({"url": self._url, "validator": self._validator}))
         else:
-            self._notes.unlink(missing_ok=True)
+            self._resume_file.unlink(missing_ok=True)
 
-    def _known(self) -> str:
+    def _read_validator(self) -> str:
         try:
-            data = json.loads(self._notes.read_bytes())
+            data = json.loads(self._resume_file.read_bytes())
             return str(data["validator"]) if data["url"] == self._url else ""
         except (OSError, ValueError, KeyError, TypeError, RecursionError):
             return ""
 
-    def _too_large(self) -> ContentError:
-        message = f"{shown(self._url)} is larger than {self._max_bytes >> 20} MB"
+    def _too_large_error(self) -> ContentError:
+        message = f"{display_url(self._url)} is larger than {self._max_bytes >> 20} MB"
         return ContentError.of("too-large", message, help="check that this is the right file")
 
 
 @contextmanager
-def _writing(path: Path) -> Generator[None]:
-    """Turn errors of the disk into ContentError, so that they are not retried like network errors."""
+def _translating_disk_errors(path: Path) -> Generator[None]:
+    """Turn disk errors into ContentError, so that they are not retried like network errors."""
     try:
         yield
     except OSError as error:
@@ -136,25 +137,28 @@ def _writing(path: Path) -> Generator[None]:
 
 
 def chunks(
-    answer: Any, *, timeout: float, clock: Callable[[], float] = time.monotonic, total: float = float("inf")
+    response: Any, *, timeout: float, clock: Callable[[], float] = time.monotonic, total: float = float("inf")
 ) -> Iterator[bytes]:
     """Yield the response body. Raises SlowError if it only trickles in, or takes more than `total` seconds."""
-    first = began = clock()
+    start_time = window_start = clock()
     received = 0
-    while chunk := answer.read1(CHUNK):
+    while chunk := response.read1(CHUNK):
         yield chunk
         received += len(chunk)
         now = clock()
-        if now - began > timeout:
-            if received < LEAST_PER_SECOND * (now - began):
-                raise SlowError(f"it sends less than {LEAST_PER_SECOND} bytes per second")
-            began, received = now, 0
-        if now - first > total:
+        if now - window_start > timeout:
+            if received < MIN_BYTES_PER_SECOND * (now - window_start):
+                raise SlowError(f"it sends less than {MIN_BYTES_PER_SECOND} bytes per second")
+            window_start, received = now, 0
+        if now - start_time > total:
             raise SlowError(f"it takes more than {total:.0f} seconds")
 
 
-def _validator(headers: Any) -> str:
-    """Return a validator for exactly this content: a strong ETag, or a modification time well before the response."""
+def _validator_of(headers: Any) -> str:
+    """Return a strong validator from response `headers`, or "" if there is none.
+
+    That is a strong ETag, or else a `Last-Modified` time that is at least 60 seconds older than the response.
+    """
     tag = str(headers.get("ETag", ""))
     if tag.startswith('"') and tag.isascii() and tag.isprintable():
         return tag

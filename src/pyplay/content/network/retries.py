@@ -13,8 +13,8 @@ import urllib.error
 from email.utils import parsedate_to_datetime
 from typing import TYPE_CHECKING, TypeVar
 
-from pyplay.content.faults import ContentError, NotFoundError
-from pyplay.content.network.urls import host_key, shown
+from pyplay.content.errors import ContentError, NotFoundError
+from pyplay.content.network.urls import display_url, host_key
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -23,14 +23,14 @@ if TYPE_CHECKING:
 _T = TypeVar("_T")
 ATTEMPTS = 5
 LONGEST_WAIT = 120.0
-_MUCH = 1 << 16
-_AGAIN = frozenset({408, 429, 500, 502, 503, 504})
-_CUT = frozenset({"UNEXPECTED_EOF_WHILE_READING", "EOF_OCCURRED"})
-_NO_TLS = frozenset({"WRONG_VERSION_NUMBER", "HTTP_REQUEST", "UNKNOWN_PROTOCOL", "RECORD_LAYER_FAILURE"})
+_MIN_PROGRESS_BYTES = 1 << 16
+_RETRYABLE_STATUSES = frozenset({408, 429, 500, 502, 503, 504})
+_TLS_EOF_REASONS = frozenset({"UNEXPECTED_EOF_WHILE_READING", "EOF_OCCURRED"})
+_NOT_TLS_REASONS = frozenset({"WRONG_VERSION_NUMBER", "HTTP_REQUEST", "UNKNOWN_PROTOCOL", "RECORD_LAYER_FAILURE"})
 
 
 class SlowError(TimeoutError):
-    """A server sends, but too slowly to ever end."""
+    """A server keeps sending data, but so slowly that the transfer would never finish."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,36 +40,37 @@ class RetryPolicy:
     sleep: Callable[[float], None] = time.sleep
     now: Callable[[], float] = time.time
 
-    def ask(self, url: str, question: Callable[[], _T], done: Callable[[], int] = lambda: 0) -> _T:
-        """Return the result of `question`, with retries. Raises ContentError with an explanation.
+    def run(self, url: str, request: Callable[[], _T], bytes_done: Callable[[], int] = lambda: 0) -> _T:
+        """Return the result of `request()`, retrying after transient errors. Raises ContentError when it gives up.
 
-        `done` returns the progress so far; any progress resets the attempt count.
+        `bytes_done` returns how much has been downloaded so far. Progress of 64 KiB or more resets the count of
+        attempts.
         """
-        failures, reached = 0, done()
+        failures, last_bytes_done = 0, bytes_done()
         while True:
             try:
-                return question()
+                return request()
             except urllib.error.HTTPError as error:
                 error.close()
-                fault, helps = _refused(url, error.code), error.code in _AGAIN
-                wanted = self._asked_wait(error.headers.get("Retry-After"))
+                failure, may_retry = _status_error(url, error.code), error.code in _RETRYABLE_STATUSES
+                requested_wait = self._parse_retry_after(error.headers.get("Retry-After"))
             except (OSError, http.client.HTTPException) as error:
-                fault, helps, wanted = _unreachable(url, error), _helps(error), None
-            if done() >= reached + _MUCH:
-                failures, reached = 0, done()
+                failure, may_retry, requested_wait = _connection_error(url, error), _is_retryable(error), None
+            if bytes_done() >= last_bytes_done + _MIN_PROGRESS_BYTES:
+                failures, last_bytes_done = 0, bytes_done()
             failures += 1
-            if not helps or failures >= ATTEMPTS:
-                raise fault
-            self.sleep(self._wait(url, wanted, failures))
+            if not may_retry or failures >= ATTEMPTS:
+                raise failure
+            self.sleep(self._wait(url, requested_wait, failures))
 
-    def _wait(self, url: str, wanted: float | None, failures: int) -> float:
-        wait = 0.5 * 2**failures if wanted is None else wanted
+    def _wait(self, url: str, requested_wait: float | None, failures: int) -> float:
+        wait = 0.5 * 2**failures if requested_wait is None else requested_wait
         if wait > LONGEST_WAIT:
             message = f"{host_key(url)} asks to retry in {wait:.0f} seconds"
             raise ContentError.of("busy", message, help="try again later")
         return wait
 
-    def _asked_wait(self, text: str | None) -> float | None:
+    def _parse_retry_after(self, text: str | None) -> float | None:
         """Return the seconds that `Retry-After` asks for, or None if it is missing or invalid."""
         if not text:
             return None
@@ -82,17 +83,17 @@ class RetryPolicy:
             return None
 
 
-def _reason(error: BaseException) -> BaseException:
+def _unwrap(error: BaseException) -> BaseException:
     """Return the underlying error that urllib wrapped."""
     reason = getattr(error, "reason", None)
     return reason if isinstance(reason, BaseException) else error
 
 
-def _helps(error: BaseException) -> bool:
+def _is_retryable(error: BaseException) -> bool:
     """Whether a retry may help: not for certificate errors, unknown names or closed ports."""
-    reason = _reason(error)
+    reason = _unwrap(error)
     if isinstance(reason, ssl.SSLError):
-        return isinstance(reason, (ssl.SSLEOFError, ssl.SSLZeroReturnError)) or str(reason.reason) in _CUT
+        return isinstance(reason, (ssl.SSLEOFError, ssl.SSLZeroReturnError)) or str(reason.reason) in _TLS_EOF_REASONS
     if isinstance(reason, (ConnectionRefusedError, http.client.InvalidURL, http.client.UnknownProtocol)):
         return False
     if isinstance(reason, socket.gaierror):
@@ -100,24 +101,24 @@ def _helps(error: BaseException) -> bool:
     return True
 
 
-def _unreachable(url: str, error: BaseException) -> ContentError:
-    reason = _reason(error)
+def _connection_error(url: str, error: BaseException) -> ContentError:
+    reason = _unwrap(error)
     if isinstance(reason, ssl.SSLCertVerificationError):
         message = f"the certificate of {host_key(url)} is not trusted: {reason.verify_message}"
         return ContentError.of("tls", message, help="set SSL_CERT_FILE to its CA certificate")
-    if isinstance(reason, ssl.SSLError) and str(reason.reason) in _NO_TLS:
+    if isinstance(reason, ssl.SSLError) and str(reason.reason) in _NOT_TLS_REASONS:
         message = f"{host_key(url)} does not use TLS on that port"
         return ContentError.of("tls", message, help="check the port: https needs a server with TLS")
-    message = f"cannot fetch {shown(url)}: {_words(reason)}"
+    message = f"cannot fetch {display_url(url)}: {_describe(reason)}"
     return ContentError.of("unreachable", message, help="check the address, and that the server is running")
 
 
-def _words(reason: BaseException) -> str:
+def _describe(reason: BaseException) -> str:
     if isinstance(reason, http.client.IncompleteRead):
         return "the connection was closed early"
     if isinstance(reason, ssl.SSLError):
-        cut = isinstance(reason, ssl.SSLEOFError) or str(reason.reason) in _CUT
-        return "the connection was lost" if cut else f"TLS error: {str(reason.reason).lower().replace('_', ' ')}"
+        is_eof = isinstance(reason, ssl.SSLEOFError) or str(reason.reason) in _TLS_EOF_REASONS
+        return "the connection was lost" if is_eof else f"TLS error: {str(reason.reason).lower().replace('_', ' ')}"
     if isinstance(reason, SlowError):
         return str(reason)
     if isinstance(reason, TimeoutError):
@@ -129,8 +130,8 @@ def _words(reason: BaseException) -> str:
     return getattr(reason, "strerror", None) or str(reason) or type(reason).__name__
 
 
-def _refused(url: str, code: int) -> ContentError:
-    message = f"{shown(url)} returned {code} {http.client.responses.get(code, '')}".rstrip()
+def _status_error(url: str, code: int) -> ContentError:
+    message = f"{display_url(url)} returned {code} {http.client.responses.get(code, '')}".rstrip()
     if code == 404:
         return NotFoundError.of("not-found", message, help="check the name and the server")
     if code in {401, 403}:

@@ -1,6 +1,6 @@
-"""One request: TLS, proxies, redirects, and which secrets go where.
+"""Send one HTTP request, handling TLS, proxies and redirects.
 
-A redirect never downgrades https to http, and credentials go only to their own server.
+A redirect never downgrades https to http, and credentials are sent only to the server that they belong to.
 """
 
 from __future__ import annotations
@@ -11,8 +11,8 @@ import urllib.request
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.faults import ContentError
-from pyplay.content.network.urls import checked_url, origin_of_url, resolved, shown
+from pyplay.content.errors import ContentError
+from pyplay.content.network.urls import checked_url, display_url, origin_of_url, resolve_link
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 MAX_REDIRECTS = 5
 _REDIRECTS = frozenset({301, 302, 303, 307, 308})
 _LOOPBACK = frozenset({"localhost", "127.0.0.1", "::1"})
-_SECRETS = frozenset({"authorization", "proxy-authorization", "cookie"})
+_SECRET_HEADERS = frozenset({"authorization", "proxy-authorization", "cookie"})
 
 
 class Transport:
@@ -30,57 +30,68 @@ class Transport:
         self._timeout, self._verify, self._https_only = timeout, verify, https_only
 
     def open(self, url: str, headers: Mapping[str, str], authorization: Callable[[str], str]) -> Any:
-        """Return the answer of the server, after redirects.
+        """GET `url`, follow redirects, and return the response.
 
-        `headers` that hold secrets go only to the server of `url`; `authorization` returns the value of that header
-        for any other URL, "" for none. Raises urllib's errors for error responses and failed connections.
+        Secret `headers`, such as Authorization, are sent only to the server of `url`. A request that has no
+        Authorization header gets one from `authorization(its_url)`, unless that returns "". Raises urllib's errors for
+        error responses and failed connections.
         """
-        url = first = checked_url(url, https_only=self._https_only)
+        url = first_url = checked_url(url, https_only=self._https_only)
         for _ in range(MAX_REDIRECTS + 1):
-            words = self._headers(url, headers, own=origin_of_url(url) == origin_of_url(first), ask=authorization)
+            request_headers = self._headers(
+                url, headers, same_origin=origin_of_url(url) == origin_of_url(first_url), authorization=authorization
+            )
             try:
-                return self._one(url, words)
+                return self._send(url, request_headers)
             except urllib.error.HTTPError as error:
                 location = error.headers.get("Location")
                 if error.code not in _REDIRECTS or not location:
                     raise
                 error.close()
-                url = self._next(url, location)
+                url = self._redirect_target(url, location)
         raise ContentError.of(
             "redirects",
-            f"{shown(first)} redirects more than {MAX_REDIRECTS} times",
+            f"{display_url(first_url)} redirects more than {MAX_REDIRECTS} times",
             help="report this to the server's maintainer",
         )
 
     def post(self, url: str, headers: Mapping[str, str], body: bytes) -> Any:
-        """Return the answer of the server to a POST. Raises as `open`; a redirect is an error."""
-        url = checked_url(url, https_only=self._https_only)
-        return self._one(url, self._headers(url, headers, own=True, ask=lambda _: ""), body)
+        """POST `body` to `url` and return the response.
 
-    def _headers(self, url: str, headers: Mapping[str, str], *, own: bool, ask: Callable[[str], str]) -> dict[str, str]:
-        words = {name: value for name, value in headers.items() if own or name.lower() not in _SECRETS}
-        if not any(name.lower() == "authorization" for name in words) and (value := ask(url)):
-            words["Authorization"] = value
-        secret = any(name.lower() in _SECRETS for name in words)
-        if secret and not _may_tell(url):
+        Raises the same errors as `open`, and treats a redirect as one.
+        """
+        url = checked_url(url, https_only=self._https_only)
+        return self._send(url, self._headers(url, headers, same_origin=True, authorization=lambda _: ""), body)
+
+    def _headers(
+        self, url: str, headers: Mapping[str, str], *, same_origin: bool, authorization: Callable[[str], str]
+    ) -> dict[str, str]:
+        request_headers = {
+            name: value for name, value in headers.items() if same_origin or name.lower() not in _SECRET_HEADERS
+        }
+        if not any(name.lower() == "authorization" for name in request_headers) and (value := authorization(url)):
+            request_headers["Authorization"] = value
+        has_secret = any(name.lower() in _SECRET_HEADERS for name in request_headers)
+        if has_secret and not _may_send_secrets(url):
             raise ContentError.of(
-                "clear-token", f"the token for {shown(url)} would be sent unencrypted",
+                "clear-token", f"the token for {display_url(url)} would be sent unencrypted",
                 help="use https:// in the server's url",
             )  # fmt: skip
-        return {"User-Agent": "pyplay", "Accept-Encoding": "identity", **words}
+        return {"User-Agent": "pyplay", "Accept-Encoding": "identity", **request_headers}
 
-    def _next(self, url: str, location: str) -> str:
+    def _redirect_target(self, url: str, location: str) -> str:
         """Return the target of a redirect. Raises ContentError if it is not allowed."""
-        following = resolved(url, location)
-        if url.startswith("https:") and not following.startswith("https:"):
+        target = resolve_link(url, location)
+        if url.startswith("https:") and not target.startswith("https:"):
             raise ContentError.of(
-                "insecure-redirect", f"{shown(url)} redirects from https to {shown(following)}",
+                "insecure-redirect", f"{display_url(url)} redirects from https to {display_url(target)}",
                 help="report this to the server's maintainer",
             )  # fmt: skip
-        return checked_url(following, https_only=self._https_only)
+        return checked_url(target, https_only=self._https_only)
 
-    def _one(self, url: str, headers: Mapping[str, str], body: bytes | None = None) -> Any:
-        request = urllib.request.Request(url, body, headers=dict(headers))  # noqa: S310  # as checked
+    def _send(self, url: str, headers: Mapping[str, str], body: bytes | None = None) -> Any:
+        # `checked_url` has validated the scheme
+        request = urllib.request.Request(url, body, headers=dict(headers))  # noqa: S310
         return self._opener.open(request, timeout=self._timeout)
 
     @cached_property
@@ -94,7 +105,7 @@ class Transport:
 class _NoRedirects(urllib.request.HTTPRedirectHandler):
     """Leaves redirects to the caller."""
 
-    def redirect_request(  # noqa: PLR0917  # the standard library's
+    def redirect_request(  # noqa: PLR0917  # urllib defines this signature
         self, req: urllib.request.Request, fp: Any, code: int, msg: str, headers: Any, newurl: str
     ) -> None:
         """Do not follow the redirect."""
@@ -105,6 +116,6 @@ class _NoRedirects(urllib.request.HTTPRedirectHandler):
     http_error_301 = http_error_303 = http_error_307 = http_error_308 = http_error_302
 
 
-def _may_tell(url: str) -> bool:
+def _may_send_secrets(url: str) -> bool:
     scheme, host, _ = origin_of_url(url)
     return scheme == "https" or host in _LOOPBACK

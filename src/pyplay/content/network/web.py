@@ -8,11 +8,11 @@ import time
 import urllib.error
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.content.faults import ContentError
+from pyplay.content.errors import ContentError
 from pyplay.content.network.download import Download, chunks
 from pyplay.content.network.retries import RetryPolicy
 from pyplay.content.network.transport import Transport
-from pyplay.content.network.urls import shown
+from pyplay.content.network.urls import display_url
 from pyplay.diagnostics.render import escape
 
 if TYPE_CHECKING:
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 MAX_JSON = 32 << 20
 MAX_ARCHIVE = 4 << 30
-_LONGEST_DOCUMENT = 300.0
+_MAX_DOCUMENT_SECONDS = 300.0
 
 
 class Web(Protocol):
@@ -45,14 +45,14 @@ class Web(Protocol):
 
 
 class HttpWeb:
-    """HTTP by the standard library.
+    """The implementation of `Web` with urllib.
 
-    `timeout` is how long a server may be silent, in seconds. `verify` enables certificate checks. `https_only` rejects
+    `timeout` is how many seconds a server may stay silent. `verify` enables certificate checks. `https_only` rejects
     other schemes, and `json_type` rejects documents without a JSON content type. `credentials` are sent for documents,
-    never for archives. `sleep`, `now` and `clock` correspond to the functions of `time`.
+    never for archives. Tests replace `sleep`, `now` and `clock`.
     """
 
-    def __init__(  # keywords but one
+    def __init__(
         self, timeout: float = 60, *, verify: bool = True, https_only: bool = False, json_type: bool = False,
         credentials: Credentials | None = None, sleep: Callable[[float], None] = time.sleep,
         now: Callable[[], float] = time.time, clock: Callable[[], float] = time.monotonic,
@@ -64,16 +64,18 @@ class HttpWeb:
 
     def json(self, url: str, *, headers: Mapping[str, str] | None = None) -> tuple[Any, str]:
         """Return the JSON document at `url`, and its URL after redirects. Raises NotFoundError for 404."""
-        words = {"Accept": "application/json", **(headers or {})}
-        body, where, kind = self._retries.ask(url, lambda: self._body(url, words, MAX_JSON, self._authorization))
-        if self._json_type and kind != "application/json":
-            message = f"{shown(url)} has the content type {escape(kind)[:100]}, not application/json"
+        request_headers = {"Accept": "application/json", **(headers or {})}
+        body, final_url, content_type = self._retries.run(
+            url, lambda: self._read_body(url, request_headers, MAX_JSON, self._authorization)
+        )
+        if self._json_type and content_type != "application/json":
+            message = f"{display_url(url)} has the content type {escape(content_type)[:100]}, not application/json"
             raise ContentError.of("bad-answer", message, help="configure the server to send .json as application/json")
-        return _parsed(body, url), where
+        return _parse_json(body, url), final_url
 
     def content(self, url: str, max_bytes: int) -> bytes:
         """Fetch `url` without credentials. More than `max_bytes` is an error."""
-        return self._retries.ask(url, lambda: self._body(url, {}, max_bytes, _nobody))[0]
+        return self._retries.run(url, lambda: self._read_body(url, {}, max_bytes, _no_authorization))[0]
 
     def download(
         self, url: str, target: Path, *, headers: Mapping[str, str] | None = None,
@@ -83,73 +85,73 @@ class HttpWeb:
 
         An interrupted download, even from an earlier run, is resumed if the server supports that.
         """
-        whole = Download(url, target, max_bytes=MAX_ARCHIVE, progress=progress or _silent)
-        self._retries.ask(url, lambda: self._part(whole, url, headers or {}), lambda: whole.size)
-        return whole.finish()
+        download = Download(url, target, max_bytes=MAX_ARCHIVE, progress=progress or _ignore_progress)
+        self._retries.run(url, lambda: self._download_rest(download, url, headers or {}), lambda: download.size)
+        return download.finish()
 
-    def _part(self, whole: Download, url: str, headers: Mapping[str, str]) -> None:
+    def _download_rest(self, download: Download, url: str, headers: Mapping[str, str]) -> None:
         try:
-            answer = self._transport.open(url, {**headers, **whole.headers}, _nobody)
+            response = self._transport.open(url, {**headers, **download.headers}, _no_authorization)
         except urllib.error.HTTPError as error:
             if error.code != 416:
                 raise
             error.close()
-            whole.forget()
-            answer = self._transport.open(url, headers, _nobody)
-        with answer:
-            _check_encoding(answer, url)
-            whole.take(answer, timeout=self.timeout, clock=self._clock)
+            download.discard_resume_state()
+            response = self._transport.open(url, headers, _no_authorization)
+        with response:
+            _check_encoding(response, url)
+            download.receive(response, timeout=self.timeout, clock=self._clock)
 
-    def _body(
+    def _read_body(
         self, url: str, headers: Mapping[str, str], max_bytes: int, authorization: Callable[[str], str]
     ) -> tuple[bytes, str, str]:
         """Return the content of `url`, its URL after redirects, and its type."""
-        with self._transport.open(url, headers, authorization) as answer:
-            _check_encoding(answer, url)
-            expected = answer.headers.get("Content-Length", "")
+        with self._transport.open(url, headers, authorization) as response:
+            _check_encoding(response, url)
+            expected = response.headers.get("Content-Length", "")
             count = int(expected) if expected.isascii() and expected.isdecimal() and len(expected) < 19 else None
             body = bytearray()
             if count is None or count <= max_bytes:
-                for chunk in chunks(answer, timeout=self.timeout, clock=self._clock, total=_LONGEST_DOCUMENT):
+                for chunk in chunks(response, timeout=self.timeout, clock=self._clock, total=_MAX_DOCUMENT_SECONDS):
                     body += chunk
                     if len(body) > max_bytes:
                         break
             if len(body) > max_bytes or (count or 0) > max_bytes:
-                message = f"the response from {shown(url)} is larger than {max_bytes >> 20} MB"
+                message = f"the response from {display_url(url)} is larger than {max_bytes >> 20} MB"
                 raise ContentError.of("bad-answer", message, help="check the address")
             if count is not None and count != len(body):
                 raise http.client.IncompleteRead(b"", abs(count - len(body)))
-            return bytes(body), str(answer.url), str(answer.headers.get_content_type())
+            return bytes(body), str(response.url), str(response.headers.get_content_type())
 
     def _authorization(self, url: str) -> str:
         return self._credentials.authorization(url) if self._credentials else ""
 
 
-def _parsed(body: bytes, url: str) -> Any:
+def _parse_json(body: bytes, url: str) -> Any:
     try:
         return json.loads(body)
     except RecursionError as error:
-        message = f"{shown(url)} returned JSON that is nested too deeply"
+        message = f"{display_url(url)} returned JSON that is nested too deeply"
         raise ContentError.of("bad-answer", message, help="report this to the server's maintainer") from error
     except ValueError as error:
-        begin = body[:60].decode(errors="replace")
-        message = f"{shown(url)} did not return JSON: {begin!r}"
+        beginning = body[:60].decode(errors="replace")
+        message = f"{display_url(url)} did not return JSON: {beginning!r}"
         raise ContentError.of(
             "bad-answer", message, help="check that the address points to the right kind of server"
         ) from error
 
 
-def _check_encoding(answer: Any, url: str) -> None:
-    encoding = answer.headers.get("Content-Encoding", "identity")
+def _check_encoding(response: Any, url: str) -> None:
+    encoding = response.headers.get("Content-Encoding", "identity")
     if encoding.lower() not in {"identity", ""}:
-        message = f"{shown(url)} was sent with the unexpected encoding {escape(encoding)[:100]}"
+        message = f"{display_url(url)} was sent with the unexpected encoding {escape(encoding)[:100]}"
         raise ContentError.of("bad-answer", message, help="report this to the server's maintainer")
 
 
-def _nobody(_url: str) -> str:
+def _no_authorization(_url: str) -> str:
     """Return no credentials."""
     return ""
 
 
-def _silent(_done: int, _total: int | None) -> None:
+def _ignore_progress(_done: int, _total: int | None) -> None:
     pass

@@ -7,7 +7,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any, TypeVar
 from urllib.parse import quote
 
-from pyplay.content.faults import NotFoundError
+from pyplay.content.errors import NotFoundError
 from pyplay.playset.definition.selector import value_at
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.limits import Limits
