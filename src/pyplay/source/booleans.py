@@ -1,4 +1,4 @@
-"""Words for true and false, as Ansible takes them in keywords, options and settings."""
+"""Parse the words that Ansible accepts for true and false in keywords, options and settings."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ FALSE = frozenset({"no", "off", "0", "false", "f", "n"})
 
 
 def read_boolean(value: object) -> bool | None:
-    """Convert a bool, 0, 1 or one of the words above to a bool; return None for anything else."""
+    """Convert a bool, 0, 1, or a word in `TRUE` or `FALSE` to a bool. Return None for anything else."""
     if isinstance(value, (bool, int, float)):
         return bool(value) if value in (0, 1) else None
     lowered = value.strip().lower() if isinstance(value, str) else None
@@ -15,5 +15,5 @@ def read_boolean(value: object) -> bool | None:
 
 
 def may_be_true(value: object) -> bool:
-    """Whether a boolean keyword is true, or may render to true."""
+    """Whether a boolean keyword is true, or is something like a template that could turn out to be true."""
     return value is not None and read_boolean(value) is not False

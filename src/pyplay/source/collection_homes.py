@@ -1,7 +1,9 @@
-"""Map short plugin names from before collections existed to their current collections.
+"""Find the collection that a short plugin name belongs to: `ufw` is now `community.general.ufw`.
 
-A short name that is neither the user's nor built in is searched there. Only common names are listed; others are found
-if one installed collection has them. Source: the indexes of the collections' documentation.
+Playbooks written before Ansible had collections use such short names. If a short name is neither built in nor one of
+the user's own plugins, it is looked up in the tables of `collection_names`. These list only common names; for other
+names, callers search the installed collections.
+Source: the indexes of the collections' documentation.
 """
 
 from __future__ import annotations
@@ -25,20 +27,23 @@ ACTION_GROUPS = {
 
 
 @cache
-def _homes(kind: str) -> dict[str, str]:
+def _collections_by_plugin(kind: str) -> dict[str, str]:
     from pyplay.source.collection_names import KINDS  # noqa: PLC0415  # most runs use only built-in or full names
 
     return {name: home for home, names in KINDS.get(kind, {}).items() for name in names.split()}
 
 
 def full_name(kind: str, name: str) -> str | None:
-    """Return the full name of the well known plugin of `kind` (modules, filter, …) `name`, or None if there is none."""
-    home = _homes(kind).get(name)
+    """Return the full name of the short plugin `name`, or None if it is not listed.
+
+    `kind` is the type of plugin, such as "modules" or "filter".
+    """
+    home = _collections_by_plugin(kind).get(name)
     return None if home is None else f"{home}.{name}"
 
 
 def install_hint(name: str) -> str:
-    """Return the help text for the full `name` of something whose collection is not installed."""
+    """Return a hint on how to install the collection of the plugin or module with the full name `name`."""
     collection = ".".join(name.split(".")[:2])
     return network_hint(name) or f"install the collection {collection}: pyplay install {collection}"
 
@@ -47,20 +52,20 @@ _NETWORK = frozenset({
     "ansible.netcommon", "ansible.network", "arista.eos", "cisco.aci", "cisco.asa", "cisco.ios", "cisco.iosxr",
     "cisco.nxos", "community.network", "f5networks.f5_modules", "junipernetworks.junos", "vyos.vyos",
 })  # fmt: skip
-"""Collections for network devices: their modules talk to command lines of devices, which run no Python."""
+"""Collections for network devices. Their modules talk to a device's command line, since the device has no Python."""
 
 
 def network_hint(name: str) -> str:
-    """Return the help text for the full name of a module for network devices, "" for others."""
+    """Return a hint that network devices are unsupported if the full `name` is in such a collection, else ""."""
     if ".".join(name.split(".")[:2]) not in _NETWORK:
         return ""
     return "pyplay does not support network devices: run this play with ansible-core"
 
 
 def home_hint(kind: str, name: str) -> str:
-    """Return the help text for a plugin of `kind` that was not found: its collection, empty if that is not known."""
-    known = name if name.count(".") >= 2 else full_name(kind, name)
-    if not known or known.startswith(BUILTIN_PREFIX):
+    """Return a hint that names the collection of a plugin that was not found, or "" if the collection is unknown."""
+    qualified_name = name if name.count(".") >= 2 else full_name(kind, name)
+    if not qualified_name or qualified_name.startswith(BUILTIN_PREFIX):
         return ""
-    collection = ".".join(known.split(".")[:2])
+    collection = ".".join(qualified_name.split(".")[:2])
     return f"it is part of the collection {collection} (pyplay install {collection})"

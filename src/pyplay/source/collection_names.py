@@ -1,4 +1,4 @@
-"""The tables of `collection_homes`: by collection, the short names of its plugins, by kind of plugin."""
+"""The data behind `collection_homes`: for each kind of plugin, the short names that each collection provides."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""Installed Ansible collections: their locations, their contents and their `meta/runtime.yml`.
+"""Find installed Ansible collections and the plugins in them, following the redirects in `meta/runtime.yml`.
 
-Source: the Ansible documentation, "Collection structure", "Using collections"; observed in ansible-core 2.21.
+This module only locates files. It never imports a collection's code.
+Source: the Ansible documentation, "Collection structure" and "Using collections"; observed in ansible-core 2.21.
 """
 
 # ruff: noqa: PTH118, PTH119  # names as users wrote them
@@ -27,14 +28,14 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 COLLECTIONS_PACKAGE = "ansible_collections"
-"""The directory that holds collections as NAMESPACE/NAME, and the Python package that they are in."""
+"""The name of the directory that holds collections as NAMESPACE/NAME. It is also their top-level Python package."""
 
 _DIRECTORIES = {"roles": "roles", "playbooks": "playbooks", "tasks": "tasks", "modules": "plugins/modules"}
 _MAX_REDIRECTS = 20
 
 
 class CollectionSettings(Protocol):
-    """The settings that say where collections are."""
+    """The part of `Settings` that is needed to find collections."""
 
     @property
     def collections_path(self) -> Sequence[str]:
@@ -64,14 +65,15 @@ class Route:
     redirect: str = ""
     tombstone: str | None = None
     deprecation: str | None = None
-    action_plugin: str = ""  # of a module
+    action_plugin: str = ""  # for a module: the action plugin that runs it
 
 
 @dataclass(frozen=True, slots=True)
 class ResolvedPlugin:
-    """A plugin's full name and file after following redirects. `path` is empty if it is built in or missing.
+    """A plugin's full name and file, after following redirects.
 
-    `notices` are the deprecations found while resolving it, without locations.
+    `path` is empty if the redirects end at a built-in plugin or at one that is not installed. `notices` are the
+    deprecation warnings collected on the way; the caller adds their location.
     """
 
     name: str
@@ -84,20 +86,23 @@ class Collection:
 
     def __init__(self, name: str, path: str) -> None:
         self.name, self.path = name, path
-        self._listed: dict[str, dict[str, str]] = {}
+        self._plugins_by_kind: dict[str, dict[str, str]] = {}
 
     def directory(self, kind: str) -> str:
         """Return the directory of `roles`, `playbooks`, `tasks`, `modules`, or of plugins of any other kind."""
         return os.path.join(self.path, _DIRECTORIES.get(kind) or f"plugins/{kind}")
 
     def plugins(self, kind: str) -> Mapping[str, str]:
-        """Return the files of plugins or modules of `kind` by name; those in subdirectories as `sub.name`.
+        """Return the files of all plugins or modules of `kind`, by name.
 
-        `X.py` wins over other files of that name; documents beside plugins (`X.yml`) are ignored.
+        The file `sub/name.py` is listed as `sub.name`.
+
+        If several files differ only in their extension, the `.py` file wins. Documentation files (`name.yml`) are
+        ignored.
         """
-        if kind not in self._listed:
-            self._listed[kind] = dict(_plugin_files(self.directory(kind), ""))
-        return self._listed[kind]
+        if kind not in self._plugins_by_kind:
+            self._plugins_by_kind[kind] = dict(_plugin_files(self.directory(kind), ""))
+        return self._plugins_by_kind[kind]
 
     @cached_property
     def runtime(self) -> Mapping[str, Any]:
@@ -105,7 +110,7 @@ class Collection:
         path = os.path.join(self.path, "meta", "runtime.yml")
         if not outside.is_file(path):
             return {}
-        from pyplay.startup.yaml_library import yaml  # noqa: PLC0415  # workers seldom look at a collection
+        from pyplay.startup.yaml_library import yaml  # noqa: PLC0415  # workers rarely need it
 
         with outside.open_bytes(path) as stream:
             try:
@@ -116,17 +121,17 @@ class Collection:
                 ) from error
         return data if is_map(data) else {}
 
-    def misfit(self, version: str) -> Diagnostic | None:
+    def check_version(self, version: str) -> Diagnostic | None:
         """Return a warning if `requires_ansible` in `meta/runtime.yml` excludes ansible-core `version`, else None."""
         path = os.path.join(self.path, "meta", "runtime.yml")
         if not outside.is_file(path):
             return None
         with outside.open_text(path, encoding="utf-8", errors="replace") as stream:
-            wanted = requires.read_requirement(stream.read())
+            requirement = requires.read_requirement(stream.read())
         try:
-            if requires.is_satisfied(wanted, version):
+            if requires.is_satisfied(requirement, version):
                 return None
-            text = f"it requires ansible-core {wanted}"
+            text = f"it requires ansible-core {requirement}"
         except ValueError as error:
             text = f"its requires_ansible is invalid: {error}"
         return Diagnostic(
@@ -139,15 +144,15 @@ class Collection:
 
     def route(self, kind: str, name: str) -> Route:
         """Return the collection's routing entry for its plugin `name` of `kind`."""
-        table = _under(_under(self.runtime, "plugin_routing"), kind)
-        entry = _under(table, name)
+        table = _sub_mapping(_sub_mapping(self.runtime, "plugin_routing"), kind)
+        entry = _sub_mapping(table, name)
         if not entry:
             return Route()
-        gone, going = entry.get("tombstone"), entry.get("deprecation")
+        tombstone, deprecation = entry.get("tombstone"), entry.get("deprecation")
         return Route(
             str(entry.get("redirect") or ""),
-            None if gone is None else _notice(gone, "was removed"),
-            None if going is None else _notice(going, "will be removed"),
+            None if tombstone is None else _removal_notice(tombstone, "was removed"),
+            None if deprecation is None else _removal_notice(deprecation, "will be removed"),
             str(entry.get("action_plugin") or ""),
         )
 
@@ -163,19 +168,19 @@ class Collection:
     @cached_property
     def _groups(self) -> dict[str, tuple[tuple[str, ...], tuple[str, ...]]]:
         groups: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {}
-        for group, members in _under(self.runtime, "action_groups").items():
+        for group, members in _sub_mapping(self.runtime, "action_groups").items():
             names: list[str] = []
             extends: list[str] = []
             for member in members if is_list(members) else ():
                 if is_map(member):
-                    other = _under(member, "metadata").get("extend_group") or ()
-                    extends += [self._full(str(each)) for each in (other if is_list(other) else [other])]
+                    extended = _sub_mapping(member, "metadata").get("extend_group") or ()
+                    extends += [self._qualify(str(name)) for name in (extended if is_list(extended) else [extended])]
                 else:
-                    names.append(self._full(str(member)))
+                    names.append(self._qualify(str(member)))
             groups[str(group)] = (tuple(names), tuple(extends))
         return groups
 
-    def _full(self, name: str) -> str:
+    def _qualify(self, name: str) -> str:
         return name if name.count(".") >= 2 else f"{self.name}.{name}"
 
 
@@ -190,13 +195,13 @@ class Collections:
         version: str = COMPATIBLE,
         on_warning: Callable[[Diagnostic], None] | None = None,
     ) -> None:
-        """`mismatch` handles collections that exclude ansible-core `version`: error, warning or ignore."""
+        """`mismatch` says how to treat a collection that does not support `version`: error, warning or ignore."""
         self.roots = list(dict.fromkeys(roots))
         self._version = version
-        self._mismatch, self._on_warning, self._process = mismatch, on_warning, os.getpid()
-        self._judged: set[str] = set()
-        self._beside = 0
-        self._known: dict[str, Collection | None] = {}
+        self._mismatch, self._on_warning, self._controller_pid = mismatch, on_warning, os.getpid()
+        self._checked_names: set[str] = set()
+        self._playbook_root_count = 0
+        self._by_name: dict[str, Collection | None] = {}
         self._installed: dict[str, Collection] | None = None
         self._resolved: dict[tuple[str, str], ResolvedPlugin | None] = {}
 
@@ -207,10 +212,10 @@ class Collections:
         directories: Iterable[str] = (),
         on_warning: Callable[[Diagnostic], None] | None = None,
     ) -> Collections:
-        """Return the collections next to the playbook `directories`, then the ones in the configured paths."""
+        """Create the collections of a run. The playbook `directories` are searched before the configured paths."""
         on_sys_path = [path for path in sys.path if path and settings.collections_scan_sys_path]
         collections = cls(
-            map(_root, (*settings.collections_path, *on_sys_path)),
+            map(_collections_root, (*settings.collections_path, *on_sys_path)),
             mismatch=settings.collections_on_ansible_version_mismatch,
             version=settings.compatible_version,
             on_warning=on_warning,
@@ -220,75 +225,82 @@ class Collections:
         return collections
 
     def add_base_directory(self, directory: str) -> None:
-        """Search the `collections` of a playbook's `directory`, after earlier playbooks' collections."""
-        root = _root(os.path.join(directory, "collections"))
-        if root in self.roots[: self._beside] or not outside.is_dir(root):
+        """Also search `collections/` in the playbook directory `directory`.
+
+        It is searched after the directories of earlier playbooks, but before the configured paths.
+        """
+        root = _collections_root(os.path.join(directory, "collections"))
+        if root in self.roots[: self._playbook_root_count] or not outside.is_dir(root):
             return
-        self.roots.insert(self._beside, root)
-        self._beside += 1
-        self._known.clear()
+        self.roots.insert(self._playbook_root_count, root)
+        self._playbook_root_count += 1
+        self._by_name.clear()
         self._resolved.clear()
         self._installed = None
 
     def find(self, name: str) -> Collection | None:
         """Return the collection `namespace.name`, or None if it is not installed.
 
-        Raises PlaybookError for one that is for another ansible-core, if the settings make that an error.
+        Raises PlaybookError if the collection does not support our ansible-core version and the settings make that an
+        error.
         """
         collection = self._look_up(name)
-        if collection is not None and name not in self._judged:
-            self._judge(collection)
-            self._judged.add(name)
+        if collection is not None and name not in self._checked_names:
+            self._report_version_mismatch(collection)
+            self._checked_names.add(name)
         return collection
 
-    def _judge(self, collection: Collection) -> None:
-        """Warn about a collection for another ansible-core, once; workers leave that to the controller."""
-        problem = collection.misfit(self._version) if self._mismatch != "ignore" else None
+    def _report_version_mismatch(self, collection: Collection) -> None:
+        """Warn or raise if `collection` does not support our ansible-core version.
+
+        Only the controller process warns.
+        """
+        problem = collection.check_version(self._version) if self._mismatch != "ignore" else None
         if problem is None:
             return
         if self._mismatch == "error":
             raise PlaybookError([replace(problem, severity=Severity.ERROR)])
-        if self._on_warning is not None and os.getpid() == self._process:
+        if self._on_warning is not None and os.getpid() == self._controller_pid:
             self._on_warning(problem)
 
     def _look_up(self, name: str) -> Collection | None:
-        if name not in self._known:
+        if name not in self._by_name:
             namespace, _, rest = name.partition(".")
             places = [os.path.join(root, namespace, rest) for root in self.roots] if namespace and rest else []
             path = next((place for place in places if outside.is_dir(place)), None)
-            self._known[name] = Collection(name, path) if path else None
-        return self._known[name]
+            self._by_name[name] = Collection(name, path) if path else None
+        return self._by_name[name]
 
     def installed(self) -> Mapping[str, Collection]:
-        """Return all collections by name; the first one found wins."""
+        """Return all installed collections by name. If one is installed twice, the first in search order wins."""
         if self._installed is None:
-            names = {name for root in self.roots for name in _names(root)}
+            names = {name for root in self.roots for name in _collection_names(root)}
             by_name = {name: self._look_up(name) for name in sorted(names)}
             self._installed = {name: collection for name, collection in by_name.items() if collection is not None}
         return self._installed
 
     def full_names_of(self, kind: str, name: str) -> list[str]:
-        """Return the full names of the plugins of `kind` called `name`, in whichever collections they are."""
-        return [f"{each.name}.{name}" for each in self.installed().values() if name in each.plugins(kind)]
+        """Return the full name of the plugin `name` of `kind` in each installed collection that has such a plugin."""
+        return [f"{owner.name}.{name}" for owner in self.installed().values() if name in owner.plugins(kind)]
 
     def resolve(self, kind: str, name: str) -> ResolvedPlugin | None:
-        """Resolve the full name of a plugin of `kind`; return None if it has neither a file nor a route.
+        """Follow the redirects of the full plugin name `name`. Return None if it has neither a file nor a redirect.
 
-        `path` is empty if it redirects to a built-in or to a plugin that is not installed. Raises PlaybookError
-        (`removed-plugin`) with the collection's message if it was removed.
+        The result's `path` is empty if the redirects end at a built-in plugin or at one that is not installed.
+        Raises PlaybookError (`removed-plugin`), with the collection's own message, if the plugin was removed.
         """
         key = (kind, name)
         if key not in self._resolved:
-            self._resolved[key] = self._follow(kind, name)
+            self._resolved[key] = self._follow_redirects(kind, name)
         return self._resolved[key]
 
-    def _follow(self, kind: str, name: str) -> ResolvedPlugin | None:
+    def _follow_redirects(self, kind: str, name: str) -> ResolvedPlugin | None:
         notices: list[Diagnostic] = []
-        for turn in range(_MAX_REDIRECTS):
+        for redirects in range(_MAX_REDIRECTS):
             parts = split_name(name)
             collection = self.find(parts[0]) if parts else None
             if parts is None or collection is None:
-                return ResolvedPlugin(name, "", tuple(notices)) if turn else None
+                return ResolvedPlugin(name, "", tuple(notices)) if redirects else None
             route = collection.route(kind, parts[1])
             if route.tombstone is not None:
                 raise PlaybookError.of("removed-plugin", f"'{name}' {route.tombstone}")
@@ -297,30 +309,30 @@ class Collections:
                 notices.append(Diagnostic("deprecated-plugin", text, severity=Severity.DEPRECATION))
             if not route.redirect:
                 path = collection.plugins(kind).get(parts[1], "")
-                return ResolvedPlugin(name, path, tuple(notices)) if path or turn else None
+                return ResolvedPlugin(name, path, tuple(notices)) if path or redirects else None
             name = route.redirect
         raise PlaybookError.of("plugin-circle", f"redirect loop in the collections' routing for '{name}'")
 
     def group_members(self, group: str) -> frozenset[str] | None:
         """Return the full names of all modules in the action group `namespace.name.group`, or None if there is none."""
         members: set[str] = set()
-        wanted, seen = [group], {group}
-        while wanted:
-            parts = split_name(wanted.pop())
+        pending, seen = [group], {group}
+        while pending:
+            parts = split_name(pending.pop())
             collection = self.find(parts[0]) if parts else None
             if parts is None or collection is None or parts[1] not in collection.action_groups:
                 if len(seen) == 1:
                     return None
                 continue
             members |= collection.action_groups[parts[1]]
-            more = [each for each in collection.extended_groups(parts[1]) if each not in seen]
-            seen.update(more)
-            wanted += more
+            new_groups = [name for name in collection.extended_groups(parts[1]) if name not in seen]
+            seen.update(new_groups)
+            pending += new_groups
         return frozenset(members)
 
 
 def split_name(name: str) -> tuple[str, str] | None:
-    """Return collection and rest of a full name such as `community.general.ufw`, None for other names."""
+    """Split `community.general.ufw` into `("community.general", "ufw")`. Return None if `name` is not a full name."""
     parts = name.split(".")
     if len(parts) < 3 or not all(part.isidentifier() for part in parts):
         return None
@@ -336,11 +348,11 @@ def owner_of(path: str) -> str | None:
     return f"{parts[at + 1]}.{parts[at + 2]}"
 
 
-def _root(place: str) -> str:
+def _collections_root(place: str) -> str:
     return place if os.path.basename(place) == COLLECTIONS_PACKAGE else os.path.join(place, COLLECTIONS_PACKAGE)
 
 
-def _names(root: str) -> Iterator[str]:
+def _collection_names(root: str) -> Iterator[str]:
     for namespace in _directories(root):
         for name in _directories(os.path.join(root, namespace)):
             yield f"{namespace}.{name}"
@@ -354,18 +366,18 @@ def _directories(place: str) -> list[str]:
     ]
 
 
-_DOCUMENTS = frozenset({".yml", ".yaml", ".json", ".md", ".rst", ".txt", ".pyc", ".pyo", ".orig", ".bak"})
+_IGNORED_EXTENSIONS = frozenset({".yml", ".yaml", ".json", ".md", ".rst", ".txt", ".pyc", ".pyo", ".orig", ".bak"})
 
 
 def _plugin_files(directory: str, prefix: str) -> Iterator[tuple[str, str]]:
-    """Yield names and files of a directory of plugins, `X.py` last of several `X`, so that it wins."""
+    """Yield the name and path of each plugin below `directory`. Python files come last, so that they win in a dict."""
     if not outside.is_dir(directory):
         return
     entries = sorted(outside.listdir(directory), key=lambda name: (name.endswith(".py"), name))
     for entry in entries:
         path = os.path.join(directory, entry)
         stem, extension = os.path.splitext(entry)  # noqa: PTH122
-        if entry.startswith((".", "__")) or entry.endswith("~") or extension in _DOCUMENTS:
+        if entry.startswith((".", "__")) or entry.endswith("~") or extension in _IGNORED_EXTENSIONS:
             continue
         if outside.is_file(path):
             yield prefix + stem, path
@@ -373,13 +385,13 @@ def _plugin_files(directory: str, prefix: str) -> Iterator[tuple[str, str]]:
             yield from _plugin_files(path, f"{prefix}{entry}.")
 
 
-def _under(mapping: Any, key: str) -> Mapping[str, Any]:
+def _sub_mapping(mapping: Any, key: str) -> Mapping[str, Any]:
     value: Any = mapping.get(key) if is_map(mapping) else None
     return value if is_map(value) else {}
 
 
-def _notice(entry: Any, what: str) -> str:
-    """Return the rest of the sentence about a plugin that was, or will be, removed."""
+def _removal_notice(entry: Any, what: str) -> str:
+    """Complete the phrase `what` from a routing `entry`: "will be removed in version 3.0.0: use x instead"."""
     if not is_map(entry):
         return what
     version, date = entry.get("removal_version"), entry.get("removal_date")

@@ -13,10 +13,13 @@ if TYPE_CHECKING:
 
 
 def merge(below: Mapping[Any, Any], above: Mapping[Any, Any]) -> dict[Any, Any]:
-    """Merge two mappings recursively; for other values `above` wins. Untrusted data stays untrusted."""
+    """Merge two mappings recursively. Where the two values are not both mappings, the one in `above` wins.
+
+    If either mapping is untrusted data, the result is a plain dict, so that it is untrusted, too.
+    """
     result = dict(below) if is_data(below) or is_data(above) else SourceMap(below, getattr(above, "origin", None))
     for part in (below, above):
-        _note_encrypted(result, part)
+        _copy_vault_origins(result, part)
     for key, value in above.items():
         old = result.get(key)
         if isinstance(old, Mapping) and isinstance(value, Mapping):
@@ -26,12 +29,12 @@ def merge(below: Mapping[Any, Any], above: Mapping[Any, Any]) -> dict[Any, Any]:
 
 
 def add_vars(target: dict[Any, Any], values: Mapping[Any, Any], *, merging: bool) -> None:
-    """Update `target` with `values`. With `merging`, values that are mappings in both are merged.
+    """Update `target` with `values`. With `merging`, a key that holds a mapping in both is merged recursively.
 
-    No mapping within `target` or `values` is changed: they may be shared. A `SourceMap` also learns which of the
-    values were encrypted.
+    Nested mappings are never modified, because other hosts may share them. If `target` is a `SourceMap`, it also
+    records which of the new values came from an encrypted file.
     """
-    _note_encrypted(target, values)
+    _copy_vault_origins(target, values)
     if not merging:
         target.update(values)
         return
@@ -43,14 +46,21 @@ def add_vars(target: dict[Any, Any], values: Mapping[Any, Any], *, merging: bool
             target[name] = value
 
 
-def _note_encrypted(target: dict[Any, Any], values: Mapping[Any, Any]) -> None:
+def _copy_vault_origins(target: dict[Any, Any], values: Mapping[Any, Any]) -> None:
+    """Copy the key origins that mark values from encrypted files, and update the origins of overwritten keys."""
     if isinstance(target, SourceMap) and (origins := getattr(values, "key_origins", None)):
-        known = target.key_origins
-        known.update({name: at for name, at in origins.items() if name in known or type(at.path) is VaultPath})
+        target_origins = target.key_origins
+        target_origins.update(
+            {
+                name: origin
+                for name, origin in origins.items()
+                if name in target_origins or type(origin.path) is VaultPath
+            }
+        )
 
 
 def combine_layers(layers: Iterable[Mapping[Any, Any]], *, merging: bool) -> dict[Any, Any]:
-    """Return one mapping of `layers`, lowest precedence first."""
+    """Combine `layers`, which are ordered from lowest to highest precedence, into one mapping."""
     result = SourceMap()
     for layer in layers:
         add_vars(result, layer, merging=merging)

@@ -1,7 +1,8 @@
-"""JSON values kept in files between runs, as Ansible's cache plugin `jsonfile` keeps them.
+"""A cache of JSON values with one file per key, like Ansible's `jsonfile` cache plugin. It holds facts and inventories.
 
-The files are interchangeable with ansible-core's: `PREFIXs1_KEY` holds `{"__payload__": JSON as text}`; before 2.19 it
-was `PREFIXKEY` with the value itself. Observed in ansible-core 2.21.
+The files are interchangeable with ansible-core's. The file `<prefix>s1_<key>` contains `{"__payload__": "<the value as
+a JSON string>"}`. Before ansible-core 2.19, the file was `<prefix><key>` and contained the value itself; that form is
+still read. Source: observed in ansible-core 2.21.
 """
 
 # ruff: noqa: PTH103, PTH105, PTH108, PTH111, PTH118, PTH123  # names as users wrote them; many small files
@@ -24,7 +25,7 @@ _PAYLOAD = "__payload__"
 _TYPE, _VALUE = "__ansible_type", "value"
 
 
-_AHEAD = 60  # seconds of clock skew allowed between machines that share the directory
+_MAX_CLOCK_SKEW = 60  # seconds of clock skew allowed between machines that share the directory
 
 
 class JsonCache:
@@ -42,7 +43,7 @@ class JsonCache:
         for schema in (SCHEMA, ""):
             path = self._path(key, schema)
             try:
-                with open(path, encoding="utf-8", opener=_no_link) as stream:
+                with open(path, encoding="utf-8", opener=_open_without_following) as stream:
                     status = os.fstat(stream.fileno())
                     if not is_trusted_file(status) or (self._timeout and self._is_stale(time.time() - status.st_mtime)):
                         continue
@@ -53,7 +54,7 @@ class JsonCache:
 
     def _is_stale(self, age: float) -> bool:
         """Whether an entry of this `age` in seconds has expired. A date in the future indicates a wrong clock."""
-        return not -_AHEAD <= age <= self._timeout
+        return not -_MAX_CLOCK_SKEW <= age <= self._timeout
 
     def save(self, key: str, value: Any) -> None:
         """Save the value of `key`, replacing the previous one atomically. Raises OSError."""
@@ -79,54 +80,55 @@ class JsonCache:
 
 
 def wrap_payload(value: Any) -> dict[str, str]:
-    """Return `value` in the form in which caches hold it.
+    """Return `value` in the form in which it is stored: `{"__payload__": "<JSON>"}`.
 
-    Keys that would be read as a type tag are left out: a host could hide facts from all checks behind one.
+    Keys named `__ansible_type` are dropped. On loading they would be read as ansible-core's type tags, so a host could
+    use one to smuggle facts past our checks.
     """
     if is_map(value) and CHECKED in value:
         return {**wrap_payload({name: member for name, member in value.items() if name != CHECKED}), CHECKED: "yes"}
     with suppress(TypeError):  # a date or bytes as a key
-        if _TYPE not in (text := json.dumps(value, default=_simple)):
+        if _TYPE not in (text := json.dumps(value, default=_json_default)):
             return {_PAYLOAD: text}
-    return {_PAYLOAD: json.dumps(_untagged(value), default=_simple, skipkeys=True)}
+    return {_PAYLOAD: json.dumps(_drop_type_keys(value), default=_json_default, skipkeys=True)}
 
 
 def unwrap_payload(data: Any) -> Any:
-    """Return the value that a cache holds as `data`. Raises ValueError."""
+    """Return the value stored as `data`; the reverse of `wrap_payload`. Raises ValueError."""
     is_wrapped = is_map(data) and isinstance(data.get(_PAYLOAD), str)
-    value: Any = _plain(json.loads(data[_PAYLOAD]) if is_wrapped else data)
+    value: Any = _unwrap_tagged_values(json.loads(data[_PAYLOAD]) if is_wrapped else data)
     if not is_map(value):
         return value
     members = {name: member for name, member in value.items() if name != CHECKED}
     return {**members, CHECKED: True} if is_wrapped and CHECKED in data else members
 
 
-def _no_link(path: str, flags: int) -> int:
+def _open_without_following(path: str, flags: int) -> int:
     return os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK)  # do not block on a pipe
 
 
 def is_trusted_file(status: os.stat_result) -> bool:
-    """Whether this is a regular file that belongs to us or root, and that no other user can write."""
-    mine = status.st_uid in (0, os.geteuid())
-    return stat.S_ISREG(status.st_mode) and mine and not status.st_mode & stat.S_IWOTH
+    """Whether `status` describes a regular file that belongs to this user or root and is not world-writable."""
+    has_trusted_owner = status.st_uid in (0, os.geteuid())
+    return stat.S_ISREG(status.st_mode) and has_trusted_owner and not status.st_mode & stat.S_IWOTH
 
 
-def _plain(value: Any) -> Any:
+def _unwrap_tagged_values(value: Any) -> Any:
     """Return a cached value without ansible-core's type tags."""
     if is_map(value):
         if _VALUE in value and str(value.get(_TYPE, "")).startswith("_AnsibleTagged"):
-            return _plain(value[_VALUE])
-        return {str(name): _plain(member) for name, member in value.items()}
-    return [_plain(member) for member in value] if is_list(value) else value
+            return _unwrap_tagged_values(value[_VALUE])
+        return {str(name): _unwrap_tagged_values(member) for name, member in value.items()}
+    return [_unwrap_tagged_values(member) for member in value] if is_list(value) else value
 
 
-def _untagged(value: Any) -> Any:
-    """Return `value` with texts as keys, and without the key of a type tag."""
+def _drop_type_keys(value: Any) -> Any:
+    """Return `value` with all keys converted to strings, and without `__ansible_type` keys."""
     if is_map(value):
-        return {str(name): _untagged(member) for name, member in value.items() if str(name) != _TYPE}
-    return [_untagged(member) for member in value] if isinstance(value, (list, tuple)) else value  # pyright: ignore[reportUnknownVariableType]  # any
+        return {str(name): _drop_type_keys(member) for name, member in value.items() if str(name) != _TYPE}
+    return [_drop_type_keys(member) for member in value] if isinstance(value, (list, tuple)) else value  # pyright: ignore[reportUnknownVariableType]  # any
 
 
-def _simple(value: Any) -> Any:
+def _json_default(value: Any) -> Any:
     """Return a JSON-compatible substitute for `value`."""
     return list(value) if isinstance(value, (tuple, set, frozenset)) else str(value)  # pyright: ignore[reportUnknownArgumentType, reportUnknownVariableType]  # any

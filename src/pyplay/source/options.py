@@ -16,7 +16,7 @@ class RunOptions:
     """Options of one run. None means "not given": the keyword, setting or documented default decides."""
 
     check: bool = False
-    planning: bool = False  # values may be unknown
+    planning: bool = False  # a plan is being made, so templates may meet values that are not known yet
     diff: bool = False
     forks: int = 50
     parallelism: int | None = None  # tasks at a time under the graph strategy

@@ -1,10 +1,12 @@
-"""A run's external inputs on the controller: files, environment, clock, randomness, program output and prompts.
+"""Access to everything outside the program: files, environment, clock, random numbers, program output and prompts.
 
-In a plain run these functions ask the system. A plan installs a view that records the answers, and its apply one that
-replays them (`plan.snapshot`). The view belongs to the process, as the working directory and the environment do:
-as an argument it would have to pass through every loader, filter and plugin.
+An apply must see the same inputs as the plan that it applies. So controller-side code reads its inputs through the
+functions here, which delegate to the installed `InputView`. In a plain run, the view asks the system. While a plan is
+made, a view from `plan.snapshot` records each result, and during the apply another one replays the results.
 
-Inputs that must stay live, such as keys and password files, do not come through here: see `paths`.
+The view is global to the process, like the working directory. Otherwise it would have to be passed through every
+loader, filter and plugin. Inputs that must never be recorded, such as keys and password files, bypass this module; see
+`paths`.
 """
 
 # ruff: noqa: PTH109, PTH111, PTH117, PTH118, PTH123, PTH207  # paths stay as users wrote them
@@ -27,9 +29,12 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 Question = tuple[Any, ...]
-"""The kind of question, followed by the values that its answer depends on."""
+"""The key under which a result is recorded: a label, then the values that the result depends on.
+
+An example is `("access", path, mode)`.
+"""
 PASSWORD = "password"  # noqa: S105  # a word, not a password
-"""The kind of question whose answers never go into a plan file."""
+"""The label of questions whose answers are never written to a plan file."""
 MAX_READ = 256 << 20
 """The size in bytes of the largest file that is read into memory. A host may have chosen the file."""
 _PIECE = 1 << 16
@@ -42,14 +47,14 @@ class Stream(str):
 
 
 class InputView:
-    """The controller as it is now. The functions of this module document the methods that they call."""
+    """The view of a plain run, which asks the system directly. The recording and replaying views derive from it."""
 
     is_live = True
     began: dt.datetime | None = None
-    """When the plan was made, in its local time."""
+    """The local time at which the plan was made, or None in a plain run."""
 
     def query_path(self, function: Callable[[Any], T], path: StrPath) -> T:
-        """Return `function(path)`, a question about a path such as `os.stat`. Raises OSError."""
+        """Return `function(path)`, where `function` inspects the file system, like `os.stat`. Raises OSError."""
         return function(path)
 
     def content(self, path: StrPath) -> bytes | str:
@@ -71,23 +76,26 @@ class InputView:
         return os.environ
 
     def answer(self, question: Question, ask: Callable[[], T], *, varies: bool) -> T:
-        """Return the answer to `question`. If it `varies`, each occurrence has a separate answer."""
+        """Return `ask()`, or the result recorded for `question`.
+
+        If the result `varies`, as the time does, each repetition of the question is recorded separately.
+        """
         del question, varies
         return ask()
 
     def live(self) -> AbstractContextManager[object]:
-        """Return a context in which nothing is recorded, and no answer is replayed."""
+        """Return a context manager inside which results are neither recorded nor replayed."""
         return nullcontext()
 
     def for_thread(self, function: Callable[..., T]) -> Callable[..., T]:
-        """Return `function`, to be called in another thread on behalf of the current task."""
+        """Wrap `function` so that its reads count for the current task even if it runs in another thread."""
         return function
 
     def take_records(self) -> Mapping[str, Any] | None:
-        """Return what this process has recorded since the last call."""
+        """Return the records that this process has made since the last call, to send to its parent. None if none."""
 
-    def add_records(self, news: Mapping[str, Any]) -> None:
-        """Add what a worker has recorded."""
+    def add_records(self, records: Mapping[str, Any]) -> None:
+        """Add the records that a worker or plugin process has made."""
 
 
 _view = InputView()
@@ -99,24 +107,30 @@ def view() -> InputView:
 
 
 def install(new: InputView) -> InputView:
-    """Make `new` the view of this process, and return the one before it."""
+    """Make `new` the view of this process, and return the previous view."""
     global _view  # see the module's docstring
     old, _view = _view, new
     return old
 
 
 def answer(question: Question, ask: Callable[[], T]) -> T:
-    """Return `ask()`, which may differ each time; an apply gets what the plan got at the same place."""
+    """Return `ask()`, for results that can differ from call to call, such as the time.
+
+    A plan records each call separately, and the apply gets the result of the corresponding call.
+    """
     return _view.answer(question, ask, varies=True)
 
 
 def constant(question: Question, ask: Callable[[], T]) -> T:
-    """Return `ask()`, which is the same for every host and task; an apply gets what the plan got."""
+    """Return `ask()`, for results that are the same for every host and task.
+
+    A plan records the result once, and the apply gets the recorded result.
+    """
     return _view.answer(question, ask, varies=False)
 
 
 def random_source(*question: Any) -> Random:
-    """Return the source of random numbers for one draw."""
+    """Return a random number generator for one use. In an apply, it produces the same numbers as in the plan."""
     from random import Random, SystemRandom  # noqa: PLC0415  # few runs need it
 
     return SystemRandom() if _view.is_live else Random(answer(question, lambda: os.urandom(32).hex()))  # noqa: S311  # seeded by the system
@@ -133,7 +147,7 @@ def getcwd() -> str:
 
 
 def abspath(path: StrPath) -> str:
-    """Return the absolute form of `path`; links stay as written."""
+    """Return the absolute form of `path`, without resolving symbolic links."""
     return os.path.normpath(path if os.path.isabs(path) else os.path.join(_view.getcwd(), path))
 
 
@@ -179,17 +193,17 @@ def _mode(path: StrPath) -> int:
 
 
 def exists(path: StrPath) -> bool:
-    """Whether `path` leads to anything."""
+    """Whether `path` exists, following symbolic links."""
     return bool(_mode(path))
 
 
 def is_file(path: StrPath) -> bool:
-    """Whether `path` leads to a regular file."""
+    """Whether `path` is a regular file, or a link to one."""
     return S_ISREG(_mode(path))
 
 
 def is_dir(path: StrPath) -> bool:
-    """Whether `path` leads to a directory."""
+    """Whether `path` is a directory, or a link to one."""
     return S_ISDIR(_mode(path))
 
 
@@ -199,7 +213,7 @@ def is_link(path: StrPath) -> bool:
 
 
 def can_be_read(path: StrPath) -> bool:
-    """Whether `path` leads to a regular file or a pipe."""
+    """Whether `path` is a regular file or a pipe, following symbolic links."""
     mode = _mode(path)
     return S_ISREG(mode) or S_ISFIFO(mode)
 
@@ -225,7 +239,7 @@ def refuse_special(path: StrPath) -> None:
     """Raise OSError if `path` is a pipe, a socket or a device other than /dev/null: reading it may never end."""
     try:
         status = os.stat(path)  # noqa: PTH116
-    except OSError:  # opening it will tell why, unless a plan has recorded the file
+    except OSError:  # opening it will report the error, unless a plan has recorded the file
         return
     mode = status.st_mode
     if not (S_ISREG(mode) or S_ISDIR(mode) or os.path.samestat(status, os.stat(os.devnull))):  # noqa: PTH116
@@ -274,11 +288,11 @@ def read_bytes(path: StrPath) -> bytes:
 def walk(top: str, *, followlinks: bool = False) -> Iterator[tuple[str, list[str], list[str]]]:
     """Walk a tree top-down, like `os.walk`."""
     try:
-        kinds = {name: is_dir(os.path.join(top, name)) for name in listdir(top)}
+        is_directory = {name: is_dir(os.path.join(top, name)) for name in listdir(top)}
     except OSError:
         return
-    directories = [name for name in kinds if kinds[name]]
-    yield top, directories, [name for name in kinds if not kinds[name]]
+    directories = [name for name in is_directory if is_directory[name]]
+    yield top, directories, [name for name in is_directory if not is_directory[name]]
     for name in directories:
         if followlinks or not is_link(os.path.join(top, name)):
             yield from walk(os.path.join(top, name), followlinks=followlinks)

@@ -1,4 +1,4 @@
-"""Decide whether a path may be used implicitly, which is unsafe if other users control it."""
+"""Check who controls a path. Files that pyplay picks up by itself, like ./ansible.cfg, must not be another user's."""
 
 from __future__ import annotations
 
@@ -21,20 +21,20 @@ def is_world_writable(path: str) -> bool:
 
 
 def other_owner(path: str, environ: Mapping[str, str]) -> str | None:
-    """Return the name of the owner of `path`, or None if it is us, root, or the user who ran sudo."""
+    """Return the name of the owner of `path`, or None if that is the current user, root, or the user who ran sudo."""
     try:
         owner = outside.stat(path).st_uid
     except OSError:
         return None
-    us = os.geteuid()
-    caller = environ.get("SUDO_UID", "") if us == 0 else ""
-    return None if owner in (0, us) or str(owner) == caller else _name(owner)
+    own_uid = os.geteuid()
+    sudo_uid = environ.get("SUDO_UID", "") if own_uid == 0 else ""
+    return None if owner in (0, own_uid) or str(owner) == sudo_uid else _user_name(owner)
 
 
-def _name(number: int) -> str:
-    import pwd  # noqa: PLC0415  # seldom needed
+def _user_name(uid: int) -> str:
+    import pwd  # noqa: PLC0415  # rarely needed
 
     try:
-        return pwd.getpwuid(number).pw_name
+        return pwd.getpwuid(uid).pw_name
     except KeyError:
-        return str(number)
+        return str(uid)

@@ -1,6 +1,7 @@
-"""Path tests that return False for a path that cannot be examined (too long, forbidden, or containing NUL).
+"""Path tests that return False instead of raising if a path is too long, not accessible, or contains NUL.
 
-These functions always ask the disk. Whatever an apply must see as its plan did goes through `outside` instead.
+These functions always read the real disk. For files that a plan must record and an apply must replay, use the functions
+in `outside` instead.
 """
 
 from __future__ import annotations
@@ -15,18 +16,18 @@ if TYPE_CHECKING:
 
 def exists(path: str | Path) -> bool:
     """Whether there is anything at `path`. Unlike Path.exists, never raises OSError."""
-    return os.path.exists(path)  # noqa: PTH110  # see above
+    return os.path.exists(path)  # noqa: PTH110  # pathlib may raise
 
 
 def is_file(path: str | Path) -> bool:
     """Whether `path` is a file, or a link to one. Unlike Path.is_file, never raises OSError."""
-    return os.path.isfile(path)  # noqa: PTH113  # see above
+    return os.path.isfile(path)  # noqa: PTH113  # pathlib may raise
 
 
 def can_be_read(path: str | Path) -> bool:
-    """Whether `path` is a file, or a pipe, as the shell's `<(…)` and /dev/stdin may be. Never raises OSError."""
+    """Whether `path` is a regular file or a pipe, such as the shell's `<(…)`. Never raises OSError."""
     try:
-        mode = os.stat(path).st_mode  # noqa: PTH116  # see above
+        mode = os.stat(path).st_mode  # noqa: PTH116  # avoids importing pathlib
     except (OSError, ValueError):
         return False
     return stat.S_ISREG(mode) or stat.S_ISFIFO(mode)
@@ -34,18 +35,18 @@ def can_be_read(path: str | Path) -> bool:
 
 def is_dir(path: str | Path) -> bool:
     """Whether `path` is a directory, or a link to one. Unlike Path.is_dir, never raises OSError."""
-    return os.path.isdir(path)  # noqa: PTH112  # see above
+    return os.path.isdir(path)  # noqa: PTH112  # pathlib may raise
 
 
 def suffix(path: str | Path) -> str:
-    """Return the extension of `path` with its dot, or "" if there is none; without `pathlib`, which takes 3 ms."""
-    extension = os.path.splitext(path)[1]  # noqa: PTH122  # as above
+    """Return the extension of `path` with its dot, or "" if there is none."""
+    extension = os.path.splitext(path)[1]  # noqa: PTH122  # importing pathlib takes 3 ms
     return "" if extension == "." else extension
 
 
 def is_socket(path: str | Path) -> bool:
     """Whether `path` is a socket. Unlike Path.is_socket, never raises OSError."""
     try:
-        return stat.S_ISSOCK(os.stat(path).st_mode)  # noqa: PTH116  # as above
+        return stat.S_ISSOCK(os.stat(path).st_mode)  # noqa: PTH116  # avoids importing pathlib
     except (OSError, ValueError):
         return False

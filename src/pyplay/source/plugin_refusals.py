@@ -23,9 +23,10 @@ _ON_THE_CONTROLLER = frozenset({"microsoft.ad.debug_ldap_client"})
 
 
 def unsupported_reason(kind: str, name: str, *, installed: bool = True) -> str:
-    """Return why the plugin with the full name `name` is not run; an empty text if it is.
+    """Return why pyplay cannot run the plugin `name` of `kind`, or "" if it can.
 
-    A short name means a user's own plugin if one is `installed`, and otherwise Ansible's.
+    Pass `installed=False` if no plugin file was found for the name. A short name such as `winrm` then refers to
+    Ansible's built-in plugin, not to one of the user's.
     """
     if not installed and (reason := _SHORT_NAMES.get(kind, {}).get(short_name(name))):
         return reason
@@ -39,7 +40,7 @@ def unsupported_reason(kind: str, name: str, *, installed: bool = True) -> str:
 def diagnose_unsupported(
     kind: str, name: str, origin: Origin | None = None, *, installed: bool = True
 ) -> Diagnostic | None:
-    """Return the error of using a plugin that is not run, None for one that is."""
+    """Return the error for using an unsupported plugin, or None if the plugin is supported."""
     reason = unsupported_reason(kind, name, installed=installed)
     if not reason:
         return None

@@ -1,4 +1,4 @@
-"""The collections in which Ansible's own modules and plugins can be named."""
+"""The collection names that can qualify Ansible's own modules and plugins, as in `ansible.builtin.copy`."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ CORE_COLLECTIONS = (BUILTIN_COLLECTION, LEGACY_COLLECTION)
 BUILTIN_PREFIX = f"{BUILTIN_COLLECTION}."
 LEGACY_PREFIX = f"{LEGACY_COLLECTION}."
 POSIX_PREFIX = f"{POSIX_COLLECTION}."
-OVERRIDE_PREFIX = "action_plugins."  # before the name of a built-in that a user's action plugin replaces
+OVERRIDE_PREFIX = "action_plugins."  # prepended to the name of a built-in action that a user's plugin replaces
 CORE_PREFIXES = (BUILTIN_PREFIX, LEGACY_PREFIX)
 
 
@@ -18,5 +18,5 @@ def short_name(name: str) -> str:
     """Return `name` without `ansible.builtin.` or `ansible.legacy.`; other names are unchanged."""
     if not name.startswith("ansible."):
         return name
-    short = name.removeprefix(BUILTIN_PREFIX)  # hot: for each task, several times
+    short = name.removeprefix(BUILTIN_PREFIX)  # called several times per task, so kept fast
     return short if len(short) < len(name) else name.removeprefix(LEGACY_PREFIX)

@@ -32,16 +32,19 @@ class SetBy(enum.Enum):
     """Who may set a variable."""
 
     USERS = "users"
-    """Only user-written values: it selects a program, its arguments, a controller file, a connection or a module."""
+    """Only values that the user wrote. The variable selects a program, arguments, a controller file or a module."""
     PLAYBOOKS = "playbooks"
-    """Playbooks, with data of hosts too (`set_fact`, `add_host`): an address, a user, a password, a number."""
+    """Playbooks may also set it from host data, with `set_fact` or `add_host`. Examples: an address, a password."""
     HOSTS = "hosts"
-    """Facts too: the value is looked up in one of our tables, or is used only on that host."""
+    """Facts may set it, too. The value is checked against a fixed table, or affects only that same host."""
 
 
 @dataclass(frozen=True, slots=True)
 class VariableRead:
-    """Variables that one part of pyplay reads. `names` are separated by spaces; `*` matches one or more words."""
+    """A group of variables, the code that reads them (`reader`), and who may set them (`by`).
+
+    `names` are separated by spaces. In a name, `*` stands for one or more words.
+    """
 
     names: str
     reader: str
@@ -150,7 +153,7 @@ PLUGIN_NAMES = (
 )
 """Plugins (connections, become methods, lookups) whose variables are `ansible_PLUGIN_OPTION`."""
 
-_HARMLESS = frozenset((
+_HARMLESS_OPTIONS = frozenset((
     *("host", "user", "username", "port", "password", "pass"),
     *("timeout", "retries", "remote_addr", "remote_user", "pod", "container"),
     *("namespace", "project", "become_success_timeout", "success_timeout"),
@@ -158,44 +161,44 @@ _HARMLESS = frozenset((
 ))  # fmt: skip
 """Plugin options that identify a target rather than a program or file, so playbooks may set them from data."""
 
-_NO_OPTIONS = late_pattern(r"ansible_ssh_host_key_\w+")
+_HOST_KEY_FACT = late_pattern(r"ansible_ssh_host_key_\w+")
 """Facts whose names look like plugin options: the sshd host keys that `setup` reports."""
 
 NAME_CACHE_SIZE = 4096
-"""The cache size. It is bounded because hosts may send any number of names."""
+"""The size of caches that are keyed by variable name. It is bounded because hosts can send any number of names."""
 
 TEMPLATE_GLOBALS = frozenset((
     *("vars", "omit", "environment", "lookup", "query", "q", "now"),
     *("undef", "range", "dict", "lipsum", "cycler", "joiner", "namespace"),
 ))  # fmt: skip
-"""Names that templates know without any variable: no fact hides them."""
+"""Names that are always available in templates. A fact must not shadow them."""
 
 
 @lru_cache(NAME_CACHE_SIZE)
 def who_may_set(name: str) -> SetBy | None:
     """Return who may set the variable `name`, or None if pyplay itself does not read it."""
-    row = _ROWS.get(name)
+    row = _SET_BY_NAME.get(name)
     if row is not None:
         return row
     if not name.startswith("ansible_"):
         return None
     if name.endswith("_interpreter"):
-        return _ROWS["ansible_python_interpreter"]
-    if _NO_OPTIONS.fullmatch(name):
+        return _SET_BY_NAME["ansible_python_interpreter"]
+    if _HOST_KEY_FACT.fullmatch(name):
         return SetBy.HOSTS
     bare = name.removeprefix("ansible_")
-    options = [bare.removeprefix(family + "_") for family in PLUGIN_NAMES if bare.startswith(family + "_")]
+    options = [bare.removeprefix(plugin + "_") for plugin in PLUGIN_NAMES if bare.startswith(plugin + "_")]
     if not options:
         return None
-    return SetBy.PLAYBOOKS if any(option in _HARMLESS for option in options) else SetBy.USERS
+    return SetBy.PLAYBOOKS if any(option in _HARMLESS_OPTIONS for option in options) else SetBy.USERS
 
 
 def who_may_set_plugin_option(name: str, option: str) -> SetBy:
     """Return who may set the variable `name`, from which a become or connection plugin reads its `option`."""
-    known = who_may_set(name)
-    if known is not None and known is not SetBy.HOSTS:
-        return known
-    return SetBy.PLAYBOOKS if option.removeprefix("become_") in _HARMLESS else SetBy.USERS
+    set_by = who_may_set(name)
+    if set_by is not None and set_by is not SetBy.HOSTS:
+        return set_by
+    return SetBy.PLAYBOOKS if option.removeprefix("become_") in _HARMLESS_OPTIONS else SetBy.USERS
 
 
 def restricts_data(name: str) -> bool:
@@ -204,14 +207,18 @@ def restricts_data(name: str) -> bool:
 
 
 def may_be_fact(name: str) -> bool:
-    """Whether a fact may become a variable of this name: not if pyplay reads it and does not expect host data."""
+    """Whether a fact may be injected as the variable `name`, which is unsafe for most variables that pyplay reads."""
     return (
         name not in TEMPLATE_GLOBALS and not name.startswith("_ansible_") and who_may_set(name) in (None, SetBy.HOSTS)
     )
 
 
 def is_data(value: object) -> bool:
-    """Whether `value` is or contains text that no user wrote. `Trusted` values are not inspected."""
+    """Whether `value` is or contains text that the user did not write.
+
+    Trusted strings, `SourceMap` and `SourceList` count as user-written, and their contents are not inspected. Any other
+    non-empty dict counts as data.
+    """
     if type(value) is str:
         return value != ""
     if isinstance(value, dict) and not isinstance(value, SourceMap):
@@ -237,11 +244,11 @@ def data_as_option_error(name: str, origin: Origin | None) -> OptionsError:
     )
 
 
-_ROWS = {name: read.by for read in READS for name in read.names.split() if "*" not in name}
+_SET_BY_NAME = {name: read.by for read in READS for name in read.names.split() if "*" not in name}
 
 
 def is_credential(name: str) -> bool:
-    """Whether the variable `name` holds a login credential. A plan does not record how it was obtained."""
+    """Whether the variable `name` holds a login credential. Plans do not record the lookups that produce one."""
     return name.startswith("ansible_") and name.endswith(
         ("_pass", "_password", "_passphrase", "_private_key", "_private_key_file", "_token")
     )

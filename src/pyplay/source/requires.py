@@ -1,7 +1,7 @@
-"""Whether a collection's `requires_ansible` accepts the ansible-core version that pyplay is compatible with.
+"""Check a collection's `requires_ansible` against the ansible-core version that pyplay is compatible with.
 
-The text holds clauses such as `>=2.15.0,<2.22`, all of which must hold. Source: PEP 440, "Version specifiers";
-the Ansible documentation, "Collection structure", `meta/runtime.yml`.
+The requirement is a list of clauses such as `>=2.15.0,<2.22`, all of which must be met.
+Source: PEP 440, "Version specifiers"; the Ansible documentation, "Collection structure".
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 _CLAUSE = late_pattern(r"(===?|!=|<=|>=|<|>|~=)\s*v?(\d+(?:\.\d+)*)(\.\*)?(?:[._-]?(a|b|rc|dev|post)[._-]?\d*)?")
 _LINE = late_pattern(r"""^requires_ansible\s*:\s*(?:"([^"]*)"|'([^']*)'|([^#\n]*?))\s*(?:#.*)?$""", re.MULTILINE)
-_PARTS = 4  # numbers that are compared: 2.9 is 2.9.0.0
+_PARTS = 4  # versions are padded to this many numbers: 2.9 becomes 2.9.0.0
 
 _Key = tuple[tuple[int, ...], int]
 _COMPARE: dict[str, Callable[[_Key, _Key], bool]] = {
@@ -37,28 +37,28 @@ def read_requirement(runtime: str) -> str:
 
 def is_satisfied(requirement: str, version: str = COMPATIBLE) -> bool:
     """Whether `version` meets every clause of `requirement`. Raises ValueError for a malformed requirement."""
-    return all(_holds(clause.strip(), version) for clause in requirement.split(",") if clause.strip())
+    return all(_meets_clause(clause.strip(), version) for clause in requirement.split(",") if clause.strip())
 
 
-def _holds(clause: str, version: str) -> bool:
+def _meets_clause(clause: str, version: str) -> bool:
     parsed = _CLAUSE.fullmatch(clause)
     if parsed is None:
         raise ValueError(f"'{clause}' is not a version constraint")
-    sign, written, star, stage = parsed.groups()
-    wanted, have = _numbers(written), _numbers(version)
-    if sign == "~=":
-        return have[: len(wanted) - 1] == wanted[:-1] and _key(have) >= _key(wanted, stage)
-    if star or sign == "!=":
-        length = len(wanted) if star else _PARTS
-        same = _key(have)[0][:length] == _key(wanted)[0][:length] and not stage
-        return same != (sign == "!=")
-    return _COMPARE[sign](_key(have), _key(wanted, stage))
+    comparison, number_text, star, stage = parsed.groups()
+    required, actual = _numbers(number_text), _numbers(version)
+    if comparison == "~=":
+        return actual[: len(required) - 1] == required[:-1] and _sort_key(actual) >= _sort_key(required, stage)
+    if star or comparison == "!=":
+        length = len(required) if star else _PARTS
+        same = _sort_key(actual)[0][:length] == _sort_key(required)[0][:length] and not stage
+        return same != (comparison == "!=")
+    return _COMPARE[comparison](_sort_key(actual), _sort_key(required, stage))
 
 
 def _numbers(text: str) -> tuple[int, ...]:
     return tuple(int(number) for number in text.split("."))
 
 
-def _key(numbers: tuple[int, ...], stage: str | None = None) -> _Key:
+def _sort_key(numbers: tuple[int, ...], stage: str | None = None) -> _Key:
     padded = (*numbers, *([0] * (_PARTS - len(numbers))))
     return padded, 0 if stage is None else 1 if stage == "post" else -1

@@ -1,4 +1,4 @@
-"""Names that a variable, or a tag, should not have: keywords of playbooks, functions of templates.
+"""Warn about variables that are named like a playbook keyword or a template function, and list the reserved tags.
 
 Source: the Ansible documentation, "Playbook keywords"; observed with ansible-core 2.21.
 """
@@ -24,12 +24,12 @@ RESERVED = frozenset((
     "serial", "strategy", "tags", "tasks", "throttle", "timeout", "undef", "until", "validate_argspec", "vars_files",
     "vars_prompt", "when", "with_",
 ))  # fmt: skip
-"""`vars` is left out: it is a variable, too."""
+"""The reserved variable names. The keyword `vars` is not among them, because a variable of that name exists."""
 RESERVED_TAGS = frozenset({"all", "tagged", "untagged"})
 
 
 def reserved_variables(variables: Mapping[Any, Any]) -> Iterator[Diagnostic]:
-    """Yield a warning, with its place, for each of `variables` whose name is reserved."""
+    """Yield a warning, with its location, for each of `variables` whose name is reserved."""
     if RESERVED.isdisjoint(variables):
         return
     origins = variables.key_origins if isinstance(variables, SourceMap) else {}

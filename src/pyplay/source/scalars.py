@@ -1,7 +1,6 @@
-"""Resolve plain YAML 1.1 scalars to null, boolean, number, date, or text.
+"""Determine whether an unquoted YAML scalar is null, a boolean, a number, a date or a string, and convert it.
 
-PyYAML's own tables decide, so that a value means the same as in every other YAML tool in Python. Source: YAML 1.1 types
-as PyYAML's SafeLoader resolves them.
+This uses the tables of PyYAML's SafeLoader (YAML 1.1), so that a value means the same as it does in Ansible.
 """
 
 from __future__ import annotations
@@ -15,13 +14,13 @@ _PREFIX = "tag:yaml.org,2002:"
 TEXT_TAGS = frozenset({_PREFIX + "str", _PREFIX + "value"})
 MERGE_TAG = _PREFIX + "merge"
 FIRST_CHARACTERS = frozenset(first for first, rules in _TABLE.items() if rules)
-"""Characters (and "" for the empty scalar) that a plain scalar which is not text can start with."""
+"""The characters that a non-string scalar can start with, plus "" for the empty scalar, which is null."""
 COMMON: dict[str, str] = dict.fromkeys(("true", "false", "yes", "no"), _PREFIX + "bool")
-"""Precomputed tags of common words, so that the tables' patterns need not be compiled."""
+"""The tags of the most common words. Looking them up here avoids compiling PyYAML's regular expressions."""
 
 
 def tag_of(text: str) -> str | None:
-    """Return the tag that the plain scalar `text` resolves to, None for text."""
+    """Return the YAML tag of the unquoted scalar `text`, or None if it is a string."""
     if text in COMMON:
         return COMMON[text]
     for tag, pattern in _TABLE.get(text[:1], ()):
@@ -31,21 +30,21 @@ def tag_of(text: str) -> str | None:
 
 
 class ScalarReader:
-    """Turns scalars that are not text into Python values; remembers those seen."""
+    """Converts non-string scalars to Python values, and caches the results."""
 
     def __init__(self) -> None:
         self._constructor = yaml.constructor.SafeConstructor()
-        self._seen: dict[tuple[str, str], Any] = {}
+        self._cache: dict[tuple[str, str], Any] = {}
 
     def value(self, tag: str, text: str) -> Any:
         """Return the value of the scalar `text` with the full tag `tag`.
 
-        Raises ValueError for text that does not fit.
+        Raises ValueError if `text` is not valid for that tag.
         """
         key = (tag, text)
-        if key not in self._seen:
-            self._seen[key] = self._construct(tag, text)
-        return self._seen[key]
+        if key not in self._cache:
+            self._cache[key] = self._construct(tag, text)
+        return self._cache[key]
 
     def _construct(self, tag: str, text: str) -> Any:
         make = yaml.SafeLoader.yaml_constructors.get(tag)

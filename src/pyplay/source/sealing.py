@@ -1,6 +1,7 @@
-"""The user's key, which signs and encrypts what pyplay keeps: plan files, and secrets in the ledger.
+"""The user's secret key, with which pyplay signs and encrypts plan files and the secrets in the ledger.
 
-It lives outside of what it protects: in the variable `PYPLAY_KEY`, or in a file that only its owner can read.
+To *seal* data is to encrypt and authenticate it. The key is stored apart from the data that it protects: in the
+environment variable `PYPLAY_KEY`, or in a file that only its owner can read.
 """
 
 from __future__ import annotations
@@ -20,8 +21,8 @@ if TYPE_CHECKING:
 
 KEY_VARIABLE, KEY_FILE_VARIABLE = "PYPLAY_KEY", "PYPLAY_KEY_FILE"
 
-_SHORTEST = 32  # characters; the key is not stretched, so it must not be a password
-_NONCE = 12  # bytes
+_MIN_KEY_LENGTH = 32  # characters; the key is not stretched, so it must not be a password
+_NONCE_BYTES = 12  # bytes
 
 
 class BrokenSealError(Exception):
@@ -29,7 +30,7 @@ class BrokenSealError(Exception):
 
 
 class Key:
-    """A secret key. Each use derives its own key: see `derive`."""
+    """A secret key. Callers use `derive` to get a separate key for each purpose."""
 
     def __init__(self, material: bytes) -> None:
         self._material = material
@@ -40,7 +41,7 @@ class Key:
 
     @property
     def fingerprint(self) -> str:
-        """A public name for the key."""
+        """An identifier of the key that is safe to show and store."""
         return self._mac(b"fingerprint").hex()[:16]
 
     def digest(self, data: bytes) -> str:
@@ -48,8 +49,8 @@ class Key:
         return self._mac(b"digest:" + data).hex()
 
     def seal(self, data: bytes, label: str = "") -> bytes:
-        """Return `data` encrypted and authenticated with AES-256-GCM. It opens only under the same `label`."""
-        nonce = os.urandom(_NONCE)
+        """Return `data` encrypted and authenticated with AES-256-GCM. `unseal` must be given the same `label`."""
+        nonce = os.urandom(_NONCE_BYTES)
         return nonce + self._cipher().encrypt(nonce, data, label.encode())
 
     def unseal(self, sealed: bytes, label: str = "") -> bytes:
@@ -57,12 +58,12 @@ class Key:
         from cryptography.exceptions import InvalidTag  # noqa: PLC0415  # digests do not need the library
 
         try:
-            return self._cipher().decrypt(sealed[:_NONCE], sealed[_NONCE:], label.encode())
+            return self._cipher().decrypt(sealed[:_NONCE_BYTES], sealed[_NONCE_BYTES:], label.encode())
         except (InvalidTag, ValueError) as error:
             raise BrokenSealError from error
 
     def _cipher(self) -> AESGCM:
-        from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # noqa: PLC0415  # as above
+        from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # noqa: PLC0415  # digests do not need it
 
         return AESGCM(self._mac(b"cipher"))
 
@@ -71,21 +72,21 @@ class Key:
 
 
 def key_path(environ: Mapping[str, str]) -> Path:
-    """Return where the key file is, or would be."""
+    """Return the path of the key file, whether or not it exists."""
     config = environ.get("XDG_CONFIG_HOME") or f"{environ.get('HOME') or '~'}/.config"
     return Path(os.path.expanduser(environ.get(KEY_FILE_VARIABLE) or f"{config}/pyplay/key"))  # noqa: PTH111  # never raises
 
 
 def find_key(environ: Mapping[str, str]) -> Key | None:
-    """Return the user's key, or None if there is none. Raises AuthorError for one that is weak or unreadable."""
+    """Return the user's key, or None if there is none. Raises AuthorError if the key is weak or unreadable."""
     if environ.get(KEY_VARIABLE):
-        return _checked(os.fsencode(environ[KEY_VARIABLE]), KEY_VARIABLE)
+        return _parse_key(os.fsencode(environ[KEY_VARIABLE]), KEY_VARIABLE)
     path = key_path(environ)
     return _read(path) if os.path.lexists(path) else None
 
 
 def ensure_key(environ: Mapping[str, str]) -> Key:
-    """Return the user's key; the key file is made if there is no key yet. Raises AuthorError."""
+    """Return the user's key, creating the key file if there is no key yet. Raises AuthorError."""
     return find_key(environ) or _create(key_path(environ))
 
 
@@ -98,10 +99,10 @@ def _create(path: Path) -> Key:
             file.write(os.urandom(32).hex() + "\n")
             file.flush()
             os.fsync(file.fileno())
-            with suppress(FileExistsError):  # another process was first: its key counts
+            with suppress(FileExistsError):  # another process created the file first, so use its key
                 os.link(file.name, path)
     except OSError as error:
-        raise _unusable(path, error) from error
+        raise _key_file_error(path, error) from error
     return _read(path)
 
 
@@ -109,19 +110,19 @@ def _read(path: Path) -> Key:
     try:
         mode, text = path.stat().st_mode, path.read_bytes()
     except OSError as error:
-        raise _unusable(path, error) from error
+        raise _key_file_error(path, error) from error
     if mode & 0o077:
         raise AuthorError.of("key", f"other users have access to the key file {path}", help=f"chmod 600 {path}")
-    return _checked(text, str(path))
+    return _parse_key(text, str(path))
 
 
-def _checked(text: bytes, place: str) -> Key:
-    if len(text.strip()) < _SHORTEST:
-        message = f"the key in {place} is shorter than {_SHORTEST} characters"
+def _parse_key(text: bytes, source: str) -> Key:
+    if len(text.strip()) < _MIN_KEY_LENGTH:
+        message = f"the key in {source} is shorter than {_MIN_KEY_LENGTH} characters"
         raise AuthorError.of("key", message, help="generate one with `openssl rand -hex 32`")
     return Key(text.strip())
 
 
-def _unusable(path: Path, error: OSError) -> AuthorError:
+def _key_file_error(path: Path, error: OSError) -> AuthorError:
     hint = f"name another file in {KEY_FILE_VARIABLE}, or put the key in {KEY_VARIABLE}"
     return AuthorError.of("key", f"cannot use the key file {path}: {error.strerror}", help=hint)

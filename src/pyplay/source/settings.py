@@ -1,6 +1,8 @@
-"""Settings: one table, read from `PYPLAY_*`, `[pyplay]`, `ANSIBLE_*` and `ansible.cfg`, in this order of precedence.
+"""The table of pyplay's settings.
 
-Names and meanings follow Ansible's configuration; defaults differ only where the documentation says so.
+Each setting is read from these sources, in order of precedence: `PYPLAY_*` environment variables, the `[pyplay]`
+section of ansible.cfg, `ANSIBLE_*` environment variables, and Ansible's sections of ansible.cfg. Names and meanings
+follow Ansible's configuration. Defaults differ only where our documentation says so.
 """
 
 # ruff: noqa: FBT003  # a setting's default is the first argument
@@ -37,11 +39,15 @@ _COWS = (
 
 
 class Settings:
-    """The settings of a run, read-only. `origins` holds the source of each non-default value.
+    """The read-only settings of a run. Paths in them are absolute.
 
-    Not a dataclass, because generating 200 fields is slow. Paths are absolute. `config_file` is the ansible.cfg that
-    was read; `warnings` are for the caller to show; `no_effect` names the settings that are set but have no effect
-    (`ANSIBLE_PIPELINING`, `[ssh_connection] control_path`).
+    This is not a dataclass, because generating 200 fields would slow down start-up. Besides the settings, it has these
+    attributes:
+
+    - `config_file` is the ansible.cfg that was read.
+    - `origins` holds the source of each setting that was set explicitly.
+    - `warnings` arose while loading; the caller shows them.
+    - `no_effect` lists what the user set but pyplay ignores, such as `ANSIBLE_PIPELINING`.
     """
 
     # locations

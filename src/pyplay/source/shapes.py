@@ -1,4 +1,4 @@
-"""Type guards for mappings and lists."""
+"""Small checks of a value's form: type guards for dicts and lists, and a check for names that are used as keys."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Any, TypeGuard
 
 
 def is_map(value: object) -> TypeGuard[dict[Any, Any]]:
-    """Whether `value` is a mapping."""
+    """Whether `value` is a dict."""
     return isinstance(value, dict)
 
 
@@ -16,5 +16,8 @@ def is_list(value: object) -> TypeGuard[list[Any]]:
 
 
 def is_scope_name(text: str) -> bool:
-    """Whether `text` can name a host or an endpoint: such names become keys in databases, and parts of file names."""
+    """Whether `text` is short and printable enough to name a host or an endpoint in plans and the ledger.
+
+    Such names become database keys and parts of file names.
+    """
     return len(text) <= 500 and text.strip().isprintable()

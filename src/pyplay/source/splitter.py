@@ -1,7 +1,7 @@
-"""Free-form arguments: `key=value` words as users write them after a module's name.
+"""Parse free-form module arguments, such as `path=/tmp/a state=file`.
 
-Words end at spaces and line feeds (not at tabs) outside of quotes and of Jinja's braces.
-Source: observed with ansible-core 2.21.
+Words are separated by spaces and newlines, but not by tabs. Quotes and Jinja delimiters keep a word together, so
+`msg={{ a + b }}` is one word. Source: observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -33,10 +33,10 @@ class UnbalancedError(ValueError):
 
 
 def split_spans(text: str) -> list[tuple[int, int]]:
-    """Return start and end of every word in `text`. Raises UnbalancedError for an open quote, or open braces."""
+    """Return the start and end offset of every word in `text`. Raises UnbalancedError for unclosed quotes or braces."""
     try:
         return list(_spans(text, ("\\'", '\\"')))
-    except UnbalancedError:  # ansible-core refuses "a\\", since a backslash precedes the quote
+    except UnbalancedError:  # retry with \\ as an escape: "a\\" is accepted here, although ansible-core rejects it
         return list(_spans(text, ("\\'", '\\"', "\\\\")))
 
 
@@ -74,10 +74,10 @@ def _spans(text: str, escapes: tuple[str, ...]) -> Iterator[tuple[int, int]]:
 
 
 def _after_template(text: str, start: int) -> int:
-    """Return the offset just after the template that opens at `start`.
+    """Return the offset just after the template that opens at `start`. Raises UnbalancedError if it never closes.
 
-    Raises UnbalancedError if it never closes. As in Jinja, braces inside quotes are ignored; after an unmatched quote
-    (`{{ it's }}`), the first closer counts.
+    As in Jinja, braces inside quotes are ignored. If a quote is never closed (`{{ it's }}`), the first closing
+    delimiter ends the template.
     """
     opener = text[start : start + 2]
     closer = _CLOSERS[opener]
@@ -89,12 +89,12 @@ def _after_template(text: str, start: int) -> int:
 
 
 def split_args(text: str) -> list[str]:
-    """Return the words of `text`, quotes and escapes kept. Raises UnbalancedError (a ValueError)."""
+    """Return the words of `text`, with their quotes and escapes intact. Raises UnbalancedError (a ValueError)."""
     return [text[start:end] for start, end in split_spans(text)]
 
 
 def is_one_template(text: str) -> bool:
-    """Whether `text` is one `{{ … }}` from end to end, not `{{ name }}={{ value }}` or `{{ a }} {{ b }}`."""
+    """Whether the whole of `text` is a single `{{ … }}`, unlike `{{ name }}={{ value }}` or `{{ a }} {{ b }}`."""
     if not (text.startswith("{{") and text.endswith("}}")):
         return False
     return len(text) - 2 == _first_close(text)
@@ -128,29 +128,31 @@ def unquote(text: str) -> str:
 
 
 def decode_escapes(text: str) -> str:
-    r"""Return `text` with escapes such as `\n`, `\x41`, `\u00e9` replaced; others, including octal ones, stay."""
+    r"""Decode escapes such as `\n`, `\x41` and `\u00e9` in `text`. Octal and unknown escapes are left unchanged."""
     if "\\" not in text:
         return text
-    return _ESCAPE.sub(_decoded, text)
+    return _ESCAPE.sub(_decode_escape, text)
 
 
-def _decoded(escape: re.Match[str]) -> str:
+def _decode_escape(escape: re.Match[str]) -> str:
     try:
         return escape[0].encode("ascii").decode("unicode_escape")
-    except UnicodeError:  # names no character
+    except UnicodeError:  # not a valid character
         return escape[0]
 
 
 def parse_kv(text: str, *, raw_options: Collection[str] | None = None) -> SourceMap:
-    """Return the options in `text` as a mapping of strings; all other words go into `_raw_params`.
+    """Parse `key=value` words into a mapping of strings. All other words are joined under the key `_raw_params`.
 
-    With `raw_options` only these count as options and the rest stays as it was written: so `command` takes
-    `echo a=1 chdir=/tmp`. Values are `Trusted` if `text` is, with its origin. Raises PlaybookError for an open quote.
+    If `raw_options` is given, only those keys count as options. This is how `command` reads `echo a=1 chdir=/tmp`:
+    `chdir` is an option, while `a=1` stays in the command. If `text` is trusted, so are the values, and they share its
+    origin.
+    Raises PlaybookError for an unclosed quote or template.
     """
     origin = origin_of(text)
-    trusted = may_be_evaluated(text)  # not computed text: its escapes could spell a template
+    trusted = may_be_evaluated(text)  # excludes `Computed` text, whose escapes could decode to a template
 
-    def make(value: str) -> str:
+    def keep_trust(value: str) -> str:
         return Trusted(value, origin) if trusted else value
 
     plain = str(text)
@@ -161,20 +163,21 @@ def parse_kv(text: str, *, raw_options: Collection[str] | None = None) -> Source
             if origin:
                 result.key_origins["_raw_params"] = origin
         return result
-    rest: list[tuple[int, int]] = []
-    spans = [(start, end) for start, end in _balanced_spans(plain, text) if plain[start:end] != "\\"]  # joins lines
+    raw_spans: list[tuple[int, int]] = []
+    # A lone backslash continues the line, and is not a word.
+    spans = [(start, end) for start, end in _balanced_spans(plain, text) if plain[start:end] != "\\"]
     for start, end in spans:
         match = _KEY_VALUE.fullmatch(decode_escapes(plain[start:end]))  # escaped white space does not count as a value
         key = match.group(1) if match else ""
         key = key.strip() if raw_options is None else key
         if not match or not key or (raw_options is not None and key not in raw_options):
-            rest.append((start, end))
+            raw_spans.append((start, end))
             continue
-        result[key] = make(unquote(match.group(2).strip()))
+        result[key] = keep_trust(unquote(match.group(2).strip()))
         if origin:
             result.key_origins[key] = origin
-    if rest:
-        result["_raw_params"] = make(_raw(plain, spans, rest))
+    if raw_spans:
+        result["_raw_params"] = keep_trust(_join_raw_params(plain, spans, raw_spans))
         if origin:
             result.key_origins["_raw_params"] = origin
     return result
@@ -186,64 +189,71 @@ def _balanced_spans(plain: str, text: str) -> list[tuple[int, int]]:
     except UnbalancedError as error:
         start = plain.rfind("\n", 0, error.offset) + 1
         line = plain[start:].split("\n", 1)[0]
-        above = plain.count("\n", 0, start)
+        lines_before = plain.count("\n", 0, start)
         place = origin_of(text)
-        if place is not None and above + plain.count("\n", start):  # a block begins in the line below its indicator
-            place = Origin(place.path, place.line + 1 + above)
+        # a YAML block scalar starts on the line after its `|` or `>`
+        if place is not None and lines_before + plain.count("\n", start):
+            place = Origin(place.path, place.line + 1 + lines_before)
         raise PlaybookError.of(
             "unbalanced-quote",
             f"{error.what} in these arguments is never closed",
             place,
             length=max(1, len(line)),
             label=f"opened at: {plain[error.offset : error.offset + 30].split(_NEWLINE, 1)[0]}",
-            help=f"close it: {closed}" if (closed := _closed(line, error.offset - start)) else _AS_MAPPING,
+            help=f"close it: {closed}" if (closed := _close_quote(line, error.offset - start)) else _MAPPING_HINT,
         ) from error
 
 
 _NEWLINE = "\n"
-_AS_MAPPING = "close it, or write the arguments as a mapping with one option per line"
+_MAPPING_HINT = "close it, or write the arguments as a mapping with one option per line"
 
 
-def _closed(line: str, opened: int) -> str:
-    """Return `line` with the partner of the quote at `opened` added, or "" if its position is unclear."""
+def _close_quote(line: str, quote_offset: int) -> str:
+    """Suggest a corrected `line` in which the quote or template at `quote_offset` is closed. Return "" if unsure."""
     line = line.rstrip()
     if line.count("{{") > line.count("}}"):
         inner = line.rstrip("\"'}")
         return f"{inner}}}}}{line[len(inner) :].replace('}', '')}"
     quote = next((quote for quote in "\"'" if line.count(quote) % 2), "")
-    if not quote or line[opened : opened + 1] != quote:
+    if not quote or line[quote_offset : quote_offset + 1] != quote:
         return ""
-    if opened == 0 or line[opened - 1] in " =":  # an opening quote: close it before the next option
-        following = re.search(r" [A-Za-z_]\w*=", line[opened:])
-        end = opened + following.start() if following else len(line)
+    if quote_offset == 0 or line[quote_offset - 1] in " =":  # an opening quote: close it before the next option
+        following = re.search(r" [A-Za-z_]\w*=", line[quote_offset:])
+        end = quote_offset + following.start() if following else len(line)
         return line[:end] + quote + line[end:]
-    before, equals, value = line[:opened].rpartition("=")
+    before, equals, value = line[:quote_offset].rpartition("=")
     if equals:
-        return f"{before}={quote}{value}{line[opened:]}"
-    before, _, word = line[:opened].rpartition(" ")
-    return f"{before} {quote}{word}{line[opened:]}"
+        return f"{before}={quote}{value}{line[quote_offset:]}"
+    before, _, word = line[:quote_offset].rpartition(" ")
+    return f"{before} {quote}{word}{line[quote_offset:]}"
 
 
 def _raw_word(word: str) -> str:
-    r"""Return a non-option word as written, unless only `\=` keeps it from looking like an option."""
+    r"""Return a word that is not an option. It is unchanged, unless its only `=` signs are escaped as `\=`.
+
+    In that case the escapes are decoded, so `a\=b` becomes `a=b`.
+    """
     decoded = decode_escapes(word)
     return decoded.replace("\\=", "=") if "\\=" in decoded and not _KEY_VALUE.fullmatch(decoded) else word
 
 
-def _raw(text: str, words: list[tuple[int, int]], kept: list[tuple[int, int]]) -> str:
-    """Return the text of the words `kept`, with the white space that was around them where no other word was."""
-    before, after = text[: kept[0][0]], text[kept[-1][1] :]
-    pieces = [before if kept[0] == words[0] and "\\" not in before else ""]
-    last = kept[0][0]
-    for start, end in kept:
+def _join_raw_params(text: str, words: list[tuple[int, int]], raw_spans: list[tuple[int, int]]) -> str:
+    """Join the words at `raw_spans`, a subset of all `words`, keeping the original white space where possible."""
+    before, after = text[: raw_spans[0][0]], text[raw_spans[-1][1] :]
+    pieces = [before if raw_spans[0] == words[0] and "\\" not in before else ""]
+    last = raw_spans[0][0]
+    for start, end in raw_spans:
         pieces += [_gap(text[last:start]), _raw_word(text[start:end])]
         last = end
-    pieces.append(after if kept[-1] == words[-1] and "\\" not in after else "")
+    pieces.append(after if raw_spans[-1] == words[-1] and "\\" not in after else "")
     return "".join(pieces)
 
 
 def _gap(text: str) -> str:
-    r"""Return the separator that replaces `text` between two words: white space, removed options, or a lone `\`."""
+    """Return the separator to put between two raw words, given the `text` that was between them.
+
+    White space is kept. Options and line continuations are replaced with white space.
+    """
     if not text or text.isspace():
         return text
     if "\n" in text.replace("\\\n", ""):

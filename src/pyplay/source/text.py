@@ -1,8 +1,9 @@
-"""Text that a user wrote: it may be a template, and it carries its origin.
+"""Types for values that the user wrote. They record their origin (file, line and column), and may hold templates.
 
-Trust is a type. A plain `str` is data and is never evaluated; a `Trusted` string came from a playbook, an inventory, a
-vars file, a role file or the command line and may hold a template. Facts, registered output, file contents and lookup
-results stay plain. Source: Ansible 2.19's data tagging ("only trusted sources are templates").
+Trust is expressed by type. A `Trusted` string came from a playbook, an inventory, a vars file, a role or the command
+line, and is rendered if it contains a template. A plain `str` is *data* and is never rendered. Facts, registered
+output, file contents and lookup results are plain strings, so a host cannot inject a template.
+Source: data tagging in Ansible 2.19 ("only trusted sources are templates").
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ _tuple: Any = tuple.__new__  # pyright: ignore[reportUnknownMemberType, reportUn
 
 
 class Trusted(str):
-    """A string a user wrote, with its `origin` (None if not known). All `str` methods give plain strings."""
+    """A string that the user wrote, with its `origin` (None if unknown). All `str` methods return plain strings."""
 
     __slots__ = ("origin",)
     origin: Origin | None
@@ -30,45 +31,49 @@ class Trusted(str):
     def __reduce__(self) -> tuple[Any, ...]:
         """Preserve trust and origin when pickled. The origin is flattened for speed, since there are thousands."""
         origin = self.origin
-        return (Trusted, (_text(self),)) if origin is None else (_placed, (_text(self), *origin))
+        return (Trusted, (_text(self),)) if origin is None else (_unpickle_trusted, (_text(self), *origin))
 
     def __str__(self) -> str:
         """Return only the text, as an exact `str`."""
         return _text(self)
 
 
-def _placed(text: str, *place: Any) -> Trusted:
+def _unpickle_trusted(text: str, *origin_fields: Any) -> Trusted:
     self = _new(Trusted, text)
-    self.origin = _tuple(Origin, place)
+    self.origin = _tuple(Origin, origin_fields)
     return self
 
 
 class TemplateKey(Trusted):
-    """A mapping key that a user wrote as a template. It is rendered only once it is a value, such as a loop's item."""
+    """A mapping key that contains a template.
 
-    __slots__ = ()
-
-    def __reduce__(self) -> tuple[Any, ...]:
-        """Keep the type over the pipe to workers."""
-        return TemplateKey, (_text(self), self.origin)
-
-
-class Computed(Trusted):
-    """Text that a template computed without reading results or facts: allowed as an option, but never evaluated.
-
-    It can still hold a host's text, from a fetched file that a lookup read or from the name of a group.
+    Keys are not rendered. The template is rendered only if the key later becomes a value, such as a loop item.
     """
 
     __slots__ = ()
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Keep the type over the pipe to workers."""
-        return _computed, (_text(self), *(self.origin or ()))
+        """Preserve the type and origin when pickled."""
+        return TemplateKey, (_text(self), self.origin)
 
 
-def _computed(text: str, *place: Any) -> Computed:
+class Computed(Trusted):
+    """The result of a template that read no facts or task results, for example in `set_fact`.
+
+    Variables that accept only user-written values (see `reads`) accept it. But it is never evaluated again, because it
+    can still contain text from a host: a lookup may have read a fetched file, or a group may be named after a fact.
+    """
+
+    __slots__ = ()
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Preserve the type and origin when pickled."""
+        return _unpickle_computed, (_text(self), *(self.origin or ()))
+
+
+def _unpickle_computed(text: str, *origin_fields: Any) -> Computed:
     self = _new(Computed, text)
-    self.origin = _tuple(Origin, place) if place else None
+    self.origin = _tuple(Origin, origin_fields) if origin_fields else None
     return self
 
 
@@ -78,13 +83,20 @@ def may_be_evaluated(value: object) -> TypeGuard[Trusted]:
 
 
 class VaultPath(str):
-    """The path in the origins of an encrypted file's keys. It marks their values, since a boolean has no subclass."""
+    """The path of an encrypted file, as it appears in the `Origin` of that file's keys.
+
+    This is how a boolean is recognized as secret: unlike strings and numbers, `bool` cannot be subclassed to mark the
+    value itself.
+    """
 
     __slots__ = ()
 
 
 class SourceMap(dict[str, Any]):
-    """A mapping a user wrote. Text keys are exact `str` or `TemplateKey`; `key_origins` holds their locations."""
+    """A mapping that the user wrote. `key_origins` holds the location of each key.
+
+    Its string keys are plain `str` (not `Trusted`), or `TemplateKey` if they contain a template.
+    """
 
     __slots__ = ("key_origins", "origin")
     origin: Origin | None
@@ -103,12 +115,12 @@ class SourceMap(dict[str, Any]):
         self.origin = self.origin or other.origin
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Keep origins over the pipe to workers."""
+        """Preserve the origins when pickled."""
         return SourceMap, (dict(self), self.origin, self.key_origins)
 
 
 class SourceList(list[Any]):
-    """A list a user wrote, with its `origin`."""
+    """A list that the user wrote, with its `origin`."""
 
     __slots__ = ("origin",)
     origin: Origin | None
@@ -118,7 +130,7 @@ class SourceList(list[Any]):
         self.origin = origin
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Keep the origin over the pipe to workers."""
+        """Preserve the origin when pickled."""
         return SourceList, (list(self), self.origin)
 
 
@@ -128,7 +140,11 @@ def origin_of(value: object) -> Origin | None:
 
 
 def mark_trusted(value: Any, origin: Origin | None = None, kind: type[Trusted] = Trusted) -> Any:
-    """Mark `value`, derived only from user input, as user-written. Strings that look like templates stay unchanged."""
+    """Return `value` with its strings converted to `kind`, and its containers to `SourceMap` and `SourceList`.
+
+    Use it only for values that derive from user input alone. Strings that look like templates are left unchanged, so
+    they are not rendered later.
+    """
     if isinstance(value, str):
         is_template = "{{" in value or "{%" in value or "{#" in value
         return value if is_template or isinstance(value, Trusted) else kind(value, origin)

@@ -1,6 +1,7 @@
-"""Locate an option within a free-form string such as `file: path=/a state=file`.
+"""Locate an option within a free-form string such as `file: path=/a state=file`, so that an error can point at it.
 
-Only the string's start is recorded, so its line is read again when an error has to be shown.
+The parser records only where the whole string starts. To find the option's column, its line is read again from the
+file.
 """
 
 from __future__ import annotations
@@ -18,10 +19,10 @@ if TYPE_CHECKING:
 
 
 def name_place(key: str, args: Mapping[Any, Any], origins: Mapping[Any, Origin]) -> tuple[Origin | None, int]:
-    """Return the origin and length (0 if unknown) of the option name `key` in `args`.
+    """Return the origin and length of the option name `key` in `args`. The length is 0 if it is unknown.
 
-    `origins` holds each option's origin; for free-form options that is the string's start. The origin is None for an
-    option missing from it.
+    `origins` holds each option's origin, which for a free-form option is the start of the whole string. If `key` is not
+    in `origins`, the returned origin is None.
     """
     origin = origins.get(key)
     if origin is not None and origin == origin_of(args.get(key)):
@@ -30,9 +31,9 @@ def name_place(key: str, args: Mapping[Any, Any], origins: Mapping[Any, Origin])
 
 
 def place_in_text(origin: Origin, key: str, value: str | None) -> tuple[Origin, int]:
-    """Return the origin and length of `key`, or of its `value`, in the string at `origin`.
+    """Return the origin and length of the option name `key`, or of its `value` if given, in the string at `origin`.
 
-    If it is not on the first line, return `origin` and a length of 0.
+    If the option is not on the string's first line, return `origin` and a length of 0.
     """
     rest = (render.source_line(origin) or "")[origin.column - 1 :]
     try:
@@ -41,7 +42,7 @@ def place_in_text(origin: Origin, key: str, value: str | None) -> tuple[Origin, 
         start = None
     if start is None:
         return origin, 0
-    sought = key if value is None else value
+    target = key if value is None else value
     start += 0 if value is None else len(key) + 1
     place = Origin(origin.path, origin.line, origin.column + start)
-    return place, len(sought) if rest.startswith(sought, start) else 0
+    return place, len(target) if rest.startswith(target, start) else 0

@@ -1,7 +1,8 @@
-"""Vault: values and files that stay encrypted until they are used.
+"""Ansible Vault: encrypted files and values, their passwords, and the types that mark decrypted values as secret.
 
-A header line `$ANSIBLE_VAULT;1.1;AES256` (or `1.2` with a label) is followed by hexadecimal digits, which
-`vault_cipher` makes and reads. Source: the Ansible documentation, "Ansible Vault payload format".
+Vault text is a header line, `$ANSIBLE_VAULT;1.1;AES256`, followed by a hexadecimal payload. In version 1.2 the header
+also has a label (the vault id). `vault_cipher` encrypts and decrypts the payload.
+Source: the Ansible documentation, "Ansible Vault payload format".
 """
 
 from __future__ import annotations
@@ -27,10 +28,10 @@ VAULT_ERROR_CODES = frozenset({"no-vault-password", "wrong-vault-password", "bad
 
 
 class Secret(Trusted):
-    """Text that was decrypted, never to be shown.
+    """Text that was decrypted, and must be masked in all output.
 
-    Text from an encrypted file may hold templates, like any vars file. An inline value is `literal`: its braces are
-    text, as in ansible-core 2.19 and later.
+    Text from an encrypted file may hold templates, as in any vars file. The text of an inline `!vault` value has
+    `literal` set and is not rendered, as in ansible-core 2.19 and later.
     """
 
     __slots__ = ("literal",)
@@ -43,18 +44,18 @@ class Secret(Trusted):
         return self
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Stay secret over the pipe to workers."""
-        return _secret, (str(self), self.origin, self.literal)
+        """Preserve the type and its attributes when pickled."""
+        return _unpickle_secret, (str(self), self.origin, self.literal)
 
 
 class SecretInt(int):
-    """A whole number from an encrypted file. Templates see a plain number; its digits are masked."""
+    """An integer from an encrypted file. Templates see a plain number, but its digits are masked in output."""
 
     __slots__ = ()
 
 
 class SecretFloat(float):
-    """A number from an encrypted file. Templates see a plain number; its digits are masked."""
+    """A float from an encrypted file. Templates see a plain number, but its digits are masked in output."""
 
     __slots__ = ()
 
@@ -84,19 +85,19 @@ def as_secret(value: Any) -> Any:
 
 
 def as_plain(value: float | dt.date) -> float | dt.date:
-    """Return a secret number or date without its mark."""
+    """Convert a secret number or date to the ordinary type; the reverse of `as_secret`."""
     if isinstance(value, dt.date):
         return (dt.datetime if isinstance(value, dt.datetime) else dt.date).fromisoformat(value.isoformat())
     return int(value) if isinstance(value, int) else float(value)
 
 
-def _secret(text: str, origin: Origin | None, literal: bool) -> Secret:  # noqa: FBT001  # called by pickle
+def _unpickle_secret(text: str, origin: Origin | None, literal: bool) -> Secret:  # noqa: FBT001  # called by pickle
     return Secret(text, origin, literal=literal)
 
 
 @dataclass(frozen=True, slots=True)
 class VaultSecret:
-    """One password with the label (vault id) that it goes by."""
+    """A vault password and its label (the vault id)."""
 
     label: str
     password: bytes
@@ -107,27 +108,30 @@ class VaultSecret:
 
 @dataclass(frozen=True, slots=True)
 class VaultSecrets:
-    """The passwords of a run, in the order in which they were given. `match` tries only those with the right label."""
+    """The vault passwords of a run, in the order in which they were given.
+
+    If `match` is set, a labelled text is decrypted only with passwords that have the same label.
+    """
 
     secrets: tuple[VaultSecret, ...] = ()
     match: bool = False
 
     def candidates(self, label: str) -> list[VaultSecret]:
         """Return the secrets to try on a text labelled `label`, the ones with that label first."""
-        same = [s for s in self.secrets if s.label == label]
-        return same if self.match and label else same + [s for s in self.secrets if s.label != label]
+        matching = [s for s in self.secrets if s.label == label]
+        return matching if self.match and label else matching + [s for s in self.secrets if s.label != label]
 
     def pick(self, label: str | None = None) -> VaultSecret:
-        """Return the secret to encrypt with: the one labelled `label`, the first one without a label.
+        """Return the secret to encrypt with: the one labelled `label`, or the first one if `label` is None.
 
-        Raises OptionsError if there is none.
+        Raises OptionsError if there is no such secret.
         """
         for secret in self.secrets:
             if label is None or secret.label == label:
                 return secret
         message = f"no vault password has the id '{label}'" if label else "no vault password was provided"
-        known = ", ".join(dict.fromkeys(secret.label for secret in self.secrets))
-        raise OptionsError.of("no-vault-password", message, help=f"available: {known}" if known else _GIVE)
+        labels = ", ".join(dict.fromkeys(secret.label for secret in self.secrets))
+        raise OptionsError.of("no-vault-password", message, help=f"available: {labels}" if labels else _UNLOCK_HINT)
 
 
 class VaultText(str):
@@ -139,40 +143,40 @@ class VaultText(str):
     _revealed: Secret | None
 
     def __new__(cls, ciphertext: str, origin: Origin | None = None, secrets: VaultSecrets | None = None) -> Self:
-        """Seal `ciphertext`, written at `origin`, to be opened with `secrets`."""
+        """Wrap `ciphertext`, which was written at `origin` and can be decrypted later with `secrets`."""
         self = super().__new__(cls, ciphertext)
         self.origin, self.secrets, self._revealed = origin, secrets, None
         return self
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Stay sealed over the pipe to workers."""
+        """Pickle the ciphertext, never the decrypted text."""
         return VaultText, (str.__str__(self), self.origin, self.secrets)
 
     def __repr__(self) -> str:
         return "<vault>"
 
     def reveal(self) -> Secret:
-        """Return the decrypted text; decrypted once. Raises PlaybookError that names the place."""
+        """Return the decrypted text, which is cached. Raises PlaybookError with the value's location."""
         if self._revealed is None:
             text = self.reveal_bytes().decode("utf-8", "surrogateescape")
             self._revealed = Secret(text, self.origin, literal=True)
         return self._revealed
 
     def reveal_bytes(self) -> bytes:
-        """Return the decrypted bytes. Raises PlaybookError that names the place."""
+        """Return the decrypted bytes. Raises PlaybookError with the value's location."""
         return unlock(str.__str__(self), self.secrets or VaultSecrets(), self.origin).plain
 
 
 @dataclass(frozen=True, slots=True)
 class Unlocked:
-    """A decrypted vault text: its `plain` content, and the `secret` that opened it, with the text's label."""
+    """The result of `unlock`: the `plain` content, and as `secret` the working password with the text's label."""
 
     plain: bytes
     secret: VaultSecret
 
 
 def unlock(text: str, secrets: VaultSecrets, origin: Origin | None) -> Unlocked:
-    """Open the vault text `text`, written at `origin`, with one of `secrets`. Raises PlaybookError."""
+    """Decrypt the vault text `text`, written at `origin`, with one of `secrets`. Raises PlaybookError."""
     try:
         label = parse_header(text)
         candidates = secrets.candidates(label)
@@ -182,47 +186,47 @@ def unlock(text: str, secrets: VaultSecrets, origin: Origin | None) -> Unlocked:
                 return Unlocked(plain, VaultSecret(label or DEFAULT_LABEL, secret.password))
     except ValueError as error:
         raise PlaybookError.of("bad-vault", f"invalid vault data: {error}", origin) from error
-    hint = f"correct the password, or {_GIVE}" if candidates else _GIVE
-    raise PlaybookError.of(*_closed(origin, label, candidates), origin, help=hint)
+    hint = f"correct the password, or {_UNLOCK_HINT}" if candidates else _UNLOCK_HINT
+    raise PlaybookError.of(*_describe_failure(origin, label, candidates), origin, help=hint)
 
 
-_GIVE = "provide the password with --vault-password-file, --vault-id LABEL@SOURCE or --ask-vault-password"
+_UNLOCK_HINT = "provide the password with --vault-password-file, --vault-id LABEL@SOURCE or --ask-vault-password"
 
 
-def _closed(origin: Origin | None, label: str, tried: Sequence[VaultSecret]) -> tuple[str, str]:
-    """Return code and message for a text that none of `tried` opens."""
+def _describe_failure(origin: Origin | None, label: str, tried: Sequence[VaultSecret]) -> tuple[str, str]:
+    """Return the error code and message for a text that none of the secrets in `tried` could decrypt."""
     what = f"{origin.path}" if origin else "a vault value"
-    named = f" with the id '{label}'" if label else ""
+    id_text = f" with the id '{label}'" if label else ""
     if not tried:
-        return "no-vault-password", f"Attempting to decrypt but no vault secrets found: {what} is encrypted{named}"
+        return "no-vault-password", f"Attempting to decrypt but no vault secrets found: {what} is encrypted{id_text}"
     labels = ", ".join(f"'{s.label}'" for s in tried)
     return (
         "wrong-vault-password",
-        f"no vault secrets were found that could decrypt {what}, encrypted{named}; tried: {labels}",
+        f"no vault secrets were found that could decrypt {what}, encrypted{id_text}; tried: {labels}",
     )
 
 
 def is_vault_text(data: bytes | str) -> bool:
-    """Whether `data` is encrypted as a whole."""
+    """Whether `data` starts with the vault header."""
     return data.startswith(HEADER.encode()) if isinstance(data, bytes) else data.startswith(HEADER)
 
 
 def parse_header(text: str) -> str:
     """Return the label in the header of `text`, or "" if it has none. Raises ValueError if it is not vault text."""
-    first = text.lstrip().split("\n", 1)[0].strip().split(";")
-    if first[0] != HEADER or len(first) < 3:
+    fields = text.lstrip().split("\n", 1)[0].strip().split(";")
+    if fields[0] != HEADER or len(fields) < 3:
         raise ValueError(f"it does not start with {HEADER};1.1;AES256")
-    if first[1] not in ("1.0", "1.1", "1.2") or first[2] not in ("AES256", "AES"):
-        raise ValueError(f"unknown format {first[1]} with cipher {first[2]}")
-    if first[1] == "1.0" or first[2] == "AES":
-        raise ValueError(f"format {first[1]} with cipher {first[2]} is too old; rekey it with an old ansible-vault")
-    return first[3] if len(first) > 3 else ""
+    if fields[1] not in ("1.0", "1.1", "1.2") or fields[2] not in ("AES256", "AES"):
+        raise ValueError(f"unknown format {fields[1]} with cipher {fields[2]}")
+    if fields[1] == "1.0" or fields[2] == "AES":
+        raise ValueError(f"format {fields[1]} with cipher {fields[2]} is too old; rekey it with an old ansible-vault")
+    return fields[3] if len(fields) > 3 else ""
 
 
 def decrypt(text: str, password: bytes) -> bytes | None:
-    """Decrypt the vault text `text`; return None if `password` is wrong.
+    """Decrypt the vault text `text`. Return None if `password` is wrong.
 
-    Raises ValueError for other text.
+    Raises ValueError if `text` is not valid vault text.
     """
     from pyplay.source.vault_cipher import open_payload  # noqa: PLC0415  # few runs open a vault
 
@@ -231,7 +235,7 @@ def decrypt(text: str, password: bytes) -> bytes | None:
 
 
 def encrypt(data: bytes, secret: VaultSecret, *, salt: bytes | None = None) -> str:
-    """Return `data` as vault text, with a newline at its end; a label other than `default` goes into the header."""
+    """Return `data` as vault text that ends with a newline. A label other than `default` is written into the header."""
     from pyplay.source.vault_cipher import seal  # noqa: PLC0415  # few runs make a vault
 
     body = seal(data, secret.password, salt or os.urandom(32))

@@ -1,8 +1,9 @@
-"""Encrypt and decrypt vault payloads. Separate from `vault`, because few runs need it.
+"""Encrypt and decrypt vault payloads. This is separate from `vault` because few runs need it.
 
-Hexadecimal digits of salt, HMAC-SHA256 and AES-256-CTR text, each in hexadecimal, joined by newlines. Key, HMAC key and
-counter come from PBKDF2-HMAC-SHA256 with 10,000 rounds. Source: the Ansible documentation, "Ansible Vault payload
-format".
+A payload has three parts: the salt, an HMAC-SHA256, and the AES-256-CTR ciphertext. Each part is hex-encoded, the parts
+are joined with newlines, and the result is hex-encoded again. The AES key, the HMAC key and the initial counter are
+derived from the password with 10,000 rounds of PBKDF2-HMAC-SHA256.
+Source: the Ansible documentation, "Ansible Vault payload format".
 """
 
 from __future__ import annotations
@@ -25,25 +26,25 @@ def open_payload(body: str, password: bytes) -> bytes | None:
     if len(parts) != 3:
         raise ValueError("its payload is truncated or damaged")
     salt, digest, ciphertext = parts
-    key, mac_key, counter = _keys(password, salt)
+    key, mac_key, counter = _derive_keys(password, salt)
     if not hmac.compare_digest(hmac.new(mac_key, ciphertext, hashlib.sha256).digest(), digest):
         return None
-    opener = _cipher(key, counter).decryptor()
-    padded: bytes = opener.update(ciphertext) + opener.finalize()
+    decryptor = _cipher(key, counter).decryptor()
+    padded: bytes = decryptor.update(ciphertext) + decryptor.finalize()
     return padded[: -padded[-1]] if padded else b""
 
 
 def seal(data: bytes, password: bytes, salt: bytes) -> str:
     """Encrypt `data` into a hex payload."""
-    key, mac_key, counter = _keys(password, salt)
-    filler = 16 - len(data) % 16
-    sealer = _cipher(key, counter).encryptor()
-    ciphertext: bytes = sealer.update(data + bytes([filler]) * filler) + sealer.finalize()
+    key, mac_key, counter = _derive_keys(password, salt)
+    padding = 16 - len(data) % 16
+    encryptor = _cipher(key, counter).encryptor()
+    ciphertext: bytes = encryptor.update(data + bytes([padding]) * padding) + encryptor.finalize()
     digest = hmac.new(mac_key, ciphertext, hashlib.sha256).digest()
     return b"\n".join(part.hex().encode() for part in (salt, digest, ciphertext)).hex()
 
 
-def _keys(password: bytes, salt: bytes) -> tuple[bytes, bytes, bytes]:
+def _derive_keys(password: bytes, salt: bytes) -> tuple[bytes, bytes, bytes]:
     derived = hashlib.pbkdf2_hmac("sha256", password, salt, ROUNDS, 80)
     return derived[:32], derived[32:64], derived[64:]
 

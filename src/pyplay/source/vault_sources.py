@@ -1,4 +1,4 @@
-"""Where vault passwords come from: files, programs that print them, a prompt."""
+"""Load vault passwords from their sources: a file, a program that prints the password, or a prompt."""
 
 from __future__ import annotations
 
@@ -33,32 +33,40 @@ def load_vault_secrets(
     to_encrypt: bool = False,
     optional: Sequence[str] = (),
 ) -> VaultSecrets:
-    """Return the passwords that the options and settings name, in the order in which they are to be tried.
+    """Return the vault passwords that the options and settings name, in the order in which to try them.
 
-    `ids` are `LABEL@SOURCE` or just a source, a source being a file, a program, or `prompt`; `password_files` are
-    sources without a label; `ask` asks for one more. `prompt` takes the text to show and returns what was typed. A
-    password file may be a vault itself, decrypted by an earlier password. A failing source only causes a warning if
-    another one succeeds, except with `to_encrypt`: data meant for one password must not be encrypted with another. Even
-    then the files among the ids `optional` may be missing: a team lists more identities than each member has. Raises
-    OptionsError if no source supplies one.
+    A password file may itself be encrypted with an earlier password. If some sources fail but at least one works, the
+    failures are only warnings. Raises OptionsError if all sources fail.
+
+    Args:
+        ids: Vault ids, each `LABEL@SOURCE` or just `SOURCE`. A source is a file, a program or the word `prompt`.
+        password_files: More sources, without labels.
+        ask: Whether to prompt for one more password.
+        prompt: Shows the given text and returns what the user typed. None if there is no terminal.
+        default_label: The label for sources that have none.
+        match: Whether a labelled text is decrypted only with passwords that have the same label.
+        on_warning: Receives the failure of each source that is skipped.
+        to_encrypt: Makes every failure an error, so that data is never encrypted with an unintended password.
+        optional: Ids whose files may be missing even with `to_encrypt`. A team's shared configuration often
+            lists more identities than each member has.
     """
     sources = [split_id(text, default_label) for text in ids]
     sources += [(default_label, path) for path in password_files]
     if ask:
         sources.append((default_label, "prompt"))
-    dispensable = [split_id(text, default_label) for text in optional]
+    optional_sources = [split_id(text, default_label) for text in optional]
     secrets: list[VaultSecret] = []
     failures: list[AuthorError] = []
     for label, source in sources:
         try:
             secrets.append(_load(label, source, prompt, secrets))
         except AuthorError as error:
-            if to_encrypt and (source in PROMPTS or (label, source) not in dispensable):
+            if to_encrypt and (source in PROMPTS or (label, source) not in optional_sources):
                 raise
             failures.append(error)
     if failures and not secrets:
         raise failures[-1]
-    for diagnostic in (each for failure in failures for each in failure.diagnostics):
+    for diagnostic in (item for failure in failures for item in failure.diagnostics):
         if on_warning:
             on_warning(replace(diagnostic, severity=Severity.WARNING))
     return VaultSecrets(tuple(dict.fromkeys(secrets)), match)
@@ -102,26 +110,26 @@ def _run(path: str, label: str) -> bytes:
     argv = [os.path.abspath(path)]  # noqa: PTH100  # keep symlinks: the program may check its own name
     if os.path.splitext(path)[0].endswith("-client"):  # noqa: PTH122  # str paths
         argv += ["--vault-id", label]
-    import subprocess  # noqa: PLC0415  # only if a program is asked
+    import subprocess  # noqa: PLC0415  # only needed for password programs
 
-    done = subprocess.run(argv, capture_output=True, check=False)
-    if done.returncode:
-        stderr = done.stderr.decode(errors="replace").strip()
-        message = f"the vault password program {path} exited with status {done.returncode}"
+    process = subprocess.run(argv, capture_output=True, check=False)
+    if process.returncode:
+        stderr = process.stderr.decode(errors="replace").strip()
+        message = f"the vault password program {path} exited with status {process.returncode}"
         raise OptionsError.of("no-vault-password", message, Origin(path), label=stderr)
-    return done.stdout
+    return process.stdout
 
 
-def _load(label: str, source: str, prompt: Ask | None, known: Sequence[VaultSecret]) -> VaultSecret:
+def _load(label: str, source: str, prompt: Ask | None, earlier_secrets: Sequence[VaultSecret]) -> VaultSecret:
     if source not in PROMPTS:
         password = read_password(source, label)
         if is_vault_text(password):
-            password = unlock(password.decode(), VaultSecrets(tuple(known)), Origin(source)).plain.strip()
+            password = unlock(password.decode(), VaultSecrets(tuple(earlier_secrets)), Origin(source)).plain.strip()
         return VaultSecret(label, password)
     if prompt is None:
         raise OptionsError.of("no-vault-password", "cannot prompt for the vault password: no terminal")
-    shown = "Vault password: " if label == DEFAULT_LABEL else f"Vault password ({label}): "
-    typed = prompt(shown).strip()
-    if not typed:
+    question = "Vault password: " if label == DEFAULT_LABEL else f"Vault password ({label}): "
+    answer = prompt(question).strip()
+    if not answer:
         raise OptionsError.of("no-vault-password", "the vault password you entered is empty")
-    return VaultSecret(label, typed.encode())
+    return VaultSecret(label, answer.encode())

@@ -1,8 +1,10 @@
-"""YAML with origins: every string, list and mapping knows where a user wrote it.
+"""Load YAML into values that record the file, line and column where they were written.
 
-libyaml's parser gives the events where PyYAML was built with it, PyYAML's own otherwise; the values are built here.
-Strings become `Trusted`, mappings `SourceMap`, lists `SourceList`; other scalars are converted as by PyYAML's safe
-loader (YAML 1.1). `!unsafe` keeps strings plain, `!vault` seals them. Source: the Ansible documentation, "YAML syntax".
+Parsing is left to libyaml, or to PyYAML's own parser if libyaml is missing. This module builds the values from the
+parser's events. Strings become `Trusted`, mappings `SourceMap` and lists `SourceList` (see `text`). Other scalars are
+converted as in PyYAML's safe loader (YAML 1.1). Strings under `!unsafe` stay plain `str`, so they are never rendered,
+and `!vault` values stay encrypted as `VaultText`.
+Source: the Ansible documentation, "YAML syntax".
 """
 
 from __future__ import annotations
@@ -38,7 +40,7 @@ PARSER: Any = getattr(getattr(yaml, "cyaml", None), "CParser", yaml.SafeLoader)
 """The event parser: libyaml, or PyYAML's own parser if libyaml is missing."""
 
 _YAML = "tag:yaml.org,2002:"
-_UNSEEN: Any = object()
+_NOT_CACHED: Any = object()
 _new: Any = tuple.__new__  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]
 _LOCAL_TAGS = ("!unsafe", "!vault", "!vault-encrypted")
 _MAPPING_TAGS, _LIST_TAGS = ("map", "set"), ("seq", "omap", "pairs")
@@ -54,11 +56,11 @@ def load_file(
     duplicates: Duplicates = "warn",
     scorer: NodeScorer | None = None,
 ) -> Any:
-    """Return the one document of the YAML or JSON file at `path`, or None if it is empty.
+    """Return the single document in the YAML or JSON file at `path`, or None if the file is empty.
 
-    A file that is encrypted as a whole is decrypted with `vault`; all its strings are `Secret` then. Raises
-    PlaybookError for a file that cannot be read, decrypted or parsed. `scorer` ranks the suggested fixes by the content
-    expected in the file.
+    An encrypted file is decrypted with `vault`, and all its strings become `Secret`. After a syntax error, `scorer`
+    helps to choose the fix to suggest (see `yaml_fixes`).
+    Raises PlaybookError if the file cannot be read, decrypted or parsed.
     """
     name = str(path)
     text, secret = read_text(path if isinstance(path, str) else name, vault=vault)
@@ -104,10 +106,11 @@ def load_text(
     scorer: NodeScorer | None = None,
     parser: Any = PARSER,
 ) -> Any:
-    """Return the one document in `text`, or None if it holds none; origins are in file `name`, counted from `line`.
+    """Return the single document in `text`, or None if it is empty.
 
-    With `trusted` false strings stay plain `str` (text that no user wrote). Raises PlaybookError for text that is not
-    YAML, or that holds several documents.
+    Origins refer to the file `name`, in which `text` starts at line `line`. Pass `trusted=False` for text that the user
+    did not write; its strings then stay plain `str`.
+    Raises PlaybookError if `text` is not valid YAML, or holds several documents.
     """
     builder = _Builder(
         text, name, line, vault, on_warning, duplicates, secret=secret, trusted=trusted, scorer=scorer, parser=parser
@@ -125,9 +128,12 @@ def load_text(
 
 
 class _Builder:
-    """Builds values from the events of one text."""
+    """Builds values from the parser events of one YAML text.
 
-    def __init__(  # noqa: PLR0917  # made in this file alone
+    Methods take `plain=True` where strings must stay untrusted, as they do under `!unsafe`.
+    """
+
+    def __init__(  # noqa: PLR0917  # private to this module
         self,
         text: str,
         name: str,
@@ -155,7 +161,7 @@ class _Builder:
         self.starts: list[Origin] = []
 
     def documents(self) -> list[Any]:
-        """Return the values of all documents; where each starts is left in `starts`."""
+        """Return the values of all documents, and record the origin of each in `starts`."""
         try:
             return self._documents()
         except yaml.YAMLError as error:
@@ -166,15 +172,15 @@ class _Builder:
                     return [self._from_json(json.loads(self.text))]
                 except (ValueError, RecursionError):
                     pass  # then it was meant as YAML
-            fault = yaml_errors.explain(
+            diagnostic = yaml_errors.explain(
                 error, self.text, self.name, self.first_line, scorer=self.scorer, secret=self.secret
             )
-            raise PlaybookError([fault]) from error
+            raise PlaybookError([diagnostic]) from error
         except RecursionError as error:
             message, hint = "the YAML is nested too deeply", yaml_errors.DEPTH_HINT
-            raise PlaybookError.of("nested-too-deep", message, self._where_it_stopped(), help=hint) from error
+            raise PlaybookError.of("nested-too-deep", message, self._current_origin(), help=hint) from error
 
-    def _where_it_stopped(self) -> Origin:
+    def _current_origin(self) -> Origin:
         """Return the origin of the next event, or just the file if the parser cannot continue."""
         try:
             return self._origin(self.next())
@@ -210,9 +216,10 @@ class _Builder:
 
     def _origin(self, event: Any) -> Origin:
         mark = event.start_mark
-        return _new(Origin, (self.name, mark.line + self.first_line, mark.column + 1))  # hot: one for each text
+        # fast path: called for every value
+        return _new(Origin, (self.name, mark.line + self.first_line, mark.column + 1))
 
-    def _fault(self, code: str, message: str, event: Any, **more: Any) -> PlaybookError:
+    def _error(self, code: str, message: str, event: Any, **more: Any) -> PlaybookError:
         return PlaybookError.of(code, message, self._origin(event), **more)
 
     # values
@@ -238,7 +245,7 @@ class _Builder:
             if event.implicit[0] and tag is None and text[:1] in scalars.FIRST_CHARACTERS:
                 resolved = scalars.tag_of(text)
                 if resolved is not None and resolved != scalars.MERGE_TAG:
-                    return self._typed(event, resolved)
+                    return self._convert_scalar(event, resolved)
             if plain:
                 return text
             mark = event.start_mark
@@ -252,17 +259,17 @@ class _Builder:
         if tag == _YAML + "str":
             return text if plain else self.make_text(text, self._origin(event))
         if tag.removeprefix(_YAML) not in _STANDARD_TAGS:
-            raise self._unknown_tag(event, tag)
-        self._fit(event, tag, _SCALAR_TAGS, "a single value")
-        return self._typed(event, tag)
+            raise self._unknown_tag_error(event, tag)
+        self._check_tag(event, tag, _SCALAR_TAGS, "a single value")
+        return self._convert_scalar(event, tag)
 
-    def _typed(self, event: Any, tag: str) -> Any:
+    def _convert_scalar(self, event: Any, tag: str) -> Any:
         try:
             value = self.scalars.value(tag, event.value)
             return as_secret(value) if self.secret else value
         except ValueError as error:
             kind = tag.removeprefix(_YAML)
-            raise self._fault(
+            raise self._error(
                 "bad-scalar",
                 f"'{event.value}' is read as {kind}, but is not valid as one",
                 event,
@@ -272,11 +279,11 @@ class _Builder:
 
     def _alias(self, event: Any) -> Any:
         if event.anchor in self.open_anchors:
-            raise self._fault("recursive-anchor", f"anchor '{event.anchor}' refers to itself", event)
+            raise self._error("recursive-anchor", f"anchor '{event.anchor}' refers to itself", event)
         try:
             return self.anchors[event.anchor]
         except KeyError:
-            raise self._fault(
+            raise self._error(
                 "unknown-anchor",
                 f"anchor '{event.anchor}' is not defined before this alias",
                 event,
@@ -288,11 +295,13 @@ class _Builder:
         if tag == "!unsafe":
             plain = True
         elif tag.removeprefix(_YAML) not in _STANDARD_TAGS:
-            raise self._unknown_tag(event, tag)
-        keyed = event.__class__ is yaml.MappingStartEvent
+            raise self._unknown_tag_error(event, tag)
+        is_mapping = event.__class__ is yaml.MappingStartEvent
         if tag != "!unsafe":
-            self._fit(event, tag, _MAPPING_TAGS if keyed else _LIST_TAGS, "a mapping" if keyed else "a list")
-        value: Any = self._mapping(event, plain=plain) if keyed else self._list(event, plain=plain)
+            self._check_tag(
+                event, tag, _MAPPING_TAGS if is_mapping else _LIST_TAGS, "a mapping" if is_mapping else "a list"
+            )
+        value: Any = self._mapping(event, plain=plain) if is_mapping else self._list(event, plain=plain)
         kind = tag.removeprefix(_YAML)
         if kind == "set":
             return set(value)
@@ -302,15 +311,15 @@ class _Builder:
             return SourceList(map(list, pairs), value.origin) if kind == "pairs" else SourceMap(pairs, value.origin)
         return value
 
-    def _fit(self, event: Any, tag: str, fitting: tuple[str, ...], what: str) -> None:
+    def _check_tag(self, event: Any, tag: str, allowed_tags: tuple[str, ...], what: str) -> None:
         """Raise PlaybookError if a standard tag does not match the kind of node, `what`, that it is applied to."""
-        if tag.removeprefix(_YAML) not in fitting:
-            shown = tag.replace(_YAML, "!!")
+        if tag.removeprefix(_YAML) not in allowed_tags:
+            short_tag = tag.replace(_YAML, "!!")
             message, hint = (
-                f"tag '{shown}' cannot be applied to {what}",
+                f"tag '{short_tag}' cannot be applied to {what}",
                 "remove the tag, or change the value to match it",
             )
-            raise self._fault("wrong-tag", message, event, length=len(shown), help=hint)
+            raise self._error("wrong-tag", message, event, length=len(short_tag), help=hint)
 
     def _deprecate_tag(self, event: Any, tag: str) -> None:
         if self.on_warning:
@@ -318,14 +327,14 @@ class _Builder:
                 deprecated("yaml-tag", {"tag": tag, "instead": YAML_TAGS[tag]}, self._origin(event), len(tag))
             )
 
-    def _unknown_tag(self, event: Any, tag: str) -> PlaybookError:
-        shown = tag.replace(_YAML, "!!")
-        return self._fault(
+    def _unknown_tag_error(self, event: Any, tag: str) -> PlaybookError:
+        short_tag = tag.replace(_YAML, "!!")
+        return self._error(
             "unknown-tag",
-            f"unknown YAML tag '{shown}'",
+            f"unknown YAML tag '{short_tag}'",
             event,
-            length=len(shown),
-            help=did_you_mean(shown, _LOCAL_TAGS) or "quote the value if you meant a literal '!'",
+            length=len(short_tag),
+            help=did_you_mean(short_tag, _LOCAL_TAGS) or "quote the value if you meant a literal '!'",
         )
 
     def _list(self, event: Any, *, plain: bool) -> SourceList:
@@ -334,9 +343,9 @@ class _Builder:
         if anchor:
             self.anchors[anchor] = result
             self.open_anchors.add(anchor)
-        add, take, value = result.append, self.next, self._value
+        add, next_event, value = result.append, self.next, self._value
         while True:
-            item = take()
+            item = next_event()
             if type(item) is yaml.SequenceEndEvent:
                 break
             add(value(item, plain=plain))
@@ -351,32 +360,32 @@ class _Builder:
             self.anchors[anchor] = result
             self.open_anchors.add(anchor)
         merges: list[SourceMap] = []
-        take, value, scalar, known = self.next, self._value, self._scalar, self.plain_keys
+        next_event, value, scalar, key_cache = self.next, self._value, self._scalar, self.plain_keys
         name, first_line = self.name, self.first_line
         while True:
-            key_event = take()
+            key_event = next_event()
             kind = key_event.__class__
             if kind is yaml.MappingEndEvent:
                 break
             if kind is not yaml.ScalarEvent and kind is not yaml.AliasEvent:
-                raise self._container_as_key(event, key_event)
-            key = _UNSEEN
+                raise self._container_key_error(event, key_event)
+            key = _NOT_CACHED
             if kind is yaml.ScalarEvent and key_event.implicit[0]:
                 if key_event.value == "<<":
-                    merges += self._merged(key_event, plain=plain)
+                    merges += self._read_merge_sources(key_event, plain=plain)
                     continue
-                key = known.get(key_event.value, _UNSEEN)
-            if key is _UNSEEN or key_event.anchor:
+                key = key_cache.get(key_event.value, _NOT_CACHED)
+            if key is _NOT_CACHED or key_event.anchor:
                 key = self._key(key_event)
                 if type(key) is str and ("{{" in key or "{%" in key):
                     key = key if plain or kind is yaml.AliasEvent or key_event.tag else self._template_key(key_event)
                 elif kind is yaml.ScalarEvent and key_event.implicit[0]:
-                    known[key_event.value] = key
+                    key_cache[key_event.value] = key
             if key in origins:
-                self._duplicate(key, key_event, origins[key])
+                self._report_duplicate(key, key_event, origins[key])
             mark = key_event.start_mark
             origins[key] = _new(Origin, (name, mark.line + first_line, mark.column + 1))
-            item = take()
+            item = next_event()
             if item.__class__ is yaml.ScalarEvent and not item.anchor:
                 result[key] = scalar(item, plain=plain)
             else:
@@ -384,7 +393,7 @@ class _Builder:
         if merges:
             self._merge(result, merges)
         if plain:
-            origins.clear()  # templates trust the keys that have an origin
+            origins.clear()  # keys that have an origin would be trusted by templates
         self.open_anchors.discard(anchor)
         return result
 
@@ -397,29 +406,29 @@ class _Builder:
             return key
         if isinstance(key, str):
             return str(key)
-        if isinstance(key, SECRET_SCALARS):  # a date, whose class would show in a template's text
+        if isinstance(key, SECRET_SCALARS):  # a secret date, whose class name would otherwise appear in rendered text
             return as_plain(key)
         try:
             hash(key)
         except TypeError:
-            raise self._fault("unusable-key", "a list or mapping cannot be a key", event) from None
+            raise self._error("unusable-key", "a list or mapping cannot be a key", event) from None
         return key
 
-    def _container_as_key(self, event: Any, key: Any) -> PlaybookError:
+    def _container_key_error(self, event: Any, key: Any) -> PlaybookError:
         flow = getattr(event, "flow_style", False)
-        starts: Any = key.start_mark
-        if flow and type(key) is yaml.MappingStartEvent and starts.index == event.start_mark.index + 1:
+        key_start: Any = key.start_mark
+        if flow and type(key) is yaml.MappingStartEvent and key_start.index == event.start_mark.index + 1:
             return PlaybookError([yaml_errors.unquoted_template(self._origin(event), self.text, self.first_line)])
         origin = self._origin(key)
         source = self.text.split("\n")[origin.line - self.first_line]
         if source[origin.column - 1 :].startswith("{{"):
             return PlaybookError([yaml_errors.unquoted_template(origin, self.text, self.first_line)])
-        return self._fault("unusable-key", "a list or mapping cannot be a key", key)
+        return self._error("unusable-key", "a list or mapping cannot be a key", key)
 
-    def _duplicate(self, key: Any, event: Any, first: Origin) -> None:
+    def _report_duplicate(self, key: Any, event: Any, first: Origin) -> None:
         if self.duplicates == "ignore":
             return
-        fault = Diagnostic(
+        diagnostic = Diagnostic(
             "duplicate-key",
             f"duplicate key '{key}' in this mapping; the last value is used",
             self._origin(event),
@@ -430,13 +439,21 @@ class _Builder:
         )
         if self.duplicates == "error":
             raise PlaybookError(
-                [Diagnostic(fault.code, f"duplicate key '{key}'", fault.origin, fault.length, notes=fault.notes)]
+                [
+                    Diagnostic(
+                        diagnostic.code,
+                        f"duplicate key '{key}'",
+                        diagnostic.origin,
+                        diagnostic.length,
+                        notes=diagnostic.notes,
+                    )
+                ]
             )
         if self.on_warning:
-            self.on_warning(fault)
+            self.on_warning(diagnostic)
 
-    def _merged(self, event: Any, *, plain: bool) -> list[SourceMap]:
-        """Return the mappings that the merge key at `event` names, strongest first.
+    def _read_merge_sources(self, event: Any, *, plain: bool) -> list[SourceMap]:
+        """Read the value of the merge key (`<<`) at `event`, and return its mappings, highest precedence first.
 
         Source: yaml.org/type/merge.html.
         """
@@ -445,7 +462,7 @@ class _Builder:
             [value] if isinstance(value, SourceMap) else value if isinstance(value, SourceList) else [None]
         )
         if not all(isinstance(item, SourceMap) for item in maps):
-            raise self._fault("bad-merge", "'<<' takes a mapping or a list of mappings", event, length=2)
+            raise self._error("bad-merge", "'<<' takes a mapping or a list of mappings", event, length=2)
         return maps
 
     @staticmethod

@@ -1,6 +1,8 @@
-"""Translate YAML parser errors into explanations and fixes for playbook authors.
+"""Turn YAML parser errors into messages that tell playbook authors what to fix.
 
-The parsers report what they expected, and the surrounding text shows the author's most likely mistake.
+A parser reports only which token it expected. To find the actual mistake, `explain` first looks for a one-line edit
+that makes the text valid (see `yaml_fixes`). If there is none, it runs the `_check_*` functions, each of which
+recognizes one common mistake from the parser's message and the nearby lines.
 """
 
 from __future__ import annotations
@@ -39,35 +41,36 @@ def explain(
 ) -> Diagnostic:
     """Return the diagnostic for a YAML parser `error` in `text`, which starts at `first_line` of the file `name`.
 
-    `scorer` ranks the edits that would make it valid (see `yaml_fixes`). The help never quotes a `secret` text.
+    `scorer` ranks the edits that would make the text valid (see `yaml_fixes`). If the text is `secret`, the help does
+    not quote it.
     """
-    fault = _explained(error, text, name, first_line, scorer, secret=secret)
-    shows_text = secret and fault.help.startswith(("write", "quote the whole value:"))
-    return replace(fault, help="quote values that contain quotes, brackets or ': '") if shows_text else fault
+    diagnostic = _diagnose(error, text, name, first_line, scorer, secret=secret)
+    shows_text = secret and diagnostic.help.startswith(("write", "quote the whole value:"))
+    return replace(diagnostic, help="quote values that contain quotes, brackets or ': '") if shows_text else diagnostic
 
 
-def _explained(
+def _diagnose(
     error: yaml.YAMLError, text: str, name: str, first_line: int, scorer: NodeScorer | None, *, secret: bool
 ) -> Diagnostic:
     mark = getattr(error, "problem_mark", None) or getattr(error, "context_mark", None)
     lines = text.split("\n")
     if mark is None:
-        return _unreadable(error, text, name, first_line)
-    beyond = mark.line >= len(lines)  # the end of a text without a newline at its end
-    row, column = (len(lines) - 1, len(lines[-1])) if beyond else (mark.line, mark.column)
-    place = _Place(lines, row, column, name, first_line, error=error)
-    for check in _SURE:
-        if fault := check(place):
-            return fault
+        return _diagnose_unreadable(error, text, name, first_line)
+    is_past_end = mark.line >= len(lines)  # the end of a text without a newline at its end
+    row, column = (len(lines) - 1, len(lines[-1])) if is_past_end else (mark.line, mark.column)
+    place = _ErrorContext(lines, row, column, name, first_line, error=error)
+    for check in _CERTAIN_CHECKS:
+        if diagnostic := check(place):
+            return diagnostic
     if not secret and (edit := find_edit(lines, place.row, place.context_line, scorer)) is not None:
-        return _undone(place, edit)
+        return _diagnose_typo(place, edit)
     for check in _CHECKS:
-        if fault := check(place):
-            return fault
-    return place.fault("bad-yaml", _failed(getattr(error, "problem", None) or "invalid syntax"))
+        if diagnostic := check(place):
+            return diagnostic
+    return place.diagnostic("bad-yaml", _parser_message(getattr(error, "problem", None) or "invalid syntax"))
 
 
-def _failed(problem: str) -> str:
+def _parser_message(problem: str) -> str:
     """Return a message that quotes the parser's own description."""
     return f"YAML parsing failed: {problem[:1].upper()}{problem[1:]}"
 
@@ -76,41 +79,41 @@ def unquoted_template(origin: Origin, text: str, first_line: int) -> Diagnostic:
     """Return the diagnostic for a value that starts with `{{` and is not quoted."""
     lines = text.split("\n")
     row = origin.line - first_line
-    return _template_fault(origin, lines[row] if 0 <= row < len(lines) else "")
+    return _diagnose_unquoted_template(origin, lines[row] if 0 <= row < len(lines) else "")
 
 
-def _undone(place: _Place, edit: Edit) -> Diagnostic:
+def _diagnose_typo(place: _ErrorContext, edit: Edit) -> Diagnostic:
     """Return the diagnostic for the typo that `edit` fixes, with the corrected line."""
     old, new = place.lines[edit.row], edit.line
     width = len(new) - len(new.lstrip(" "))
     hint = f"write: {new.strip()}"
     column, label = edit.column, ""
-    if edit.slip is Typo.UNQUOTED:
-        code, message, label = _of_value(old[edit.column :])
+    if edit.typo is Typo.UNQUOTED:
+        code, message, label = _describe_unquoted_value(old[edit.column :])
     else:
-        code, message, label = _SLIPS[edit.slip]
-    if edit.slip in (Typo.INDENT, Typo.SHIFT, Typo.TAB):
-        if edit.slip is not Typo.TAB:
+        code, message, label = _TYPO_MESSAGES[edit.typo]
+    if edit.typo in (Typo.INDENT, Typo.SHIFT, Typo.TAB):
+        if edit.typo is not Typo.TAB:
             message = f"this line is indented by {_spaces(edit.column)}, which matches none of the lines around it"
             label = f"column {edit.column + 1}"
         if old.lstrip() == new.lstrip():
             hint = f"indent it by {_spaces(width)}" if width else "do not indent it"
-            hint += ", and move its nested lines with it" if edit.slip is Typo.SHIFT else ""
-    elif edit.slip is Typo.DASH and width != len(old) - len(old.lstrip(" ")):
+            hint += ", and move its nested lines with it" if edit.typo is Typo.SHIFT else ""
+    elif edit.typo is Typo.DASH and width != len(old) - len(old.lstrip(" ")):
         hint = f"indent it by {_spaces(width)} and write: {new.strip()}"
         column = len(old) - len(old.lstrip(" "))
     elif code == "colon-in-value":
         column = old.index(": ", edit.column)
     elif code == "text-after-quote":
         column = max(column, old.find(old[column], column + 1))
-    elif edit.slip is Typo.SPACE_AFTER_COLON:
+    elif edit.typo is Typo.SPACE_AFTER_COLON:
         column -= 1
     column = max(0, min(column, len(old) - 1))
     length = len(old[column:].rstrip()) if code == "unquoted-template" else 0
     return Diagnostic(code, message, place.origin(edit.row, column), length=min(length, 80), label=label, help=hint)
 
 
-def _of_value(value: str) -> tuple[str, str, str]:
+def _describe_unquoted_value(value: str) -> tuple[str, str, str]:
     """Return code, message and label of a value that has to be quoted as a whole."""
     if value.startswith("{{"):
         message = "a value that starts with '{{' must be quoted: YAML reads '{' as the start of a mapping"
@@ -125,7 +128,7 @@ def _of_value(value: str) -> tuple[str, str, str]:
     return "unquoted-value", "this value must be quoted", ""
 
 
-_SLIPS = {
+_TYPO_MESSAGES = {
     Typo.INDENT: ("bad-indent", "", ""),
     Typo.SHIFT: ("bad-indent", "", ""),
     Typo.TAB: ("tab-indent", "YAML must be indented with spaces, not tabs", "a tab"),
@@ -140,7 +143,7 @@ _SLIPS = {
 """Code, message and label for each kind of mistake."""
 
 
-class _Place:
+class _ErrorContext:
     """Where the parser stopped, and the lines around it."""
 
     def __init__(
@@ -157,20 +160,23 @@ class _Place:
         return self.lines[self.row]
 
     def origin(self, row: int | None = None, column: int | None = None) -> Origin:
-        """Return the origin at a row and column that count from 0; where the parser stopped if not given."""
+        """Return the origin of `row` and `column`, which count from 0. Each defaults to where the parser stopped."""
         return Origin(
             self.name,
             (self.row if row is None else row) + self.first_line,
             (self.column if column is None else column) + 1,
         )
 
-    def fault(
+    def diagnostic(
         self, code: str, message: str, origin: Origin | None = None, *, label: str = "", hint: str = ""
     ) -> Diagnostic:
         return Diagnostic(code, message, origin or self.origin(), label=label, help=hint)
 
     def rows_back(self, limit: int = 2) -> list[int]:
-        """Return the row where the parser stopped and those with text before it, nearest first."""
+        """Return up to `limit` + 1 rows, going up from where the parser stopped.
+
+        Blank and comment lines are skipped.
+        """
         rows: list[int] = []
         row = self.row
         while row >= 0 and len(rows) <= limit:
@@ -180,10 +186,10 @@ class _Place:
         return rows
 
 
-def _unreadable(error: yaml.YAMLError, text: str, name: str, first_line: int) -> Diagnostic:
+def _diagnose_unreadable(error: yaml.YAMLError, text: str, name: str, first_line: int) -> Diagnostic:
     at = next((i for i, c in enumerate(text) if not c.isprintable() and c not in "\n\r\t\x85\ufeff"), None)
     if at is None:
-        return Diagnostic("bad-yaml", _failed(str(error).split("\n")[0]), Origin(name))
+        return Diagnostic("bad-yaml", _parser_message(str(error).split("\n")[0]), Origin(name))
     before = text[:at]
     origin = Origin(name, before.count("\n") + first_line, at - before.rfind("\n"))
     return Diagnostic(
@@ -194,14 +200,14 @@ def _unreadable(error: yaml.YAMLError, text: str, name: str, first_line: int) ->
     )
 
 
-def _tab(place: _Place) -> Diagnostic | None:
+def _check_tab(place: _ErrorContext) -> Diagnostic | None:
     for row in place.rows_back(1):
         line = place.lines[row]
         indent = line[: len(line) - len(line.lstrip())]
         after_dash = re.match(r"^ *-( *\t)", line)
         if "\t" in indent or after_dash:
             column = line.index("\t")
-            return place.fault(
+            return place.diagnostic(
                 "tab-indent",
                 "YAML must be indented with spaces, not tabs",
                 place.origin(row, column),
@@ -211,20 +217,20 @@ def _tab(place: _Place) -> Diagnostic | None:
     return None
 
 
-def _template(place: _Place) -> Diagnostic | None:
+def _check_unquoted_template(place: _ErrorContext) -> Diagnostic | None:
     rows = {place.row, place.context_line, *place.rows_back(1)}
     for row in sorted((r for r in rows if 0 <= r < len(place.lines)), reverse=True):
         if match := _TEMPLATE_VALUE.search(place.lines[row]):
-            return _template_fault(place.origin(row, match.start(1)), place.lines[row])
+            return _diagnose_unquoted_template(place.origin(row, match.start(1)), place.lines[row])
     return None
 
 
-def _template_fault(origin: Origin, line: str) -> Diagnostic:
+def _diagnose_unquoted_template(origin: Origin, line: str) -> Diagnostic:
     before, value = line[: origin.column - 1], line[origin.column - 1 :].rstrip() or "{{ … }}"
     after = ""
-    if _opened(before):  # inside a flow collection that continues after the template
+    if _has_open_bracket(before):  # inside a flow collection that continues after the template
         end = value.find("}}") + 2
-        end += len(re.match(r"[^,}\]]*", value[end:])[0].rstrip())  # type: ignore[index]  # it matches always
+        end += len(re.match(r"[^,}\]]*", value[end:])[0].rstrip())  # type: ignore[index]  # the pattern always matches
         value, after = value[:end], value[end:]
     return Diagnostic(
         "unquoted-template",
@@ -236,16 +242,16 @@ def _template_fault(origin: Origin, line: str) -> Diagnostic:
     )
 
 
-def _opened(before: str) -> bool:
+def _has_open_bracket(before: str) -> bool:
     """Whether the line prefix `before` leaves a bracket open."""
     bare = re.sub(r"""'[^']*'|"[^"]*"|\{\{.*?\}\}""", "", before)
     return any(bare.count(a) > bare.count(b) for a, b in _CLOSING.items())
 
 
-def _bad_escape(place: _Place) -> Diagnostic | None:
+def _check_escape(place: _ErrorContext) -> Diagnostic | None:
     if "quoted scalar" not in place.problem or "escape" not in place.problem:
         return None
-    return place.fault(
+    return place.diagnostic(
         "bad-escape",
         "unknown escape in a double-quoted string",
         label="not a valid YAML escape",
@@ -253,13 +259,13 @@ def _bad_escape(place: _Place) -> Diagnostic | None:
     )
 
 
-def _unclosed_quote(place: _Place) -> Diagnostic | None:
+def _check_unclosed_quote(place: _ErrorContext) -> Diagnostic | None:
     if "quoted scalar" not in place.problem:
         return None
     row = place.context_line
     line = place.lines[row] if row < len(place.lines) else ""
     match = _QUOTED_START.search(line)
-    return place.fault(
+    return place.diagnostic(
         "unbalanced-quote",
         "missing closing quote",
         place.origin(row, match.start(1) if match else 0),
@@ -268,8 +274,8 @@ def _unclosed_quote(place: _Place) -> Diagnostic | None:
     )
 
 
-def _text_after_quote(place: _Place) -> Diagnostic | None:
-    """`key: "a" b`, or quotes inside quotes."""
+def _check_text_after_quote(place: _ErrorContext) -> Diagnostic | None:
+    """Detect text after a closing quote, as in `key: "a" b` or `key: 'it's'`."""
     for row in place.rows_back(1):
         match = _QUOTED_START.search(place.lines[row])
         if not match:
@@ -278,7 +284,7 @@ def _text_after_quote(place: _Place) -> Diagnostic | None:
         end = value.find(quote, 1)
         rest = value[end + 1 :].strip() if end > 0 else ""
         if rest and not rest.startswith(("#", ",", "]", "}", ":")):
-            return place.fault(
+            return place.diagnostic(
                 "text-after-quote",
                 "unexpected text after a quoted value",
                 place.origin(row, match.start(1) + end),
@@ -292,32 +298,32 @@ def _requote(value: str) -> str:
     return requote(value)
 
 
-def _colon_in_value(place: _Place) -> Diagnostic | None:
+def _check_colon_in_value(place: _ErrorContext) -> Diagnostic | None:
     if "mapping values are not allowed" not in place.problem:
         return None
     before = place.line[: place.column]
     if re.search(r":\s+\S", before):
         start = re.search(r":\s+(\S)", before)
         value = place.line[start.start(1) :].rstrip() if start else place.line.strip()
-        return place.fault(
+        return place.diagnostic(
             "colon-in-value",
             "a value that contains ': ' must be quoted, or it is read as a second key",
             label="this colon",
             hint=f"write {_requote(value)}",
         )
-    return _indent(place) or place.fault(
+    return _check_indent(place) or place.diagnostic(
         "bad-indent",
         "a key is not allowed here: the line above already has a value, or is indented less",
         hint="indent the line like its siblings",
     )
 
 
-def _no_space(place: _Place) -> Diagnostic | None:
+def _check_missing_colon(place: _ErrorContext) -> Diagnostic | None:
     if "could not find expected ':'" not in place.problem:
         return None
     for row in place.rows_back(2):
         if match := _NO_SPACE.match(place.lines[row]):
-            return place.fault(
+            return place.diagnostic(
                 "no-space-after-colon",
                 f"missing space after '{match.group(1)}:'",
                 place.origin(row, match.end() - 1),
@@ -326,7 +332,7 @@ def _no_space(place: _Place) -> Diagnostic | None:
             )
     row = next((r for r in place.rows_back(2) if not _KEY.match(place.lines[r])), place.row)
     line = place.lines[row]
-    return place.fault(
+    return place.diagnostic(
         "no-colon",
         "missing ': ' in a line of a mapping",
         place.origin(row, len(line) - len(line.lstrip())),
@@ -335,30 +341,30 @@ def _no_space(place: _Place) -> Diagnostic | None:
     )
 
 
-def _indent(place: _Place) -> Diagnostic | None:
-    """A key that is indented like none of the keys above it."""
+def _check_indent(place: _ErrorContext) -> Diagnostic | None:
+    """Detect a key whose indentation matches none of the keys above it."""
     match = _KEY.match(place.line) or re.match(r"^(\s*)(- )", place.line)
     if not match:
         return None
     width = len(match.group(1))
-    above: list[int] = []
+    widths_above: list[int] = []
     for row in range(place.row - 1, max(-1, place.row - 200), -1):
         if not (key_above := _KEY.match(place.lines[row])):
             continue
         left = len(key_above.group(1))
         inner = left + len(key_above.group(2) or "")
-        above += [inner] if inner == left else [inner, left]
+        widths_above += [inner] if inner == left else [inner, left]
         if left == 0:
             break
-    if not above or width in above:
+    if not widths_above or width in widths_above:
         return None
-    wanted = min(above, key=lambda other: (abs(other - width), -other))
-    return place.fault(
+    nearest_width = min(widths_above, key=lambda other: (abs(other - width), -other))
+    return place.diagnostic(
         "bad-indent",
         f"this line is indented by {_spaces(width)}, which matches none of the lines above it",
         place.origin(place.row, width),
         label=f"column {width + 1}",
-        hint=f"indent it by {_spaces(wanted)}" if wanted else "do not indent it",
+        hint=f"indent it by {_spaces(nearest_width)}" if nearest_width else "do not indent it",
     )
 
 
@@ -366,34 +372,34 @@ def _spaces(number: int) -> str:
     return "1 space" if number == 1 else f"{number} spaces"
 
 
-def _bad_start(place: _Place) -> Diagnostic | None:
+def _check_first_character(place: _ErrorContext) -> Diagnostic | None:
     if "cannot start any token" not in place.problem:
         return None
     character = place.line[place.column : place.column + 1]
-    return place.fault(
+    return place.diagnostic(
         "bad-character",
         f"a value cannot start with '{character}'" if character else "a value cannot start here",
         hint="quote the value",
     )
 
 
-def _list_in_mapping(place: _Place) -> Diagnostic | None:
+def _check_block_structure(place: _ErrorContext) -> Diagnostic | None:
     stripped = place.line.lstrip()
     if "expected key" in place.problem or "<block end>" in place.problem or "block mapping" in place.problem:
         if stripped.startswith("- "):
-            return place.fault(
+            return place.diagnostic(
                 "list-in-mapping",
                 "a list item cannot appear among the keys of a mapping",
                 label="an item",
                 hint="indent it below the key that it belongs to, or like the items above",
             )
-        return place.fault(
+        return place.diagnostic(
             "bad-indent",
             "this line does not match the structure above it",
             hint="indent it like its siblings above, and close open quotes",
         )
     if "block collection" in place.problem or "'-' indicator" in place.problem or "block sequence" in place.problem:
-        return place.fault(
+        return place.diagnostic(
             "mapping-in-list",
             "this line is inside a list but is not a list item",
             label="no '- '",
@@ -402,15 +408,15 @@ def _list_in_mapping(place: _Place) -> Diagnostic | None:
     return None
 
 
-def _flow(place: _Place) -> Diagnostic | None:
+def _check_brackets(place: _ErrorContext) -> Diagnostic | None:
     if "flow" not in place.problem:
         return None
-    opening = _innermost(place)
+    opening = _innermost_open_bracket(place)
     if opening is None:
         return None
     bracket, row, column = opening
     at_end = not place.line[place.column :].strip()  # the bracket is a more useful location
-    return place.fault(
+    return place.diagnostic(
         "unclosed-bracket",
         f"unclosed '{bracket}', or a missing ',' inside it",
         place.origin(row, column) if at_end else None,
@@ -432,42 +438,44 @@ def _brackets(text: str) -> Iterator[tuple[str, int, int]]:
             yield bracket, token.start_mark.line, token.start_mark.column
 
 
-def _innermost(place: _Place) -> tuple[str, int, int] | None:
+def _innermost_open_bracket(place: _ErrorContext) -> tuple[str, int, int] | None:
     """Return the bracket that is open where the parser stopped, with its row and column from 0; None if none is."""
-    opened: list[tuple[str, int, int]] = []
+    open_brackets: list[tuple[str, int, int]] = []
     with suppress(yaml.YAMLError):
         for event in _brackets("\n".join(place.lines)):
             if event[1:] >= (place.row, place.column):
                 break
             if event[0] in _CLOSING:
-                opened.append(event)
-            elif opened:
-                opened.pop()
-    return opened[-1] if opened else None
+                open_brackets.append(event)
+            elif open_brackets:
+                open_brackets.pop()
+    return open_brackets[-1] if open_brackets else None
 
 
-def _tag(place: _Place) -> Diagnostic | None:
+def _check_tag(place: _ErrorContext) -> Diagnostic | None:
     if "tag handle" not in place.problem and "scanning a tag" not in place.problem:
         return None
-    return place.fault("unknown-tag", "invalid YAML tag", hint="quote the value if you meant a literal '!'")
+    return place.diagnostic("unknown-tag", "invalid YAML tag", hint="quote the value if you meant a literal '!'")
 
 
-def _depth(place: _Place) -> Diagnostic | None:
+def _check_depth(place: _ErrorContext) -> Diagnostic | None:
     if "nesting depth" not in place.problem:
         return None
-    return place.fault("nested-too-deep", "the YAML is nested too deeply", label="the reader's limit", hint=DEPTH_HINT)
+    return place.diagnostic(
+        "nested-too-deep", "the YAML is nested too deeply", label="the reader's limit", hint=DEPTH_HINT
+    )
 
 
-_SURE: tuple[Callable[[_Place], Diagnostic | None], ...] = (_depth, _bad_escape, _tag)
-_CHECKS: tuple[Callable[[_Place], Diagnostic | None], ...] = (
-    _tab,
-    _unclosed_quote,
-    _template,
-    _text_after_quote,
-    _colon_in_value,
-    _no_space,
-    _bad_start,
-    _flow,
-    _indent,
-    _list_in_mapping,
+_CERTAIN_CHECKS: tuple[Callable[[_ErrorContext], Diagnostic | None], ...] = (_check_depth, _check_escape, _check_tag)
+_CHECKS: tuple[Callable[[_ErrorContext], Diagnostic | None], ...] = (
+    _check_tab,
+    _check_unclosed_quote,
+    _check_unquoted_template,
+    _check_text_after_quote,
+    _check_colon_in_value,
+    _check_missing_colon,
+    _check_first_character,
+    _check_brackets,
+    _check_indent,
+    _check_block_structure,
 )

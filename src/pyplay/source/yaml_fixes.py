@@ -1,8 +1,10 @@
-"""Find one small edit that makes invalid YAML parse.
+"""Find one small edit that makes invalid YAML parse, so that the error message can suggest it.
 
-The parser rarely stops where the mistake is. So common mistakes (indentation, quotes, colons, dashes, brackets) are
-undone one at a time in the preceding lines, and the text is parsed again. The most plausible successful edit wins:
-`scorer` scores the nodes that PyYAML composes from each candidate.
+The parser often stops some lines after the actual mistake. So this module tries fixes for common typos (indentation,
+quotes, colons, dashes, brackets) on the preceding lines, one at a time, and parses the text again after each. Of the
+edits that parse, the one with the lowest cost wins. The cost grows with the rarity of the typo and its distance from
+the error. An optional `scorer` adds a penalty if the result does not look like the expected content, such as a
+playbook.
 """
 
 from __future__ import annotations
@@ -19,16 +21,16 @@ if TYPE_CHECKING:
     NodeScorer = Callable[[Any], float]
     """Returns a penalty for how unlike the expected content a composed node is; 0 is a perfect fit."""
 
-_BEFORE, _AFTER = 400, 80
-"""Lines around the place at which the parser stopped that are parsed again with each change."""
+_LINES_BEFORE, _LINES_AFTER = 400, 80
+"""Roughly how many lines before and after the error are parsed again for each edit."""
 
-_NEAR = 4
+_NEARBY_LINES = 4
 _MAX_TRIED = 600
 _KEY = re.compile(r"""^(\s*)((?:- +)*)(?:[\w.'"-][^:#{\[]*?)\s*:(?:\s|$)""")
-_STUCK = re.compile(r"""(?:^\s*(?:-\s*)*|[{,]\s*)([A-Za-z_][\w.]*:)(?=[^\s\\:])(?!//)""")
+_NO_SPACE_AFTER_COLON = re.compile(r"""(?:^\s*(?:-\s*)*|[{,]\s*)([A-Za-z_][\w.]*:)(?=[^\s\\:])(?!//)""")
 _NO_COLON = re.compile(r"^(\s*(?:- +)*[A-Za-z_][\w.]*)(?=\s+\S|\s*$)")
 _NO_FLOW_COLON = re.compile(r"[{,]\s*([A-Za-z_][\w.]*)(?=\s+[\w'\"])")
-_STUCK_DASH = re.compile(r"^(\s*)-(?=[^\s-])")
+_NO_SPACE_AFTER_DASH = re.compile(r"^(\s*)-(?=[^\s-])")
 _VALUE = re.compile(r"^(\s*(?:- +)*[^\s:{\['\"][^:{\['\"]*:\s+|\s*(?:- +)+)(\S.*)$")
 _CLOSING = {"[": "]", "{": "}"}
 
@@ -54,13 +56,13 @@ _COSTS = {
     Typo.UNQUOTED: 1.3, Typo.INDENT: 1.4, Typo.OPEN_QUOTE: 1.5, Typo.COLON: 1.6, Typo.SHIFT: 1.8,
     Typo.DASH: 2.0,
 }  # fmt: skip
-"""The relative unlikeliness of each mistake."""
+"""The cost of each kind of typo. Less likely typos cost more."""
 
 
 class Edit(NamedTuple):
-    """A changed line: the row (from 0) and column (from 0) of what changes, and the whole new line."""
+    """A fix for one typo: where it is (`row` and `column` count from 0), and the whole corrected `line`."""
 
-    slip: Typo
+    typo: Typo
     row: int
     column: int
     line: str
@@ -73,13 +75,13 @@ def find_edit(lines: Sequence[str], row: int, context_row: int, scorer: NodeScor
     """
     start, end = _window(lines, row)
     best: tuple[float, Edit] | None = None
-    for tried, edit in enumerate(_edits(lines, _rows(lines, row, context_row, start))):
+    for tried, edit in enumerate(_edits(lines, _suspect_rows(lines, row, context_row, start))):
         if tried >= _MAX_TRIED:
             break
-        cost = _COSTS[edit.slip] + 0.3 * abs(row - edit.row)
+        cost = _COSTS[edit.typo] + 0.3 * abs(row - edit.row)
         if best is not None and cost >= best[0]:
             continue
-        node = _composed([*lines[start : edit.row], edit.line, *_below(lines[edit.row + 1 : end], edit)])
+        node = _try_compose([*lines[start : edit.row], edit.line, *_following_lines(lines[edit.row + 1 : end], edit)])
         if node is None:
             continue
         cost += scorer(node) if scorer is not None else 0.0
@@ -88,23 +90,23 @@ def find_edit(lines: Sequence[str], row: int, context_row: int, scorer: NodeScor
     return best[1] if best else None
 
 
-def _below(lines: Sequence[str], edit: Edit) -> Iterator[str]:
-    """Yield the `lines` after the edited one. A shift moves those that were indented further than it."""
-    moves, width = edit.slip is Typo.SHIFT, len(edit.line) - len(edit.line.lstrip(" "))
+def _following_lines(lines: Sequence[str], edit: Edit) -> Iterator[str]:
+    """Yield the `lines` after the edited one. For a SHIFT edit, the lines nested under it are re-indented, too."""
+    is_shifting, width = edit.typo is Typo.SHIFT, len(edit.line) - len(edit.line.lstrip(" "))
     for line in lines:
         is_sibling = line[: width + 2] == edit.line[: width + 2] == " " * width + "- "
-        moves = moves and not line[: edit.column + 1].strip() and not is_sibling
-        yield " " * width + line[edit.column :] if moves else line
+        is_shifting = is_shifting and not line[: edit.column + 1].strip() and not is_sibling
+        yield " " * width + line[edit.column :] if is_shifting else line
 
 
 def _window(lines: Sequence[str], row: int) -> tuple[int, int]:
-    """Return the rows that are parsed again: whole items or keys of the outermost level, if possible."""
+    """Return the range of rows to parse again. Where possible, it starts and ends at a top-level item or key."""
     start = 0
-    if row > _BEFORE:
-        start = next((at for at in range(row - _BEFORE // 2, 0, -1) if _is_outermost(lines[at])), 0)
+    if row > _LINES_BEFORE:
+        start = next((at for at in range(row - _LINES_BEFORE // 2, 0, -1) if _is_outermost(lines[at])), 0)
     end = len(lines)
-    if end - row > _AFTER:
-        end = next((at for at in range(row + _AFTER, end) if _is_outermost(lines[at])), end)
+    if end - row > _LINES_AFTER:
+        end = next((at for at in range(row + _LINES_AFTER, end) if _is_outermost(lines[at])), end)
     return start, end
 
 
@@ -112,21 +114,21 @@ def _is_outermost(line: str) -> bool:
     return bool(line) and line[0] not in " \t#]}"
 
 
-def _rows(lines: Sequence[str], row: int, context_row: int, start: int) -> list[int]:
+def _suspect_rows(lines: Sequence[str], row: int, context_row: int, start: int) -> list[int]:
     """Return the rows that may contain the typo, likely ones first."""
     last = min(row, len(lines) - 1)
-    near: list[int] = []
+    nearby_rows: list[int] = []
     for at in range(last, start - 1, -1):
         if lines[at].strip() and not lines[at].lstrip().startswith("#"):
-            near.append(at)
-        if len(near) > _NEAR:
+            nearby_rows.append(at)
+        if len(nearby_rows) > _NEARBY_LINES:
             break
-    odd = [at for at in range(last, max(start, last - 60) - 1, -1) if _is_odd(lines[at])]
-    return list(dict.fromkeys([*near, context_row if context_row < len(lines) else last, *odd]))
+    unbalanced_rows = [at for at in range(last, max(start, last - 60) - 1, -1) if _is_unbalanced(lines[at])]
+    return list(dict.fromkeys([*nearby_rows, context_row if context_row < len(lines) else last, *unbalanced_rows]))
 
 
-def _is_odd(line: str) -> bool:
-    """Whether quotes or brackets of a line are left open, or its indentation holds a tab."""
+def _is_unbalanced(line: str) -> bool:
+    """Whether `line` has an unmatched quote or bracket. Comment lines never count."""
     if line.lstrip().startswith("#"):
         return False
     return any(line.count(quote) % 2 for quote in "\"'") or any(
@@ -134,7 +136,7 @@ def _is_odd(line: str) -> bool:
     )
 
 
-def _composed(lines: Sequence[str]) -> Any:
+def _try_compose(lines: Sequence[str]) -> Any:
     try:
         return yaml.compose("\n".join(lines), Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)) or ""
     except (yaml.YAMLError, RecursionError):
@@ -144,12 +146,12 @@ def _composed(lines: Sequence[str]) -> Any:
 def _edits(lines: Sequence[str], rows: Sequence[int]) -> Iterator[Edit]:
     for row in rows:
         line = lines[row]
-        for slip, column, changed in _changes(line, _widths(lines, row)):
+        for typo, column, changed in _line_fixes(line, _candidate_indents(lines, row)):
             if changed != line:
-                yield Edit(slip, row, column, changed)
+                yield Edit(typo, row, column, changed)
 
 
-def _changes(line: str, widths: Sequence[int]) -> Iterator[tuple[Typo, int, str]]:
+def _line_fixes(line: str, widths: Sequence[int]) -> Iterator[tuple[Typo, int, str]]:
     stripped = line.lstrip(" \t")
     indent = line[: len(line) - len(stripped)]
     if "\t" in indent:
@@ -158,15 +160,15 @@ def _changes(line: str, widths: Sequence[int]) -> Iterator[tuple[Typo, int, str]
         return
     if re.match(r"- *\t", stripped):
         yield Typo.TAB, line.index("\t"), indent + re.sub(r"^-\s+", "- ", stripped)
-    for match in _STUCK.finditer(line):
+    for match in _NO_SPACE_AFTER_COLON.finditer(line):
         yield Typo.SPACE_AFTER_COLON, match.end(), f"{line[: match.end()]} {line[match.end() :]}"
-    if match := _STUCK_DASH.match(line):
+    if match := _NO_SPACE_AFTER_DASH.match(line):
         yield Typo.SPACE_AFTER_DASH, len(indent), f"{indent}- {stripped[1:]}"
     for width in widths:
         yield Typo.INDENT, len(indent), " " * width + stripped
         yield Typo.SHIFT, len(indent), " " * width + stripped
-    yield from _quoted(line)
-    yield from _bracketed(line)
+    yield from _quote_fixes(line)
+    yield from _bracket_fixes(line)
     for match in (_NO_COLON.match(line), *_NO_FLOW_COLON.finditer(line)):
         if match is not None:
             yield Typo.COLON, match.end(), f"{line[: match.end()]}:{line[match.end() :]}"
@@ -175,8 +177,11 @@ def _changes(line: str, widths: Sequence[int]) -> Iterator[tuple[Typo, int, str]
             yield Typo.DASH, width, f"{' ' * width}- {stripped}"
 
 
-def _widths(lines: Sequence[str], row: int) -> list[int]:
-    """Return the indentations that a row may have: those around it, and one level below the row above."""
+def _candidate_indents(lines: Sequence[str], row: int) -> list[int]:
+    """Return the indentations to try for `row`, closest to its current one first.
+
+    They are those of the surrounding lines, and one level deeper than the line above if that ends with a colon.
+    """
     widths: list[int] = []
     above = row - 1
     while above >= max(0, row - 200):
@@ -191,10 +196,10 @@ def _widths(lines: Sequence[str], row: int) -> list[int]:
                 break
         above -= 1
     below = next((line for line in lines[row + 1 :] if line.strip()), "")
-    under = len(below) - len(below.lstrip(" "))
-    widths += [under, under + len(_dashes(below)), max(0, under - len(_dashes(lines[row])))]
-    own = len(lines[row]) - len(lines[row].lstrip(" \t"))
-    return sorted(dict.fromkeys(widths), key=lambda width: abs(width - own))
+    next_indent = len(below) - len(below.lstrip(" "))
+    widths += [next_indent, next_indent + len(_dashes(below)), max(0, next_indent - len(_dashes(lines[row])))]
+    current_indent = len(lines[row]) - len(lines[row].lstrip(" \t"))
+    return sorted(dict.fromkeys(widths), key=lambda width: abs(width - current_indent))
 
 
 def _dashes(line: str) -> str:
@@ -202,7 +207,7 @@ def _dashes(line: str) -> str:
     return match[0] if match else ""
 
 
-def _quoted(line: str) -> Iterator[tuple[Typo, int, str]]:
+def _quote_fixes(line: str) -> Iterator[tuple[Typo, int, str]]:
     bare = line.rstrip()
     for quote in "\"'":
         if bare.count(quote) % 2 == 0:
@@ -222,19 +227,19 @@ def requote(value: str) -> str:
     """Quote `value` so that every character is preserved, replacing any existing outer quotes."""
     value = value.strip()
     for quote in "\"'":
-        if value.count(quote) == 1 and quote in (value[0], value[-1]):  # half of a pair
+        if value.count(quote) == 1 and quote in (value[0], value[-1]):  # an unmatched outer quote
             value = value.strip(quote)
         elif len(value) > 1 and value[0] == value[-1] == quote:
             if value.count(quote) == 2:
                 return value
-            if value.count(quote) % 2:  # one of them is part of the text: 'it's'
+            if value.count(quote) % 2:  # an inner quote is part of the text, as in 'it's'
                 value = value[1:-1]
     if '"' not in value and "\\" not in value:
         return f'"{value}"'
     return f"'{value}'" if "'" not in value else '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
-def _bracketed(line: str) -> Iterator[tuple[Typo, int, str]]:
+def _bracket_fixes(line: str) -> Iterator[tuple[Typo, int, str]]:
     bare = line.rstrip()
     for opening, closing in _CLOSING.items():
         if bare.count(opening) > bare.count(closing):

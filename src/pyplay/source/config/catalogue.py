@@ -1,6 +1,8 @@
-"""All of Ansible's configuration settings under Ansible's names, with their values and origins.
+"""Look up any of Ansible's configuration settings by its Ansible name, with its value and where it was set.
 
-Built on demand for `pyplay config` and the `config` lookup. A run reads only `Settings`.
+The catalogue joins three tables of `Setting` objects (*rows*): our own settings, the *foreign* settings that only
+Ansible has, and the options of plugins. It is built on demand for `pyplay config`, the `config` lookup and plugins that
+read `ansible.constants`. A run itself reads only `Settings`.
 """
 
 from __future__ import annotations
@@ -32,7 +34,7 @@ DEFAULT = "default"
 BASE_SETTINGS: tuple[Setting, ...] = tuple(
     sorted((*(row for row in SETTINGS if row.name not in PLUGIN_ONLY), *FOREIGN_SETTINGS), key=ansible_name)
 )
-"""The settings that are not specific to a plugin, by Ansible's names."""
+"""The settings that are not specific to a plugin, sorted by their Ansible names."""
 
 _SERVER_OPTIONS = {
     "url": (SettingKind.TEXT, "URL of the server."),
@@ -58,14 +60,14 @@ class SettingValue:
 
     @property
     def changed(self) -> bool:
-        """Whether it was set."""
+        """Whether the setting was set explicitly, even if to its default value."""
         return self.origin != DEFAULT
 
 
 class Catalogue:
     """The values of all settings, for a run with `settings` that starts in `cwd` with `environ`.
 
-    Its methods raise OptionsError for invalid values of foreign settings.
+    Foreign settings are parsed on first use, so any method may raise OptionsError for an invalid value.
     """
 
     def __init__(self, settings: Settings, environ: Mapping[str, str], cwd: str) -> None:
@@ -76,7 +78,7 @@ class Catalogue:
         return [self._entry(ansible_name(row), row) for row in BASE_SETTINGS]
 
     def find(self, name: str) -> SettingValue | None:
-        """Return the setting that Ansible, or we, call `name`."""
+        """Return the setting `name`, given as Ansible's name (`DEFAULT_FORKS`) or ours (`forks`), or None."""
         if name == "CONFIG_FILE":
             return SettingValue(name, Setting("config_file", SettingKind.PATH, None, ""), self._settings.config_file)
         row = find_row(name)
@@ -101,7 +103,7 @@ class Catalogue:
         return None
 
     def galaxy_servers(self) -> dict[str, list[SettingValue]]:
-        """Return the options of each server of collections, in the order of `server_list`."""
+        """Return the options of each Galaxy server, in the order of `server_list`."""
         return {server: self._server(server) for server in self._foreign.values["galaxy_server_list"] or ()}
 
     def _server(self, server: str) -> list[SettingValue]:

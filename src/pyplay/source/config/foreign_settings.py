@@ -1,6 +1,7 @@
-"""Ansible settings that have no counterpart in pyplay, and why they have no effect. They are read on demand.
+"""The *foreign* settings: those that Ansible has but a pyplay run does not use, each with the reason why.
 
-They are kept apart from the run's settings, which are loaded at every start.
+They exist so that `pyplay config` and the `config` lookup can show them. They are kept out of `source.settings` because
+that table is loaded at every start, while this one is read only on demand.
 """
 
 # ruff: noqa: FBT003  # a setting's default is the third argument
@@ -19,7 +20,7 @@ if TYPE_CHECKING:
 
 _GALAXY = "only ansible-core's ansible-galaxy uses it"
 _INSTALL = "it affects only `pyplay install`"
-_INSTALLING = (
+_INSTALL_SETTINGS = (
     "DISABLE_GPG_VERIFY",
     "GPG_KEYRING",
     "IGNORE_CERTS",
@@ -33,11 +34,11 @@ _INSTALLING = (
 _NETWORK = "network devices are not supported"
 _WINDOWS = "Windows hosts are not supported"
 _WORKERS = "workers are forked once and live as long as the run"
-_INSIDE = "it controls ansible-core's internals"
-_GONE = "it has no effect in ansible-core either"
+_INTERNAL = "it controls ansible-core's internals"
+_OBSOLETE = "it has no effect in ansible-core either"
 _DOC = "documentation is shown without colours"
 _AGENT = "pyplay uses a running agent, but never starts one"
-_REJECTED = (".pyc", ".pyo", ".swp", ".bak", "~", ".rpm", ".md", ".txt", ".rst")
+_IGNORED_EXTENSIONS = (".pyc", ".pyo", ".swp", ".bak", "~", ".rpm", ".md", ".txt", ".rst")
 _NETWORK_MODULES = (
     *("eos", "nxos", "ios", "iosxr", "junos", "enos", "ce", "vyos", "sros", "dellos9", "dellos10", "dellos6", "asa"),
     *("aruba", "aireos", "bigip", "ironware", "onyx", "netconf", "exos", "voss", "slxos"),
@@ -59,7 +60,7 @@ _FACTS_MODULES = {
 _SKELETON_IGNORED = ("^.git$", "^.*/.git_keep$")
 
 
-def _row(  # the columns of the table
+def _row(
     name: str,
     kind: SettingKind,
     default: Any,
@@ -104,11 +105,11 @@ def _plugins(kind: str, doc: str, no_effect: str) -> Setting:
     )
 
 
-def _galaxy(  # as above
+def _galaxy(
     name: str, kind: SettingKind, default: Any, doc: str, *, env: str = "", key: str = "", choices: str = ""
 ) -> Setting:
     full, ini = f"GALAXY_{name}", f"galaxy.{key}" if key else ""
-    no_effect = _INSTALL if name in _INSTALLING else _GALAXY
+    no_effect = _INSTALL if name in _INSTALL_SETTINGS else _GALAXY
     return _row(full, kind, default, doc, no_effect, env=env or f"ANSIBLE_{full}", ini=ini, choices=choices)
 
 
@@ -118,7 +119,7 @@ def _colour(what: str, default: str) -> Setting:
     return _row(name, SettingKind.TEXT, default, doc, _DOC, env=f"ANSIBLE_{name}", ini=f"colors.doc_{what}")
 
 
-_REJECT_OR_NOT = "error ignore warning"
+_ERROR_CHOICES = "error ignore warning"
 FOREIGN_SETTINGS: tuple[Setting, ...] = (
     # networks and Windows
     _row(
@@ -126,7 +127,7 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
         SettingKind.PATH,
         None,
         "Helper program for persistent connections.",
-        _GONE,
+        _OBSOLETE,
         env="ANSIBLE_CONNECTION_PATH",
         ini="persistent_connection.ansible_connection_path",
     ),
@@ -398,7 +399,7 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
         SettingKind.TEXT,
         None,
         "The result of a template that has no value.",
-        _GONE,
+        _OBSOLETE,
         env="ANSIBLE_NULL_REPRESENTATION",
         ini="defaults.null_representation",
     ),
@@ -407,7 +408,7 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
         SettingKind.LIST,
         ("string", "to_json", "to_nice_json", "to_yaml", "to_nice_yaml", "ppretty", "json"),
         "Filters whose results are never converted from strings.",
-        _GONE,
+        _OBSOLETE,
         env="ANSIBLE_STRING_TYPE_FILTERS",
         ini="jinja2.dont_type_filters",
     ),
@@ -440,7 +441,7 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
     _row(
         "MODULE_IGNORE_EXTS",
         SettingKind.LIST,
-        (*_REJECTED, ".yaml", ".yml", ".ini"),
+        (*_IGNORED_EXTENSIONS, ".yaml", ".yml", ".ini"),
         "File extensions to ignore when looking for modules.",
         "modules are found by name, not by reading directories",
         env="ANSIBLE_MODULE_IGNORE_EXTS",
@@ -532,7 +533,7 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
         SettingKind.TEXT,
         None,
         "Output directory for module coverage data.",
-        _INSIDE,
+        _INTERNAL,
         env="_ANSIBLE_COVERAGE_REMOTE_OUTPUT",
         var="_ansible_coverage_remote_output",
     ),
@@ -541,7 +542,7 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
         SettingKind.TEXT,
         "*",
         "Modules to collect coverage data for.",
-        _INSIDE,
+        _INTERNAL,
         env="_ANSIBLE_COVERAGE_REMOTE_PATH_FILTER",
     ),
     *(
@@ -550,7 +551,7 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
             SettingKind.TEXT,
             None,
             f"How {tool.lower()} is attached to modules.",
-            _INSIDE,
+            _INTERNAL,
             env=f"_ANSIBLE_ANSIBALLZ_{tool}_CONFIG",
             var=f"_ansible_ansiballz_{tool.lower()}_config",
         )
@@ -569,16 +570,16 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
         SettingKind.CHOICE,
         "warning",
         "How to handle a failing callback.",
-        _INSIDE,
+        _INTERNAL,
         env="_ANSIBLE_CALLBACK_DISPATCH_ERROR_BEHAVIOR",
-        choices=_REJECT_OR_NOT,
+        choices=_ERROR_CHOICES,
     ),
     _row(
         "_MODULE_METADATA",
         SettingKind.BOOL,
         False,
         "Send modules their metadata.",
-        _INSIDE,
+        _INTERNAL,
         env="_ANSIBLE_MODULE_METADATA",
     ),
     _row(
@@ -596,9 +597,9 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
             SettingKind.CHOICE,
             default,
             doc,
-            _INSIDE,
+            _INTERNAL,
             env=f"_ANSIBLE_TEMPLAR_{what}",
-            choices=_REJECT_OR_NOT,
+            choices=_ERROR_CHOICES,
         )
         for what, default, doc in (
             ("UNKNOWN_TYPE_CONVERSION", "warning", "How to handle a plugin value that has to be converted."),
@@ -606,11 +607,11 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
         )
     ),
 )
-"""The rows of the table, by subject."""
+"""All foreign settings, grouped by subject."""
 
 _HOME = next(row for row in SETTINGS if row.name == "home")
 
 
 def read_foreign(environ: Mapping[str, str], cwd: str) -> LoadedSettings:
-    """Return the values of these settings. Raises OptionsError as `load_settings` does."""
+    """Return the values of the foreign settings. Raises OptionsError for an unreadable file or an invalid value."""
     return read_settings((_HOME, *FOREIGN_SETTINGS), environ, cwd, whole=False)

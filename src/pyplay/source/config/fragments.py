@@ -1,4 +1,7 @@
-"""The built-in documentation fragments that callback and vars plugins extend, derived from our settings."""
+"""The built-in documentation fragments that callback and vars plugins name in `extends_documentation_fragment`.
+
+A fragment is a shared set of option definitions. These are generated from our settings table.
+"""
 
 from __future__ import annotations
 
@@ -31,10 +34,10 @@ def builtin_fragment(name: str, settings: Settings | None = None) -> dict[str, A
 def callback_options(plugin: str, settings: Settings | None = None) -> dict[str, Any]:
     """Return the options of a built-in callback, in the form of a plugin's DOCUMENTATION."""
     options = (option for option in PLUGIN_OPTIONS if (option.type, option.plugin) == ("callback", plugin))
-    return {option.name: _documented(option.rows[0], settings) for option in options}
+    return {option.name: _option_definition(option.rows[0], settings) for option in options}
 
 
-def _documented(row: Setting, settings: Settings | None) -> dict[str, Any]:
+def _option_definition(row: Setting, settings: Settings | None) -> dict[str, Any]:
     return {
         "description": row.doc,
         "type": row.kind.value if row.kind in (SettingKind.BOOL, SettingKind.INT) else "str",

@@ -11,9 +11,10 @@ _DELIMITER = re.compile(r"[=:]")
 
 
 def find_key(path: str, section: str, key: str) -> tuple[Origin, int]:
-    """Return the origin and length of the last `key` (in lower case) of `[section]` in the file at `path`.
+    """Return the origin and length of `key` (in lower case) in `[section]` of the file at `path`.
 
-    If it is missing, return only the file and a length of 0.
+    If the key occurs several times, the last occurrence counts. If it is missing, the origin has no line and the length
+    is 0.
     """
     origin, current = Origin(path), ""
     for number, line in enumerate(outside.read_bytes(path).decode("utf-8-sig").splitlines(), 1):

@@ -1,4 +1,8 @@
-"""Map the options of Ansible's plugins to our settings, and list the ones without a counterpart."""
+"""The options of Ansible's built-in plugins, each mapped to the pyplay settings that supply its value.
+
+For example, the option `port` of the `ssh` connection is our setting `remote_port`. An option that pyplay has no
+setting for gets a `Setting` of its own here, with the reason why it has no effect.
+"""
 
 # ruff: noqa: FBT003  # a setting's default is the third argument
 from __future__ import annotations
@@ -19,14 +23,14 @@ PLUGIN_TYPES = (
     *("become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "lookup", "netconf", "shell"),
     "vars",
 )
-"""The types of plugins that Ansible's configuration knows."""
+"""The types of plugins that can have options in Ansible's configuration."""
 
 
 @dataclass(frozen=True, slots=True)
 class PluginOption:
-    """One option of a plugin. Of the settings in `rows`, the last one that is set decides it.
+    """One option of a plugin. Its value comes from the last of the settings in `rows` that is set.
 
-    Host `variables` override the settings; again the last one that is set wins.
+    `variables` names the host variables that override those settings. Here, too, the last one that is set wins.
     """
 
     type: str
@@ -37,7 +41,7 @@ class PluginOption:
 
 
 _MEMORY = "modules run from memory, nothing is copied to the host"
-_INSIDE_SSH = "files are transferred over the existing connection"
+_SAME_CONNECTION = "files are transferred over the existing connection"
 _PASSWORDS = "pyplay answers SSH prompts itself"
 _ROWS = {row.name: row for row in SETTINGS}
 
@@ -58,17 +62,21 @@ def _foreign(kind: SettingKind, default: Any, doc: str, no_effect: str, *, env: 
 
 
 def _option(path: str, *rows: str | Setting, variables: str = "") -> PluginOption:
-    """Return an option `type.plugin.name`. `variables`: the host's variables, without `ansible_`, that set it."""
+    """Define the option `path`, written as `type.plugin.name`.
+
+    `rows` are settings or their names. `variables` lists the host variables that set the option, separated by spaces
+    and without the prefix `ansible_`.
+    """
     type_, plugin, name = path.split(".")
     settings = tuple(_ROWS[row] if isinstance(row, str) else row for row in rows)
     return PluginOption(type_, plugin, name, settings, tuple(f"ansible_{word}" for word in variables.split()))
 
 
 def _url(name: str, kind: SettingKind, default: Any, doc: str, word: str = "") -> PluginOption:
-    place = word or name
+    suffix = word or name
     key = "agent" if name == "http_agent" else name
-    row = _foreign(kind, default, doc, "", env=f"ANSIBLE_LOOKUP_URL_{place.upper()}", ini=f"url_lookup.{key}")
-    return _option(f"lookup.url.{name}", row, variables=f"lookup_url_{place}")
+    row = _foreign(kind, default, doc, "", env=f"ANSIBLE_LOOKUP_URL_{suffix.upper()}", ini=f"url_lookup.{key}")
+    return _option(f"lookup.url.{name}", row, variables=f"lookup_url_{suffix}")
 
 
 PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
@@ -164,7 +172,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
                 SettingKind.BOOL if name == "sftp_batch_mode" else SettingKind.TEXT,
                 default,
                 doc,
-                _INSIDE_SSH,
+                _SAME_CONNECTION,
                 env=f"ANSIBLE_{name.upper()}",
                 ini=f"ssh_connection.{name}",
             ),
@@ -300,23 +308,23 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
         ),
     ),
 )
-"""Every option of a plugin that a setting decides, by type and plugin."""
+"""Every plugin option that can be configured, grouped by type and plugin."""
 
 PLUGIN_ROWS: tuple[Setting, ...] = tuple(row for option in PLUGIN_OPTIONS for row in option.rows if not row.own)
-"""The settings among them that a run does not read."""
+"""The settings in `PLUGIN_OPTIONS` that are not part of `Settings`."""
 
 
-_BOTH = frozenset(
+_ALSO_BASE_SETTINGS = frozenset(
     {
         *("become_exe", "become_flags", "become_user", "fact_caching_prefix", "fact_caching_timeout"),
         *("fact_caching_connection", "display_skipped_hosts", "show_custom_stats", "pipelining", "host_key_checking"),
         *("remote_port", "private_key_file", "remote_user", "timeout", "yaml_valid_extensions"),
     }
 )
-PLUGIN_ONLY = frozenset(row.name for option in PLUGIN_OPTIONS for row in option.rows) - _BOTH
-"""Settings that Ansible knows only as plugin options."""
+PLUGIN_ONLY = frozenset(row.name for option in PLUGIN_OPTIONS for row in option.rows) - _ALSO_BASE_SETTINGS
+"""The names of the settings that exist in Ansible only as plugin options."""
 
 
 def read_plugin_rows(environ: Mapping[str, str], cwd: str) -> LoadedSettings:
-    """Return the values of PLUGIN_ROWS. Raises OptionsError as `load_settings` does."""
+    """Return the values of `PLUGIN_ROWS`. Raises OptionsError for an unreadable file or an invalid value."""
     return read_settings(PLUGIN_ROWS, environ, cwd, whole=False)

@@ -9,7 +9,7 @@ from pyplay.startup.dataclass import dataclass
 
 
 class SettingKind(StrEnum):
-    """How the text of a setting is read."""
+    """The type of a setting, which determines how its text is parsed."""
 
     BOOL = "bool"
     INT = "int"
@@ -25,12 +25,20 @@ class SettingKind(StrEnum):
 
 @dataclass(eq=False, slots=True)
 class Setting:
-    """One row of the settings table. `ini` holds (section, key) pairs; `no_effect` says why it has no effect, if so.
+    """The definition of one setting, also called a *row* of the settings table.
 
-    If it is `unmet`, its purpose is not achieved otherwise and hosts may end up different, so setting it causes a
-    warning. Rows are descriptors: the class attribute is the row, and an instance without a value returns the default.
-    `ansible` is its Ansible name, if that cannot be derived from ours. `variables` can also set it. A setting that is
-    not `own` has no counterpart and only has Ansible's names. The value of a `secret` one is not shown.
+    It is a descriptor: `Settings.forks` returns the row, and `Settings().forks` returns the default unless the instance
+    has a value of its own.
+
+    Attributes:
+        env: The environment variables that set it. The last one that is set wins.
+        ini: The (section, key) pairs that set it in ansible.cfg. The last one that is set wins.
+        no_effect: Why the setting has no effect in pyplay, or "" if it has one.
+        unmet: Whether ignoring the setting could leave hosts in a different state. If so, setting it causes a warning.
+        ansible: Its name in Ansible, if that cannot be derived from `name`.
+        variables: The host variables that override it.
+        own: Whether it is one of pyplay's own settings. If not, there is no `PYPLAY_*` variable or `[pyplay]` key.
+        secret: Whether its value must be hidden in output.
     """
 
     name: str
@@ -48,7 +56,7 @@ class Setting:
     secret: bool = False
 
     def __set_name__(self, owner: type, name: str) -> None:
-        """Take the name that the class gives the row."""
+        """Name the setting after the class attribute that it is assigned to."""
         self.name = name
 
     def __get__(self, instance: object, owner: type) -> Any:
@@ -57,7 +65,7 @@ class Setting:
 
     @property
     def own_env(self) -> str:
-        """The variable that wins over all others."""
+        """The name of the setting's `PYPLAY_*` environment variable, which overrides all other sources."""
         return f"PYPLAY_{self.name.upper()}"
 
 
@@ -74,11 +82,13 @@ def setting(
     variables: str = "",
     secret: bool = False,
 ) -> Any:
-    """Return the row of a setting, without its name. `env` and `ini` (`section.key`) hold names separated by spaces.
+    """Define a setting in the body of `Settings`. It gets its name from the attribute that it is assigned to.
 
-    The last name that is set wins. `variables`: the variables of hosts that set it, too.
+    `env`, `ini` (`section.key`) and `variables` (host variables) each hold names separated by spaces. The last name
+    that is set wins.
 
-    For a setting that has no effect, `no_effect` says why it is not needed, and `unmet` what happens instead.
+    For a setting that pyplay ignores, pass the reason as `no_effect` if ignoring it is harmless. Pass it as `unmet` if
+    users must be warned.
     """
     return Setting(
         "",

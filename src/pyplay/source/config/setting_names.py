@@ -1,4 +1,4 @@
-"""The names that Ansible's configuration has for settings, as its tools show them and `lookup('config')` takes them."""
+"""Translate our setting names to Ansible's, which `ansible-config` shows and `lookup('config')` accepts."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pyplay.source.config.setting import SettingKind
 if TYPE_CHECKING:
     from pyplay.source.config.setting import Setting
 
-_DEFAULTED = frozenset(
+_WITH_DEFAULT_PREFIX = frozenset(
     {
         *("roles_path", "local_tmp", "log_path", "forks", "strategy", "gathering", "hash_behaviour", "force_handlers"),
         *("private_role_vars", "jinja2_extensions", "jinja2_native", "poll_interval", "no_log", "no_target_syslog"),
@@ -20,9 +20,9 @@ _DEFAULTED = frozenset(
         *("stdout_callback", "verbosity"),
     }
 )
-"""Settings whose Ansible name is DEFAULT_ and ours."""
+"""Settings whose Ansible name is `DEFAULT_` followed by our name in upper case."""
 
-_OTHERS = {
+_IRREGULAR_NAMES = {
     "home": "ANSIBLE_HOME",
     "untrusted_template_behavior": "_TEMPLAR_UNTRUSTED_TEMPLATE_BEHAVIOR",
     "inventory": "DEFAULT_HOST_LIST",
@@ -60,9 +60,9 @@ def ansible_name(row: Setting) -> str:
     """Return the name of a setting in Ansible's configuration, such as DEFAULT_FORKS for `forks`."""
     if row.ansible:
         return row.ansible
-    if row.name in _OTHERS:
-        return _OTHERS[row.name]
-    if row.name in _DEFAULTED:
+    if row.name in _IRREGULAR_NAMES:
+        return _IRREGULAR_NAMES[row.name]
+    if row.name in _WITH_DEFAULT_PREFIX:
         return f"DEFAULT_{row.name.upper()}"
     if row.name.endswith(_PLUGINS) and row.kind is SettingKind.PATHS:
         return f"DEFAULT_{row.name.removesuffix(_PLUGINS).upper()}_PLUGIN_PATH"

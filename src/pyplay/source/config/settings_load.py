@@ -1,4 +1,8 @@
-"""Load settings: find ansible.cfg, choose among each setting's names, and parse the values."""
+"""Load settings from the environment and ansible.cfg.
+
+A setting can be set in several places. Each is called a *source* here, and is written as in messages: the name of an
+environment variable (`ANSIBLE_FORKS`), or a section and key (`[defaults] forks`).
+"""
 
 from __future__ import annotations
 
@@ -29,7 +33,7 @@ _VARIABLE = late_pattern(r"\$(?:\{(\w+)\}|(\w+))")
 
 
 class InvalidValueError(ValueError):
-    """`text`, which is written at `source` (a variable, or `[section] key`), does not fit its setting."""
+    """The value `text`, found at `source`, is not valid for its setting."""
 
     def __init__(self, source: str, expected: str, text: str, help_: str = "") -> None:
         self.source, self.text, self.help = source, text, help_
@@ -38,9 +42,9 @@ class InvalidValueError(ValueError):
 
 @dataclass(slots=True)
 class LoadedSettings:
-    """The loaded `values` by name, and the origins of the non-default ones.
+    """The loaded `values` by setting name. `origins` holds the source of each setting that was set explicitly.
 
-    `no_effect` lists the sources of non-default values that have no effect.
+    `no_effect` lists the sources that set a non-default value for a setting that pyplay ignores.
     """
 
     values: dict[str, Any] = field(default_factory=dict[str, Any])
@@ -53,21 +57,21 @@ class LoadedSettings:
 def read_settings(
     table: Sequence[Setting], environ: Mapping[str, str], cwd: str, *, whole: bool = True
 ) -> LoadedSettings:
-    """Return the values of all settings in `table`. Raises OptionsError with every fault found.
+    """Return the values of all settings in `table`. Raises OptionsError with every error found.
 
-    A `whole` table lists every valid key of our own section, so other keys there are errors.
+    `whole` means that `table` is complete, so any other key in the `[pyplay]` section is an error.
     """
     path, warnings = find_config(environ, cwd)
     config = read_config(path) if path else {}
     loaded = LoadedSettings(config_file=path)
-    faults: list[Diagnostic] = []
+    errors: list[Diagnostic] = []
     no_effect: list[str] = []
-    reader = _Reader(environ, cwd, path)
+    parser = _ValueParser(environ, cwd, path)
     for row in table:
         try:
-            value, source = _choose(row, environ, config, reader)
+            value, source = _read_setting(row, environ, config, parser)
         except InvalidValueError as error:
-            faults.append(_invalid(row, error, path))
+            errors.append(_invalid_value_error(row, error, path))
             continue
         loaded.values[row.name] = value
         if source:
@@ -75,53 +79,54 @@ def read_settings(
             if row.no_effect and value != row.default:
                 no_effect.append(source)
                 if row.unmet:
-                    warnings.append(_without_effect(row, source, path))
+                    warnings.append(_no_effect_warning(row, source, path))
         if row.name == "home":
-            reader.home = value
+            parser.home = value
     if whole:
-        faults += _unknown_own(table, config, path)
-    if faults:
-        raise OptionsError(faults)
+        errors += _unknown_key_errors(table, config, path)
+    if errors:
+        raise OptionsError(errors)
     warnings += _deprecated_settings(environ, config, path)
     return replace(loaded, warnings=tuple(warnings), no_effect=tuple(no_effect))
 
 
 def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[Diagnostic]]:
-    """Return the ansible.cfg to use, or None if there is none, and warnings about skipped files.
+    """Return the path of the ansible.cfg to use (None if there is none), and warnings about unsafe files.
 
-    Source: Ansible's documentation, "The configuration file": ANSIBLE_CONFIG, ./ (unless it is world-writable),
-    ~/.ansible.cfg, /etc/ansible/ansible.cfg. A world-writable file is skipped unless ANSIBLE_CONFIG names it. A file in
-    ./ that belongs to another user causes a warning.
+    The first readable file wins, in this order: the one named by PYPLAY_CONFIG or ANSIBLE_CONFIG, ./ansible.cfg (unless
+    the directory is world-writable), ~/.ansible.cfg, /etc/ansible/ansible.cfg. A world-writable file is skipped unless
+    it is named explicitly. If ./ansible.cfg or its directory belongs to another user, the file is used with a warning.
+    Source: the Ansible documentation, "The configuration file".
     """
     warnings: list[Diagnostic] = []
     candidates: list[str] = []
     home = _home(environ)
-    if named := environ.get("PYPLAY_CONFIG") or environ.get("ANSIBLE_CONFIG"):
-        named = os.path.join(cwd, _expand_user(named, home))  # noqa: PTH118  # text, not a Path
-        named = os.path.join(named, "ansible.cfg") if outside.is_dir(named) else named  # noqa: PTH118  # str paths
-        candidates.append(named)
-    local = os.path.join(cwd, "ansible.cfg")  # noqa: PTH118  # as above
+    if explicit_path := environ.get("PYPLAY_CONFIG") or environ.get("ANSIBLE_CONFIG"):
+        explicit_path = os.path.join(cwd, _expand_user(explicit_path, home))  # noqa: PTH118  # text, not a Path
+        explicit_path = os.path.join(explicit_path, "ansible.cfg") if outside.is_dir(explicit_path) else explicit_path  # noqa: PTH118  # str paths
+        candidates.append(explicit_path)
+    local = os.path.join(cwd, "ansible.cfg")  # noqa: PTH118  # str paths
     if is_world_writable(cwd):
         if outside.exists(local) and local not in candidates:
-            warnings.append(_passed_over(local, cwd))
+            warnings.append(_world_writable_warning(local, cwd))
     else:
         candidates.append(local)
     candidates += [_expand_user("~/.ansible.cfg", home), "/etc/ansible/ansible.cfg"]
     for candidate in candidates:
         if not outside.is_file(candidate) or not outside.access(candidate, os.R_OK):
             continue
-        if candidate != named:
+        if candidate != explicit_path:
             if is_world_writable(candidate):
-                warnings.append(_passed_over(candidate, candidate))
+                warnings.append(_world_writable_warning(candidate, candidate))
                 continue
             owner = candidate == local and (other_owner(local, environ) or other_owner(cwd, environ))
             if owner:
-                warnings.append(_of_another(local, owner))
+                warnings.append(_other_owner_warning(local, owner))
         return outside.abspath(candidate), warnings
     return None, warnings
 
 
-def _of_another(path: str, owner: str) -> Diagnostic:
+def _other_owner_warning(path: str, owner: str) -> Diagnostic:
     return Diagnostic(
         "foreign-config",
         f"{path} is controlled by another user, {owner}, who could use it to run commands as you",
@@ -131,7 +136,7 @@ def _of_another(path: str, owner: str) -> Diagnostic:
     )
 
 
-def _passed_over(path: str, directory: str) -> Diagnostic:
+def _world_writable_warning(path: str, directory: str) -> Diagnostic:
     return Diagnostic(
         "unsafe-config",
         f"{path} is ignored: {'it' if path == directory else directory} is world-writable",
@@ -141,8 +146,8 @@ def _passed_over(path: str, directory: str) -> Diagnostic:
     )
 
 
-def _without_effect(row: Setting, source: str, path: str | None) -> Diagnostic:
-    place, length = _place(source, path)
+def _no_effect_warning(row: Setting, source: str, path: str | None) -> Diagnostic:
+    place, length = _locate_source(source, path)
     return Diagnostic(
         "setting-without-effect",
         f"{source} has no effect: {row.no_effect}",
@@ -155,20 +160,20 @@ def _without_effect(row: Setting, source: str, path: str | None) -> Diagnostic:
 def _deprecated_settings(
     environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]], path: str | None
 ) -> Iterator[Diagnostic]:
-    """Yield a warning for each deprecated setting that is set, whether we have a use for it or not."""
+    """Yield a warning for each deprecated setting that is set, even if pyplay ignores the setting."""
     for old in SETTINGS.values():
         section = config.get(old.section, {})
         sources = [name for name in old.env if name in environ]
         sources += [f"[{old.section}] {key}" for key in old.keys if key in section]
         for source in sources[:1]:
-            place, length = _place(source, path)
+            place, length = _locate_source(source, path)
             yield deprecated("setting", {"name": source, "instead": old.instead}, place, length)
 
 
-def _invalid(row: Setting, error: InvalidValueError, path: str | None) -> Diagnostic:
+def _invalid_value_error(row: Setting, error: InvalidValueError, path: str | None) -> Diagnostic:
     from pyplay.source.config.setting_names import ansible_name  # noqa: PLC0415  # only needed for errors
 
-    place, length = _place(error.source, path)
+    place, length = _locate_source(error.source, path)
     remark = "inline comments start with ';', not '#'" if place and " #" in error.text else ""
     return Diagnostic(
         "bad-setting",
@@ -179,8 +184,8 @@ def _invalid(row: Setting, error: InvalidValueError, path: str | None) -> Diagno
     )
 
 
-def _place(source: str, path: str | None) -> tuple[Origin | None, int]:
-    """Return the origin of `[section] key` in the file, and the length of the key; None for a variable."""
+def _locate_source(source: str, path: str | None) -> tuple[Origin | None, int]:
+    """Return the origin and length of the key that `source` names, or (None, 0) for an environment variable."""
     if path is None or not source.startswith("["):
         return None, 0
     from pyplay.source.config.places import find_key  # noqa: PLC0415  # only needed for errors
@@ -190,7 +195,7 @@ def _place(source: str, path: str | None) -> tuple[Origin | None, int]:
 
 
 def read_config(path: str) -> dict[str, dict[str, str]]:
-    """Return section → key → text of the ini file at `path`; keys are lower case. Raises OptionsError."""
+    """Return the ini file at `path` as `{section: {key: value}}`, with lower-case keys. Raises OptionsError."""
     import configparser  # noqa: PLC0415  # only if there is a file
 
     parser = configparser.RawConfigParser(inline_comment_prefixes=(";",))
@@ -199,34 +204,38 @@ def read_config(path: str) -> dict[str, dict[str, str]]:
             parser.read_string(file.read())
     except (configparser.Error, UnicodeDecodeError) as error:
         line = getattr(error, "lineno", None) or next((n for n, _ in getattr(error, "errors", ())), 0)
-        twice, reason = "", str(error).split("\n")[0]
+        duplicate, reason = "", str(error).split("\n")[0]
         if isinstance(error, configparser.DuplicateOptionError):  # as in ansible-core, this makes the file unusable
-            twice = f"'{error.option}'"
+            duplicate = f"'{error.option}'"
         elif isinstance(error, configparser.DuplicateSectionError):
-            twice = f"[{error.section}]"
+            duplicate = f"[{error.section}]"
         message = (
-            f"{twice} appears twice in this configuration file"
-            if twice
+            f"{duplicate} appears twice in this configuration file"
+            if duplicate
             else "this configuration file is not a valid INI file"
         )
         raise OptionsError.of(
-            "bad-config", message, Origin(path, line), label="" if twice else reason, help="keep one" if twice else ""
+            "bad-config",
+            message,
+            Origin(path, line),
+            label="" if duplicate else reason,
+            help="keep one" if duplicate else "",
         ) from error
     except OSError as error:
         raise OptionsError.of("bad-config", f"cannot read {path}: {error.strerror}", Origin(path)) from error
     return {section: dict(parser.items(section)) for section in parser.sections()}
 
 
-def _choose(
-    row: Setting, environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]], reader: _Reader
+def _read_setting(
+    row: Setting, environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]], parser: _ValueParser
 ) -> tuple[Any, str]:
     if config or not environ.keys().isdisjoint((row.own_env, *row.env)):  # most settings are not set
-        for source, text, in_file in _texts(row, environ, config):
-            return reader.read(row, text, source, in_file=in_file), source
-    return reader.default(row), ""
+        for source, text, in_file in _configured_values(row, environ, config):
+            return parser.read(row, text, source, in_file=in_file), source
+    return parser.default(row), ""
 
 
-def _texts(
+def _configured_values(
     row: Setting, environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]]
 ) -> Iterator[tuple[str, str, bool]]:
     """Yield each configured value, highest precedence first: its source, its text, and whether it is in the file."""
@@ -243,20 +252,23 @@ def _texts(
             yield f"[{section}] {key}", text, True
 
 
-def _unknown_own(
+def _unknown_key_errors(
     table: Sequence[Setting], config: Mapping[str, Mapping[str, str]], path: str | None
 ) -> Iterator[Diagnostic]:
     """Yield an error for each unknown key in our own section. Other sections may belong to other tools."""
-    known = [row.name for row in table]
+    valid_keys = [row.name for row in table]
     for key in config.get(OWN_SECTION, {}):
-        if key not in known:
-            place, length = _place(f"[{OWN_SECTION}] {key}", path)
+        if key not in valid_keys:
+            place, length = _locate_source(f"[{OWN_SECTION}] {key}", path)
             message = f"[{OWN_SECTION}] has no setting '{key}'"
-            yield Diagnostic("unknown-setting", message, place, length=length, help=did_you_mean(key, known))
+            yield Diagnostic("unknown-setting", message, place, length=length, help=did_you_mean(key, valid_keys))
 
 
-class _Reader:
-    """Turns texts into values: booleans, numbers, lists, and paths relative to where they were written."""
+class _ValueParser:
+    """Parses the text of settings into booleans, numbers, lists and paths.
+
+    A relative path starts at the directory of ansible.cfg if it was written there, and at `cwd` otherwise.
+    """
 
     def __init__(self, environ: Mapping[str, str], cwd: str, config_file: str | None) -> None:
         self.environ, self.cwd = environ, cwd
@@ -265,7 +277,7 @@ class _Reader:
         self.home = ""
 
     def default(self, row: Setting) -> Any:
-        """Return the default of a setting, paths made absolute."""
+        """Return the default value of a setting, with paths made absolute."""
         if row.kind in (SettingKind.PATHS, SettingKind.PATH_LIST) and row.default:
             return tuple(self._path(path, self.cwd) for path in row.default)
         if row.kind is SettingKind.PATH and row.default is not None:
@@ -274,9 +286,9 @@ class _Reader:
 
     def read(self, row: Setting, text: str, source: str, *, in_file: bool) -> Any:
         """Parse `text` from `source` as the value of a setting. Raises InvalidValueError."""
-        text = self._macros(text.strip())
+        text = self._expand_macros(text.strip())
         if in_file and row.kind not in (SettingKind.LIST, SettingKind.PATH_LIST):
-            text = _unquoted(text)
+            text = _unquote(text)
         base = self.file_dir if in_file else self.cwd
         kind = row.kind
         if kind is SettingKind.BOOL:
@@ -288,20 +300,20 @@ class _Reader:
         if kind is SettingKind.CHOICE:
             return self._choice(row, text, source)
         if kind is SettingKind.LIST:
-            return tuple(part for part in (_unquoted(word.strip()) for word in text.split(",")) if part)
+            return tuple(part for part in (_unquote(word.strip()) for word in text.split(",")) if part)
         if kind is SettingKind.PATHS:
             return tuple(self._path(part.strip(), base) for part in text.split(":") if part.strip())
         if kind is SettingKind.PATH_LIST:
-            return tuple(self._path(_unquoted(part.strip()), base) for part in text.split(",") if part.strip())
+            return tuple(self._path(_unquote(part.strip()), base) for part in text.split(",") if part.strip())
         if kind is SettingKind.PATH:
             return self._path(text, base) if text else row.default
         return None if text == "" and row.default is None else text
 
     @staticmethod
     def _bool(text: str, source: str) -> bool:
-        meant = read_boolean(text or "no")
-        if meant is not None:
-            return meant
+        value = read_boolean(text or "no")
+        if value is not None:
+            return value
         raise InvalidValueError(source, "yes or no", text)
 
     @staticmethod
@@ -334,21 +346,21 @@ class _Reader:
         hint = did_you_mean(text, row.choices)
         raise InvalidValueError(source, f"one of {', '.join(row.choices)}", text, hint)
 
-    def _macros(self, text: str) -> str:
+    def _expand_macros(self, text: str) -> str:
         if "{{" not in text:
             return text
-        text = text.replace("{{ANSIBLE_HOME}}", self.home)  # the defaults
+        text = text.replace("{{ANSIBLE_HOME}}", self.home)  # shortcut for the spelling that the defaults use
         values = {"CWD": self.cwd, "ANSIBLE_HOME": self.home}
         return _MACRO.sub(lambda match: values[match.group(1)], text)
 
     def _path(self, text: str, base: str) -> str:
-        text = self._macros(text)
+        text = self._expand_macros(text)
         if "$" in text:
             text = _VARIABLE.sub(lambda m: self.environ.get(m.group(1) or m.group(2), m.group()), text)
         return os.path.normpath(os.path.join(base, _expand_user(text, self.user_home)))  # noqa: PTH118  # str paths
 
 
-def _unquoted(text: str) -> str:
+def _unquote(text: str) -> str:
     """Return `text` without the quotes around it."""
     return text[1:-1] if len(text) > 1 and text[0] == text[-1] and text[0] in "'\"" else text
 
@@ -362,9 +374,9 @@ def _expand_user(text: str, home: str) -> str:
 
 def _home(environ: Mapping[str, str]) -> str:
     """Return the user's home: from HOME, else from the user database, else `/`."""
-    if named := environ.get("HOME"):
-        return named
-    import pwd  # noqa: PLC0415  # services and cron jobs only
+    if home := environ.get("HOME"):
+        return home
+    import pwd  # noqa: PLC0415  # HOME is normally set, except in services and cron jobs
 
     try:
         return pwd.getpwuid(os.getuid()).pw_dir
