@@ -21,7 +21,7 @@ def test_every_name_leads_to_a_documented_function(table: LateFunctions) -> None
 
 
 def test_a_module_is_loaded_for_the_first_of_its_functions(monkeypatch: pytest.MonkeyPatch) -> None:
-    table = LateFunctions("encodings", {"ours": "rot_13.rot13"}).prefixed("ansible.builtin.")
+    table = LateFunctions("encodings", {"ours": "rot_13.rot13"}).with_prefix("ansible.builtin.")
     monkeypatch.delitem(sys.modules, "encodings.rot_13", raising=False)
     assert list(table) == ["ansible.builtin.ours"]
     assert "ansible.builtin.ours" in table

@@ -1,4 +1,7 @@
-"""Atomic values, which contain nothing to render, convert or inspect."""
+"""*Atoms*: values such as numbers and plain strings, which contain nothing that needs rendering or converting.
+
+Code that walks a value tests `type(value) in ATOMS` first, as a fast path.
+"""
 
 from __future__ import annotations
 
@@ -10,16 +13,19 @@ from pyplay.templating.omit import Omit
 ATOMS: Final = frozenset(
     {str, int, float, bool, type(None), bytes, complex, dt.date, dt.datetime, dt.time, dt.timedelta, Omit}
 )
-"""The exact atomic types; subclasses are still inspected."""
+"""The exact types of atoms. Subclasses do not count: a `Trusted` string, for example, may be a template."""
 
 
 class AtomList(list[Any]):
-    """A list that is known to hold only atoms, such as the names of 10,000 hosts: templates need not look inside."""
+    """A list that holds only atoms, such as the names of 10,000 hosts. Rendering can skip its members."""
 
     __slots__ = ()
 
 
 class Placeholder:
-    """A placeholder for a value that is not known yet. It passes unchanged through templates and into variables."""
+    """The base class of `unknowns.value.Unknown`, a value that is not known while planning.
+
+    It is defined here so that ordinary rendering can pass such values through without importing that package.
+    """
 
     __slots__ = ()

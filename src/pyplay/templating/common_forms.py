@@ -1,7 +1,7 @@
-"""Recognize the most common forms of valid templates without Jinja, such as `port | default(22) | int > 1024`.
+"""Recognize common, valid templates without Jinja, such as `{{ port | default(22) | int > 1024 }}`.
 
-Most templates of a project have these forms, so `--syntax-check` needs to parse only the others. A text that is not
-recognized may still be valid.
+The checks before a run (`cli.running.checks`) use this as a fast path. Most templates of a project are this simple, so
+only the rest need Jinja's slow parser. A template that is not recognized here may still be valid.
 """
 
 from __future__ import annotations
@@ -13,14 +13,15 @@ from pyplay.templating.tests.registry import TESTS
 
 JINJA_FILTERS = frozenset({"d", "default", "first", "int", "join", "last", "length", "list", "lower", "string", "trim"})
 JINJA_TESTS = frozenset({"defined", "mapping", "none", "string", "undefined"})
-"""Common names among Jinja's own. Filters such as `map` are left out, because their arguments need checking."""
+"""Jinja's most common built-ins. Filters such as `map` are left out, because their arguments need checking."""
 
 _TOKEN = late_pattern(
     r"""(?a)\| *([\w.]+)|is (?:not )?([\w.]+)|([\w.]+|'[^'\\]*'|"[^"\\]*"|\[\]|\{\})|[=!<>]=|[^ \n]"""
 )
 _TEMPLATE = late_pattern(r"(?s)\{\{ ((?:(?!\{\{ ).)*?) \}\}")
 
-# Each token becomes one letter: v(alue), f(ilter), t(est), n(ot), l(ogic), o(perator), or ? for any other.
+# Each token is translated to one letter: v(alue), f(ilter), t(est), n(ot), l(ogic), o(perator), or ? for anything else.
+# The resulting string is matched against `_EXPRESSION`. For example, `port | int > 1024` becomes "vfov".
 _LETTERS = {
     **dict.fromkeys(("==", "!=", "<=", ">=", "<", ">", "+", "~", "in"), "o"),
     **dict.fromkeys(("if", "else", "is"), "?"),

@@ -1,10 +1,14 @@
-"""Conditions: `when`, `changed_when`, `failed_when`, `until`, `that` and the like.
+"""Evaluate conditions: `when`, `changed_when`, `failed_when`, `until`, `that` and the like.
 
-A condition is an expression without delimiters, a boolean, or a list of these, all of which must hold. Its value must
-be boolean; `allow_broken_conditionals` accepts any value's truthiness with a warning. A condition that is entirely a
-template is accepted with a deprecation warning. If that template is a single variable that holds an expression, the
-expression is evaluated. With `compat = 2.18` templates inside an expression are replaced by their values, with a
-warning. Source: Ansible 2.19, "Broken conditionals"; observed in ansible-core 2.21.
+A condition is an expression without `{{ }}`, a boolean, or a list of these, all of which must be true. An expression
+must evaluate to a boolean. Some older forms are also accepted:
+
+- With `allow_broken_conditionals`, any other result is tested for truth, with a warning.
+- `when: "{{ a > 1 }}"` works, with a deprecation warning.
+- `when: "{{ check }}"` evaluates the expression that the user stored in the variable `check`.
+- With `compat = 2.18`, `when: "{{ a }} > 1"` is read as `(a) > 1`, with a warning.
+
+Source: Ansible 2.19, "Broken conditionals"; observed in ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -38,9 +42,9 @@ class ConditionResult(NamedTuple):
 
 
 def check(templar: Renderer, value: Any) -> ConditionResult:
-    """Whether `value`, one condition or several, holds. Evaluation stops at the first false one.
+    """Evaluate `value`, one condition or a list of them, and stop at the first false one.
 
-    Raises TemplateError for an invalid or non-boolean condition, and UndefinedError.
+    Raises TemplateError for an invalid or non-boolean condition, and UndefinedError for an undefined variable.
     """
     if value is None or value is True:
         return ConditionResult(holds=True)
@@ -52,14 +56,14 @@ def check(templar: Renderer, value: Any) -> ConditionResult:
 
 
 def holds(templar: Renderer, condition: Any) -> bool:
-    """Whether one condition holds. Raises as `check`."""
+    """Whether a single condition is true. Raises the same errors as `check`."""
     if condition is None or isinstance(condition, bool):
         return condition is not False
     if not isinstance(condition, str):
-        return _not_an_expression(templar, condition)
+        return _evaluate_non_string(templar, condition)
     text = condition.strip()
     if not text:
-        return _empty(templar, condition)
+        return _evaluate_empty(templar, condition)
     if not may_be_evaluated(condition):
         raise TemplateError.of(
             "untrusted-condition",
@@ -71,46 +75,46 @@ def holds(templar: Renderer, condition: Any) -> bool:
         result = _evaluate(templar, condition, text)
         if isinstance(result, (Undefined, Sealed)):
             result.fail()
-        return _boolean(templar, result, condition, origin)
+        return _to_boolean(templar, result, condition, origin)
     except UndefinedUse as error:
         raise errors.undefined_error(error.undefined, templar, origin) from error
 
 
 def _evaluate(templar: Renderer, condition: Trusted, text: str) -> Any:
-    if templar.environment.takes_old and "{{" in text and not is_one_template(text):
-        opened = _EMBEDDED.sub(lambda match: f"({match[1].strip()})" if match[1] else match[0], text)
-        if opened != text:
+    if templar.environment.accepts_legacy_syntax and "{{" in text and not is_one_template(text):
+        rewritten = _EMBEDDED.sub(lambda match: f"({match[1].strip()})" if match[1] else match[0], text)
+        if rewritten != text:
             message = f"the condition '{_shorten(text)}' has templates inside an expression"
-            _accept(templar, message, origin_of(condition), f"write `{_shorten(opened)}`")
-            return templar.expression(Trusted(opened, origin_of(condition)), is_condition=True)
+            _warn_broken(templar, message, origin_of(condition), f"write `{_shorten(rewritten)}`")
+            return templar.expression(Trusted(rewritten, origin_of(condition)), is_condition=True)
     if not (text.startswith(("{{", "{%")) and text.endswith(("}}", "%}"))):
         return templar.expression(condition, is_condition=True)
     result = templar.render(condition)
-    if may_be_evaluated(result):  # a condition that a user wrote, in a variable
+    if may_be_evaluated(result):  # a variable that holds an expression written by the user
         return templar.expression(result, is_condition=True)
     if isinstance(result, bool):
         templar.notices.append(deprecated("delimited-condition", {"text": _shorten(text)}, origin_of(condition)))
     return result
 
 
-def _boolean(templar: Renderer, result: Any, condition: Any, origin: Origin | None) -> bool:
+def _to_boolean(templar: Renderer, result: Any, condition: Any, origin: Origin | None) -> bool:
     if isinstance(result, (bool, Placeholder)):
-        return bool(result)  # a stand-in refuses
+        return bool(result)  # raises for a value that is unknown while planning
     if result is OMIT:
         raise TemplateError.of("omitted-condition", f"the condition '{_shorten(condition)}' evaluates to omit", origin)
-    kind = _kind(result)
+    kind = _describe_type(result)
     if isinstance(result, str) and is_one_template(str(condition).strip()):
         kind += ", an untrusted template or expression"
     message = f"the condition '{_shorten(condition)}' evaluates to {kind}; conditions must have a boolean result"
-    if not templar.environment.broken_conditionals:
+    if not templar.environment.allows_broken_conditionals:
         raise TemplateError.of(
             "condition-not-boolean", message, origin, label=f"{kind} here", help=_hint(result, condition)
         )
-    _accept(templar, message, origin, _hint(result, condition))
+    _warn_broken(templar, message, origin, _hint(result, condition))
     return bool(result)
 
 
-def _kind(value: Any) -> str:
+def _describe_type(value: Any) -> str:
     if value is None:
         return "None"
     for kind, words in ((str, "text"), (int, "an integer"), (float, "a number"), (dict, "a mapping"), (list, "a list")):
@@ -136,23 +140,23 @@ def _hint(result: Any, condition: Any) -> str:
     return f"write `{text} | length > 0`"
 
 
-def _not_an_expression(templar: Renderer, condition: Any) -> bool:
-    message = f"a condition must be an expression or a boolean, not {_kind(condition)}"
-    if not templar.environment.broken_conditionals:
+def _evaluate_non_string(templar: Renderer, condition: Any) -> bool:
+    message = f"a condition must be an expression or a boolean, not {_describe_type(condition)}"
+    if not templar.environment.allows_broken_conditionals:
         raise TemplateError.of("not-a-condition", message, origin_of(condition), help="write a boolean expression")
-    _accept(templar, message, origin_of(condition), "write a boolean expression")
+    _warn_broken(templar, message, origin_of(condition), "write a boolean expression")
     return bool(condition)
 
 
-def _empty(templar: Renderer, condition: str) -> bool:
+def _evaluate_empty(templar: Renderer, condition: str) -> bool:
     message, hint = "the condition is empty", "remove it, or add an expression"
-    if not templar.environment.broken_conditionals:
+    if not templar.environment.allows_broken_conditionals:
         raise TemplateError.of("empty-condition", message, origin_of(condition), help=hint)
-    _accept(templar, message, origin_of(condition), hint)
+    _warn_broken(templar, message, origin_of(condition), hint)
     return True
 
 
-def _accept(templar: Renderer, message: str, origin: Origin | None, hint: str) -> None:
+def _warn_broken(templar: Renderer, message: str, origin: Origin | None, hint: str) -> None:
     templar.notices.append(Diagnostic("broken-condition", message, origin, help=hint, severity=Severity.WARNING))
 
 

@@ -1,6 +1,7 @@
-"""Jinja's contexts and templates over a Templar: variables are looked up by name when a template asks for them.
+"""Jinja's `Context` and `Template` classes, changed to look up variables in a `Templar` on demand.
 
-Jinja's own contexts copy all variables; here only what the template itself defines is held.
+Jinja's own context copies all variables before rendering. Ours holds only the variables that the template itself
+defines.
 """
 
 from __future__ import annotations
@@ -27,9 +28,12 @@ _RUNTIME = {name: getattr(runtime, name) for name in runtime.exported}
 
 
 class NameView(Mapping[str, Any]):
-    """A pyplay mapping that templates see: except for a mapping's methods, `view.name` is always the key `name`."""
+    """The base class of mappings of variables, such as `vars` and `hostvars`.
 
-    def described(self) -> str:
+    In a template, `view.name` always reads the key `name`, unless `name` is `get`, `items`, `keys` or `values`.
+    """
+
+    def name_in_messages(self) -> str:
         """Return this mapping's name for messages."""
         return "vars"
 
@@ -54,8 +58,8 @@ class VarsView(NameView):
     def __len__(self) -> int:
         return sum(1 for _ in self)
 
-    def described(self) -> str:
-        """Return this mapping's name for messages: for a host `hostvars['name']`."""
+    def name_in_messages(self) -> str:
+        """Return this mapping's name for messages: `hostvars['name']` for another host's variables, else `vars`."""
         scope: Any = self.templar.scope
         host = getattr(scope, "name", None)
         return f"hostvars['{host}']" if host is not None and getattr(scope, "play", None) is None else "vars"
@@ -65,9 +69,9 @@ class VarsView(NameView):
 
 
 def option_variable(variables: Any, name: str) -> Any:
-    """Return the variable `name` for a plugin option, or None if it is unset or comes only from a host.
+    """Return the value of the variable `name` for use as a plugin option, or None if it is unset or is a fact.
 
-    Raises OptionsError if it must be user-written but is data.
+    Raises OptionsError if the variable accepts only user-written values (see `source.reads`) but holds data.
     """
     variables = getattr(variables, "pyplay_view", variables)  # the `task_vars` of an action plugin
     if isinstance(variables, VarsView):
@@ -90,7 +94,7 @@ class ScopeContext(Context):
         globals: Any = None,  # noqa: A002  # Jinja's name
         templar: Renderer | None = None,
     ) -> None:
-        # Like Jinja's constructor, minus rarely used attributes, because one context is created per rendering.
+        # A context is created for every rendering, so this skips the rarely used parts of Jinja's constructor.
         self.parent, self.vars, self.environment, self.name = parent, {}, environment, name
         self.exported_vars: set[str] = set()
         self.globals_keys: set[str] = set(globals or ())
@@ -113,12 +117,12 @@ class ScopeContext(Context):
         return self.templar.variable(key)
 
     def resolve_or_undefined(self, key: str) -> Any:
-        """Return the value of `key`, or an undefined one of that name."""
+        """Return the value of `key`, or an `Undefined` with that name."""
         value = self.resolve_or_missing(key)
         return self.environment.undefined(name=key) if value is missing else value
 
     def get_all(self) -> Any:
-        """Return all variables as a mapping that looks them up."""
+        """Return a mapping of all variables. The templar's variables are looked up only when they are read."""
         if self.templar is None:
             return {**self.parent, **self.vars}
         return VarsView(self.templar, {**self.parent, **self.vars})
@@ -134,11 +138,13 @@ class ScopeContext(Context):
 def derive(
     environment: jinja2.Environment, name: str | None, blocks: dict[str, Any], variables: Any, local: Any
 ) -> ScopeContext:
-    """Return a context over `variables` (a VarsView or a dict) with the local variables `local` before them."""
+    """Return a context for `variables` (a `VarsView` or a dict), in which the variables `local` take precedence."""
     templar = variables.templar if isinstance(variables, VarsView) else None
-    own: dict[str, Any] = dict(variables.local if isinstance(variables, VarsView) else variables or {})
-    own.update((key, value) for key, value in cast("dict[str, Any]", local or {}).items() if value is not missing)
-    return ScopeContext(environment, own, name, blocks, None, templar)
+    local_variables: dict[str, Any] = dict(variables.local if isinstance(variables, VarsView) else variables or {})
+    local_variables.update(
+        (key, value) for key, value in cast("dict[str, Any]", local or {}).items() if value is not missing
+    )
+    return ScopeContext(environment, local_variables, name, blocks, None, templar)
 
 
 def globals_of(environment: Any) -> dict[str, Any]:
@@ -157,7 +163,7 @@ class ScopedTemplate(jinja2.Template):
             **_RUNTIME, "environment": environment, "__file__": code.co_filename,
             "name": None, "blocks": {}, "debug_info": "",
         }  # fmt: skip
-        exec(code, namespace)  # noqa: S102  # Jinja's compiler wrote it
+        exec(code, namespace)  # noqa: S102  # the code comes from Jinja's compiler
         return cast("Self", cls._from_namespace(environment, namespace, globals))
 
     def new_context(
@@ -171,6 +177,6 @@ class ScopedTemplate(jinja2.Template):
         return derive(self.environment, self.name, self.blocks, vars, locals)
 
     def open(self, templar: Renderer, local: dict[str, Any] | None = None) -> Iterator[Any]:
-        """Render for `templar`, giving the parts one after another."""
+        """Render the template with the variables of `templar`, yielding the output part by part."""
         context = ScopeContext(self.environment, local or {}, self.name, self.blocks, None, templar)
         return cast("Iterator[Any]", self.root_render_func(context))

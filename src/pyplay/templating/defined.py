@@ -9,9 +9,9 @@ from pyplay.templating.values import finish
 
 
 def defined_members(value: Any) -> Any:
-    """Return the rendered `value` as `finish` does, but leave undefined members out of lists and mappings.
+    """Convert `value` as `values.finish` does, but leave undefined members out of lists and mappings.
 
-    Raises UndefinedUse where `value` itself is undefined.
+    Raises UndefinedUse if `value` itself is undefined, or if computing a member failed.
     """
     if isinstance(value, dict):
         pairs = cast("dict[Any, Any]", value).items()

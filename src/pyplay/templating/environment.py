@@ -1,4 +1,8 @@
-"""The template environment: one per process, holding filters, tests, lookups and every compiled template."""
+"""The template environment, which compiles and caches templates and holds the filters, tests and lookups.
+
+Each process has one `TemplateEnvironment`, shared by all its templars. It owns a `JinjaEnvironment`, our subclass of
+Jinja's sandbox, whose methods the compiled templates call.
+"""
 
 from __future__ import annotations
 
@@ -42,22 +46,24 @@ if TYPE_CHECKING:
 
 MAX_COMPILED = 20_000
 MAX_TEMPLATES = 500
-"""The size at which the cache of compiled templates is cleared. It is far above the needs of any project."""
+"""The sizes at which the caches of compiled strings and of template files are cleared. Projects rarely reach them."""
 
 ENGINE_FILTERS = {"ansible._protomatter.finalize": finish}
 """Filters implemented by the engine. `finalize` returns a value as a variable would store it."""
 
 _DICT_ATTRIBUTES = frozenset(dir({}))
 _PATH = re.compile(r"\{\{\s*([A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*)\s*\}\}\n?", re.ASCII)
-_WORDS = frozenset({"true", "false", "none", "True", "False", "None", "not", "and", "or", "in", "is", "if", "else"})
+_JINJA_KEYWORDS = frozenset(
+    {"true", "false", "none", "True", "False", "None", "not", "and", "or", "in", "is", "if", "else"}
+)
 
 
-def _nothing(_at: str) -> None:
+def _ignore_external_read(_kind: str) -> None:
     """Do nothing."""
 
 
 class JinjaEnvironment(SandboxedEnvironment):
-    """Jinja's sandbox with native values, undefined values that chain, and includes from the search path."""
+    """Jinja's sandbox, changed to return native values and to find included files on the task's search path."""
 
     code_generator_class = NativeCodeGenerator
     context_class = ScopeContext
@@ -86,15 +92,17 @@ class JinjaEnvironment(SandboxedEnvironment):
         self.owner = owner
         self.policies["json.dumps_kwargs"] = {"sort_keys": True, "default": functions.json_default}
         self.own_lexer = TemplateLexer(self, raw=True)
-        own: Any = self
+        untyped_self: Any = self
         table = partial(
             self.table_class,
             on_external_read=owner.on_external_read,
             secrets=owner.secrets,
             tolerate=owner.state.tolerate,
         )
-        self.filters = table("filter", filters, {**own.filters, **ENGINE_FILTERS}, short_name_finders.get("filter"))
-        self.tests = table("test", tests, own.tests, short_name_finders.get("test"))
+        self.filters = table(
+            "filter", filters, {**untyped_self.filters, **ENGINE_FILTERS}, short_name_finders.get("filter")
+        )
+        self.tests = table("test", tests, untyped_self.tests, short_name_finders.get("test"))
         names = globals_of(self)
         names.update(functions.GLOBALS, omit=OMIT, now=report_external_reads(functions.now, owner.on_external_read))
         names[EMBEDDED] = functions.render_constant
@@ -111,14 +119,14 @@ class JinjaEnvironment(SandboxedEnvironment):
         return self.own_lexer
 
     def getattr(self, obj: Any, attribute: str) -> Any:
-        """Return `obj.attribute`: attributes of Python first, then keys, as Jinja does."""
+        """Return `obj.attribute`. As in Jinja, a Python attribute is tried first, then a key."""
         if (type(obj) is LazyMap or type(obj) is dict) and attribute not in _DICT_ATTRIBUTES:
             mapping = cast("dict[Any, Any]", obj)
             return mapping[attribute] if attribute in mapping else self.undefined(obj=obj, name=attribute)
         return self._item(obj, attribute) if is_hidden(cast("Any", obj), attribute) else super().getattr(obj, attribute)
 
     def getitem(self, obj: Any, argument: Any) -> Any:
-        """Return `obj[argument]`, or the attribute of that name where there is no such key, as Jinja does."""
+        """Return `obj[argument]`. As in Jinja, if there is no such key, the attribute of that name is tried."""
         try:
             return obj[argument]
         except (AttributeError, TypeError, LookupError):
@@ -135,7 +143,8 @@ class JinjaEnvironment(SandboxedEnvironment):
     def call(self, context: Any, obj: Any, /, *args: Any, **kwargs: Any) -> Any:
         """Call a function or method. If it or an argument is undefined, return that undefined value instead.
 
-        Macros, namespaces and lookups take undefined values. Source: observed in ansible-core 2.21.
+        Macros, namespaces and lookups are exceptions: they accept undefined arguments.
+        Source: observed in ansible-core 2.21.
         """
         if type(obj) is Undefined:
             return obj
@@ -144,11 +153,12 @@ class JinjaEnvironment(SandboxedEnvironment):
                 if type(value) is Undefined and not is_lazy(obj):
                     return value
         result = super().call(context, obj, *args, **kwargs)
-        if self.owner.secrets and isinstance(text := getattr(obj, "__self__", None), str):  # a method of a text
+        # a string method, such as `split`
+        if self.owner.secrets and isinstance(text := getattr(obj, "__self__", None), str):
             self.owner.secrets.derive((text, *args), result)
         return result
 
-    def part(self, obj: Any, start: Any, stop: Any, step: Any) -> Any:
+    def getslice(self, obj: Any, start: Any, stop: Any, step: Any) -> Any:
         """Return `obj[start:stop:step]`, called by compiled templates; a slice of a secret is also secret."""
         result = obj[start:stop:step]
         if self.owner.secrets:
@@ -156,13 +166,16 @@ class JinjaEnvironment(SandboxedEnvironment):
         return result
 
     @staticmethod
-    def unchosen() -> MissingElse:
+    def missing_else() -> MissingElse:
         """Return the value of an `if` without `else` whose condition is false."""
         return MissingElse("the condition of an `if` without `else` was false")
 
     @staticmethod
-    def checked(value: Any) -> Any:
-        """Return a value that a template file outputs. Raises UndefinedUse, called by the template's own frame."""
+    def require_defined(value: Any) -> Any:
+        """Return a value that a template file is about to output. Raises UndefinedUse if it is undefined.
+
+        The compiled template calls this directly, so the traceback shows the line of the template.
+        """
         if type(value) is Undefined:
             value.fail()
         return value
@@ -180,18 +193,22 @@ class JinjaEnvironment(SandboxedEnvironment):
 
 @dataclass(frozen=True, slots=True)
 class Compiled:
-    """A template ready to run. `newlines` are those at the end of its text; `loads`: it may load other templates."""
+    """A compiled template.
+
+    `newlines` is the number of newlines at the end of its source, which are restored after rendering. `loads` says
+    whether it includes or imports other templates.
+    """
 
     template: ScopedTemplate
     newlines: int = 0
     loads: bool = False
 
     def parts(self, templar: Renderer) -> Iterator[Any]:
-        """Render it for `templar`, part by part."""
+        """Render the template with the variables of `templar`, yielding the output part by part."""
         return self.template.open(templar)
 
     def run(self, templar: Renderer) -> Any:
-        """Return the native value, not yet finished: undefined members and lazy containers are in it."""
+        """Render the template and return its native value, which may contain undefined members and lazy containers."""
         if not self.loads:
             value = concat(self.parts(templar))
         else:
@@ -204,14 +221,14 @@ class Compiled:
 
 @dataclass(frozen=True, slots=True)
 class PathTemplate:
-    """A template that is one variable, or a key path into one: `{{ name.key }}`. Never reaches Jinja."""
+    """A template that only reads a variable, like `{{ name }}` or `{{ name.key }}`. For speed, it is not compiled."""
 
     name: str
     keys: tuple[str, ...]
     newlines: int = 0
 
     def run(self, templar: Renderer) -> Any:
-        """Return the native value, as `Compiled.run`."""
+        """Return the variable's value, like `Compiled.run`."""
         value = templar.variable(self.name)
         environment = templar.environment.jinja
         if value is missing:
@@ -260,7 +277,7 @@ class TemplateEnvironment:
         self.secrets = secrets if secrets is not None else SecretTexts()
         self.inventory_hostnames = inventory_hostnames
         self.read_bytes = read_bytes
-        self.on_external_read = on_external_read or _nothing
+        self.on_external_read = on_external_read or _ignore_external_read
         self.state = RenderState(self.secrets)
         self.reported: set[str] = set()  # once-only deprecations already reported by this process
         self.jinja = self._make_jinja(filters or {}, tests or {}, short_name_finders or {})
@@ -281,20 +298,17 @@ class TemplateEnvironment:
         return self.jinja_class(self, extensions, filters, tests, short_name_finders)
 
     def warm_up(self) -> None:
-        """Compile the lexer's patterns now, so that forked processes inherit them.
-
-        Also loads the codec for string literals.
-        """
+        """Compile the lexer's patterns and load its codec now, so that forked processes inherit them."""
         codecs.lookup("unicode-escape")
         for _ in self.jinja.own_lexer.tokeniter("{{ a[0].b | c(1.5, 'd') }}\n", None):
             pass
 
     def function(self, name: str) -> Any:
-        """Return the global function or value `name`, Jinja's `missing` if there is none."""
+        """Return the global function or value `name`, or Jinja's `missing` if there is none."""
         return globals_of(self.jinja).get(name, missing)
 
     def deprecate(self, code: str, **words: str) -> None:
-        """Record that the current template uses the deprecated spelling `code`; see `diagnostics.deprecated`."""
+        """Record that the current template uses the deprecated feature `code`; see `diagnostics.deprecated`."""
         sink = self.state.sink
         if sink is None:
             return
@@ -303,22 +317,24 @@ class TemplateEnvironment:
             sink.append(notice)
 
     @property
-    def broken_conditionals(self) -> bool:
-        """Whether conditions may be other than boolean, with a warning."""
-        return bool(getattr(self.settings, "allow_broken_conditionals", False)) or self.takes_old
+    def allows_broken_conditionals(self) -> bool:
+        """Whether a non-boolean condition is only a warning instead of an error."""
+        return bool(getattr(self.settings, "allow_broken_conditionals", False)) or self.accepts_legacy_syntax
 
     @property
-    def takes_old(self) -> bool:
-        """Whether syntax that ansible-core 2.18 accepted is accepted, with a warning."""
+    def accepts_legacy_syntax(self) -> bool:
+        """Whether syntax that worked up to ansible-core 2.18 is accepted with a warning (`compat = 2.18`)."""
         return getattr(self.settings, "compat", None) == "2.18"
 
     def compile_text(self, text: str) -> Compiled | PathTemplate:
-        """Return the compiled template `text`, from the cache if it can. Raises jinja2.TemplateSyntaxError."""
+        """Compile the template `text`, or return it from the cache. Raises jinja2.TemplateSyntaxError."""
         compiled = self._compiled.get(text)
         if compiled is None:
             if len(self._compiled) >= MAX_COMPILED:
                 self._compiled.clear()
-            compiled = self._compiled[str.__str__(text)] = self._path(text) or self._compile(self.jinja, text)
+            compiled = self._compiled[str.__str__(text)] = self._as_path_template(text) or self._compile(
+                self.jinja, text
+            )
         return compiled
 
     def compile_expression(self, text: str, *, conditional: bool = False) -> Compiled:
@@ -344,9 +360,9 @@ class TemplateEnvironment:
         return compiled
 
     def compile_file(self, path: str, options: Mapping[str, Any]) -> jinja2.Template:
-        """Return the template in the file at `path`, recompiled when the file has changed.
+        """Return the included template file at `path`. It is compiled again if the file has changed.
 
-        `options` come from the including template. A trailing newline is dropped, as observed in core.
+        `options` come from the including template. As in ansible-core, a trailing newline is dropped.
         """
         environment = self._overlay({**options, "keep_trailing_newline": False})
         status = stat(path)
@@ -366,12 +382,12 @@ class TemplateEnvironment:
             overlay = self._overlays[key] = self.jinja.for_files(options)
         return overlay
 
-    def _path(self, text: str) -> PathTemplate | None:
+    def _as_path_template(self, text: str) -> PathTemplate | None:
         match = _PATH.fullmatch(text)
         if match is None:
             return None
         name, *keys = match[1].split(".")
-        if name in _WORDS:
+        if name in _JINJA_KEYWORDS:
             return None
         return PathTemplate(name, tuple(keys), text.endswith("\n"))
 

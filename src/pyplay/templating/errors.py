@@ -32,14 +32,14 @@ if TYPE_CHECKING:
     from pyplay.templating.compiler.calls import CallTable
     from pyplay.templating.rendering import Renderer
 
-_NO_CALL = late_pattern(r"[Nn]o (filter|test) named '([^']*)'")
-_FOREIGN = (
+_UNKNOWN_FUNCTION = late_pattern(r"[Nn]o (filter|test) named '([^']*)'")
+_FOREIGN_OPERATORS = (
     (late_pattern(r"^'=' after|'end of (?:print statement|statement block)', got '='"), "'==' compares"),
     (late_pattern(r"^unexpected char '&'"), "write 'and' instead of '&&'"),
     (late_pattern(r"^unexpected char '!'"), "write 'not' instead of '!'"),
     (late_pattern(r"got '\|'$"), "write 'or' instead of '||'"),
 )
-"""Operators from other languages: the parser messages that they cause, and their replacements."""
+"""Operators from other languages: the parser message that each one causes, and the hint to show for it."""
 _UNFINISHED = (
     (late_pattern(r"^unexpected '\}'$"), "close the template with '}}'"),
     (late_pattern(r"end of template.*expected.*end of print"), "close the template with '}}'"),
@@ -54,7 +54,7 @@ _MAX_SHOWN = 60
 
 
 def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None = None) -> AuthorError:
-    """Return the error of using `undefined`; `used` is the origin of the outermost template."""
+    """Return the error for using `undefined`. `used` is the origin of the outermost template."""
     name, text = undefined.name, undefined.text
     origin = undefined.origin or used
     if isinstance(undefined.error, AuthorError):
@@ -62,15 +62,15 @@ def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None
     if undefined.error is not None:
         return template_error(undefined.error, text or (origin.path if origin else ""), origin, templar)
     if undefined.owner is missing:
-        code, known = "undefined-variable", templar.scope.names()
+        code, candidates = "undefined-variable", templar.scope.names()
     else:
-        code, known = "undefined-attribute", _members(undefined.owner)
-    helps = did_you_mean(name, sorted({str(key) for key in known})) if name else ""
-    if not helps and _lacks_facts(undefined, templar):
-        helps = "no facts have been gathered for this host: enable gather_facts, or run the setup module"
-    origin, length = _narrowed(origin, text, name)
+        code, candidates = "undefined-attribute", _members(undefined.owner)
+    hint = did_you_mean(name, sorted({str(key) for key in candidates})) if name else ""
+    if not hint and _lacks_facts(undefined, templar):
+        hint = "no facts have been gathered for this host: enable gather_facts, or run the setup module"
+    origin, length = _locate_name(origin, text, name)
     notes = (f"used at {used}",) if used and undefined.origin and used != undefined.origin else ()
-    return UndefinedError([Diagnostic(code, undefined.message, origin, length=length, help=helps, notes=notes)])
+    return UndefinedError([Diagnostic(code, undefined.message, origin, length=length, help=hint, notes=notes)])
 
 
 def _lacks_facts(undefined: Undefined, templar: Renderer) -> bool:
@@ -90,11 +90,13 @@ def _members(value: Any) -> Iterable[Any]:
 
 
 def template_error(error: Exception, text: str, origin: Origin | None, templar: Renderer) -> AuthorError:
-    """Return `error`, which came out of the template `text` at `origin`, as a diagnostic."""
+    """Convert `error`, raised by the template `text` at `origin`, to an error with a diagnostic."""
     if isinstance(error, UndefinedUse):
-        return undefined_error(error.undefined.placed(text, origin), templar, origin)
-    if isinstance(error, TemplateError):  # of finding a filter or test
-        return type(error)([replace(each, origin=each.origin or origin) for each in error.diagnostics])
+        return undefined_error(error.undefined.with_origin(text, origin), templar, origin)
+    if isinstance(error, TemplateError):  # raised while looking up a filter or test
+        return type(error)(
+            [replace(diagnostic, origin=diagnostic.origin or origin) for diagnostic in error.diagnostics]
+        )
     if isinstance(error, jinja2.TemplateSyntaxError):
         return _syntax_error(error, text, origin, templar)
     if isinstance(error, jinja2.TemplateNotFound):
@@ -104,40 +106,44 @@ def template_error(error: Exception, text: str, origin: Origin | None, templar: 
     if isinstance(error, jinja2.exceptions.SecurityError):
         return TemplateError.of("unsafe-template", f"not allowed in templates: {error}", origin)
     message = str(error) or type(error).__name__
-    if isinstance(error.__cause__, jinja2.TemplateRuntimeError) and (match := _NO_CALL.search(str(error.__cause__))):
-        return TemplateError([unknown_call(match[1], match[2], text, origin, templar)])  # named by map, select …
+    if isinstance(error.__cause__, jinja2.TemplateRuntimeError) and (
+        match := _UNKNOWN_FUNCTION.search(str(error.__cause__))
+    ):
+        return TemplateError([unknown_call(match[1], match[2], text, origin, templar)])  # as in `map('nope')`
     if not isinstance(error, jinja2.TemplateError):
         message = f"{message} ({type(error).__name__})"
-    helps = str(getattr(error, "help", "") or "")
-    return TemplateError.of("template-failed", f"in template {_shown(text)}: {message}", origin, help=helps)
+    hint = str(getattr(error, "help", "") or "")
+    return TemplateError.of("template-failed", f"in template {_quote_template(text)}: {message}", origin, help=hint)
 
 
 def _syntax_error(
     error: jinja2.TemplateSyntaxError, text: str, origin: Origin | None, templar: Renderer
 ) -> AuthorError:
     message = error.message or "the template cannot be parsed"
-    if error.filename:  # of a template file, perhaps one that another includes
+    if error.filename:  # the error is in a template file, possibly an included one
         origin, text = Origin(error.filename, error.lineno), ""
-    match = _NO_CALL.search(message)
+    match = _UNKNOWN_FUNCTION.search(message)
     if match is not None:
         return TemplateError([unknown_call(match[1], match[2], text, origin, templar)])
-    foreign = next((hint for pattern, hint in _FOREIGN if pattern.search(message)), "")
-    fixed = _hint(text, origin, templar)
-    helps = "; ".join(filter(None, (foreign, fixed))) or next(
+    operator_hint = next((hint for pattern, hint in _FOREIGN_OPERATORS if pattern.search(message)), "")
+    fix_hint = _suggest_fix(text, origin, templar)
+    help_text = "; ".join(filter(None, (operator_hint, fix_hint))) or next(
         (hint for pattern, hint in _UNFINISHED if pattern.search(message)), ""
     )
-    where, length = _narrowed_to_token(origin, text, message)
-    shown = f"template {_shown(text)}" if text else "this template"
-    diagnostic = Diagnostic("template-syntax", f"syntax error in {shown}: {message}", where, length=length, help=helps)
+    where, length = _locate_token(origin, text, message)
+    shown = f"template {_quote_template(text)}" if text else "this template"
+    diagnostic = Diagnostic(
+        "template-syntax", f"syntax error in {shown}: {message}", where, length=length, help=help_text
+    )
     return TemplateError([diagnostic])
 
 
-def _hint(text: str, origin: Origin | None, templar: Renderer) -> str:
+def _suggest_fix(text: str, origin: Origin | None, templar: Renderer) -> str:
     """Return the corrected line as help for a template with a syntax error, or "" if there is none."""
     jinja: Any = templar.environment.jinja
     is_expression = "{{" not in text and "{%" not in text
 
-    def is_good(candidate: str) -> bool:
+    def is_valid(candidate: str) -> bool:
         try:
             tree = parse_expression(jinja, candidate) if is_expression else jinja.parse(candidate)
         except jinja2.TemplateSyntaxError:
@@ -145,7 +151,7 @@ def _hint(text: str, origin: Origin | None, templar: Renderer) -> str:
         tables = {"filter": jinja.filters, "test": jinja.tests}
         return all(name in tables[kind] for kind, name, _ in named_calls(tree))
 
-    fixed = template_fixes.find_fix(text, is_good)
+    fixed = template_fixes.find_fix(text, is_valid)
     if not fixed or "\n" in text.strip("\n"):
         return ""
     line = (source_line(origin) or "").strip() if origin is not None else ""
@@ -156,13 +162,16 @@ def unknown_call(kind: str, name: str, text: str, origin: Origin | None, templar
     """Return the diagnostic for an unknown filter or test (`kind`) in the template `text`."""
     jinja: Any = templar.environment.jinja
     table: CallTable = jinja.filters if kind == "filter" else jinja.tests
-    helps = home_hint(kind, name) or did_you_mean(name, sorted(set(table.known())))
-    where, length = _narrowed(origin, text, name)
-    return Diagnostic(f"unknown-{kind}", f"unknown {kind} '{name}'", where, length=length, help=helps)
+    hint = home_hint(kind, name) or did_you_mean(name, sorted(set(table.all_names())))
+    where, length = _locate_name(origin, text, name)
+    return Diagnostic(f"unknown-{kind}", f"unknown {kind} '{name}'", where, length=length, help=hint)
 
 
-def _narrowed_to_token(origin: Origin | None, text: str, message: str) -> tuple[Origin | None, int]:
-    """Return the place and length of the token that a parser's `message` names, if it occurs once in the template."""
+def _locate_token(origin: Origin | None, text: str, message: str) -> tuple[Origin | None, int]:
+    """Return the origin and length of the token named in a parser's `message`.
+
+    If the token does not occur exactly once in the line, return `origin` and a length of 0.
+    """
     match = _TOKEN.search(message)
     token = (match[1] or match[2] or match[3]) if match is not None else ""
     if origin is None or not token or not origin.line or len(text.rstrip("\n").split("\n")) > 1:
@@ -175,33 +184,33 @@ def _narrowed_to_token(origin: Origin | None, text: str, message: str) -> tuple[
     return Origin(origin.path, origin.line, at + 1), len(token)
 
 
-def locate_in_files(path: str, error: BaseException, shift: int) -> Origin | None:
-    """Return the line where `error` came up in the template file at `path`, or in one that it includes, if known.
+def locate_in_files(path: str, error: BaseException, line_offset: int) -> Origin | None:
+    """Return the line at which `error` was raised in the template file at `path` or one that it includes, or None.
 
-    `shift` is the number of lines in that file that were not part of the template.
+    `line_offset` is the number of lines that were removed from the top of the file (its `#jinja2:` header).
     """
     place = None
     trace = error.__traceback__
     while trace is not None:
         name = trace.tb_frame.f_code.co_filename
         if "debug_info" in trace.tb_frame.f_globals and not name.startswith("<") and (line := _template_line(trace)):
-            place = Origin(name, line + shift if name == path else line)
+            place = Origin(name, line + line_offset if name == path else line)
         trace = trace.tb_next
     return place
 
 
 def add_file_location(error: AuthorError, path: str, place: Origin | None) -> AuthorError:
-    """Return `error` of rendering the template file at `path` with the `place` where it happened, if that is known."""
+    """Return `error`, raised by the template file at `path`, with `place` as its location if that is known."""
     if place is None:
         return error
-    known = [d if d.origin and d.origin.path != path else replace(d, origin=place) for d in error.diagnostics]
-    return type(error)(known)
+    diagnostics = [d if d.origin and d.origin.path != path else replace(d, origin=place) for d in error.diagnostics]
+    return type(error)(diagnostics)
 
 
 def _template_line(trace: TracebackType) -> int:
-    """Return the line of the template that the frame of `trace` is at, 0 if unknown.
+    """Return the template line that the frame of `trace` is executing, or 0 if it is unknown.
 
-    Jinja stores a line mapping in the compiled code: `1=12&3=20`.
+    Jinja stores pairs of template line and Python line in the compiled code, in the form `1=12&3=20`.
     """
     line = 0
     for pair in str(trace.tb_frame.f_globals.get("debug_info") or "").split("&"):
@@ -211,10 +220,11 @@ def _template_line(trace: TracebackType) -> int:
     return line
 
 
-def _narrowed(origin: Origin | None, text: str | None, name: str | None) -> tuple[Origin | None, int]:
-    """Return the place of `name` in the source that `origin` points into, and its length.
+def _locate_name(origin: Origin | None, text: str | None, name: str | None) -> tuple[Origin | None, int]:
+    """Return the origin and length of `name` within the YAML value `text`, which starts at `origin`.
 
-    `text` is the value there; a block of several lines begins on the line below its origin.
+    A multi-line block scalar begins on the line after its origin. If `name` is not found, return `origin` and a length
+    of 0.
     """
     if origin is None or not name or not origin.line:
         return origin, 0
@@ -222,17 +232,17 @@ def _narrowed(origin: Origin | None, text: str | None, name: str | None) -> tupl
     line, column = origin.line, max(origin.column - 1, 0)
     lines = (text or "").rstrip("\n").split("\n")
     if len(lines) > 1:
-        above = next((number for number, each in enumerate(lines) if word.search(each)), None)
-        if above is None:
+        line_offset = next((number for number, text_line in enumerate(lines) if word.search(text_line)), None)
+        if line_offset is None:
             return origin, 0
-        line, column = line + 1 + above, 0
+        line, column = line + 1 + line_offset, 0
     source = source_line(Origin(origin.path, line))
     match = word.search(source, column) if source is not None else None
     return (Origin(origin.path, line, match.start() + 1), len(name)) if match else (origin, 0)
 
 
 def recursion_error(chain: list[str], origin: Origin | None) -> AuthorError:
-    """Return the error of variables that need each other: `chain` ends with the name it began with."""
+    """Return the error for variables that refer to each other. `chain` lists the cycle, such as `[a, b, a]`."""
     shown = " → ".join(chain)
     return TemplateError.of(
         "recursive-variable",
@@ -242,6 +252,6 @@ def recursion_error(chain: list[str], origin: Origin | None) -> AuthorError:
     )
 
 
-def _shown(text: str) -> str:
+def _quote_template(text: str) -> str:
     line = " ".join(text.split())
     return f"'{line}'" if len(line) <= _MAX_SHOWN else f"'{line[: _MAX_SHOWN - 1]}…'"

@@ -26,28 +26,29 @@ RUN_DATE = "template_run_date"
 
 
 def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings: Any) -> Mapping[str, Any]:
-    """Return the variables for the template file at `path`, which the task calls `src`; `dest` is where its text goes.
+    """Return the extra variables for rendering the template file at `path`. Raises OSError.
 
-    `scope` are the variables so far, `settings` has `ansible_managed`. Raises OSError.
+    `src` is the file's name as written in the task, and `dest` is the destination on the host. `ansible_managed` is
+    taken from `settings`, unless `scope` already defines it.
     """
     status = outside.stat(path)
-    host, owner, changed = outside.constant(("template", status.st_uid, status.st_mtime), lambda: _described(status))
+    host, owner, mtime = outside.constant(("template", status.st_uid, status.st_mtime), lambda: _describe_file(status))
     variables: dict[str, Any] = {
         "template_host": host,
         "template_path": src,
         "template_fullpath": path,
         "template_destpath": dest,
-        "template_mtime": changed,
+        "template_mtime": mtime,
         "template_uid": owner,
         RUN_DATE: outside.view().began or dt.datetime.now(),  # noqa: DTZ005  # local time, as documented
     }
     if scope.get("ansible_managed") is MISSING:
-        variables["ansible_managed"] = _managed(settings.ansible_managed, status.st_mtime)
+        variables["ansible_managed"] = _expand_ansible_managed(settings.ansible_managed, status.st_mtime)
     return variables
 
 
-def _described(status: os.stat_result) -> tuple[str, str, dt.datetime]:
-    """Return this machine's name, and a file's owner and modification time as this machine shows them."""
+def _describe_file(status: os.stat_result) -> tuple[str, str, dt.datetime]:
+    """Return the controller's host name, and the file's owner name and local modification time."""
     try:
         owner = pwd.getpwuid(status.st_uid).pw_name
     except KeyError:
@@ -55,8 +56,8 @@ def _described(status: os.stat_result) -> tuple[str, str, dt.datetime]:
     return os.uname().nodename, owner, dt.datetime.fromtimestamp(status.st_mtime)  # noqa: DTZ006  # local time, as documented
 
 
-def _managed(text: str, changed: float) -> str:
-    """Expand the setting `ansible_managed` into a template, for a file last modified at `changed`.
+def _expand_ansible_managed(text: str, mtime: float) -> str:
+    """Expand the setting `ansible_managed` into a template, for a file last modified at `mtime`.
 
     The setting may hold the fields `{host}`, `{uid}` and `{file}`, strftime codes, and templates with their braces
     doubled. Each field becomes a template that outputs the field's value, so a file name is never itself rendered.
@@ -70,4 +71,4 @@ def _managed(text: str, changed: float) -> str:
     except (KeyError, IndexError, ValueError) as error:
         hint = "the valid fields are {host}, {uid} and {file}; double all other braces"
         raise TemplateError.of("bad-setting", f"invalid ansible_managed setting: {error}", help=hint) from error
-    return Trusted(outside.constant(("clock", filled, changed), lambda: time.strftime(filled, time.localtime(changed))))
+    return Trusted(outside.constant(("clock", filled, mtime), lambda: time.strftime(filled, time.localtime(mtime))))

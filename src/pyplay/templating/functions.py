@@ -1,4 +1,4 @@
-"""The functions of templates: lookup, query, q, now, undef."""
+"""The global functions of templates: `lookup`, `query`, `q`, `now` and `undef`."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def query(context: ScopeContext, name: str, /, *terms: Any, **options: Any) -> A
 
 @reads_clock
 def now(utc: bool = False, fmt: str | None = None) -> Any:  # noqa: FBT001, FBT002  # Ansible's signature
-    """Return the time, local or `utc`, as a datetime without zone, or as text in the format `fmt`."""
+    """Return the current local or UTC time as a naive datetime, or as a string if the format `fmt` is given."""
     moment = outside.answer(("clock", utc), lambda: dt.datetime.now(dt.UTC if utc else None).replace(tzinfo=None))
     return moment.strftime(fmt) if fmt else moment
 
@@ -56,7 +56,10 @@ def json_default(value: Any) -> Any:
 
 @jinja2.pass_context
 def render_constant(context: ScopeContext, text: str) -> Any:
-    """Render a constant of an expression that is a template itself; the settings can turn this off."""
+    """Render a string constant that contains a template, unless `allow_embedded_templates` is off.
+
+    Compiled templates call this; see `compiler.codegen.embed`.
+    """
     templar = _templar(context)
     if not getattr(templar.environment.settings, "allow_embedded_templates", True):
         return text

@@ -1,7 +1,8 @@
-"""Containers that fail when an undefined member is read. They are for functions that cannot handle undefined values.
+"""Containers that raise UndefinedUse when an undefined member is read.
 
-The error carries the member, so that the result of the function can be defaulted. Unread members cause no error.
-Source: observed in ansible-core 2.21.
+They are passed to filter and test plugins, which do not expect undefined values. The exception carries the undefined
+member, which becomes the result of the call, so that `default` can still replace it. Members that the plugin never
+reads cause no error. Source: observed in ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def guard(value: Any) -> Any:
-    """Return the plain `value` with every container in it guarded."""
+    """Return the plain `value` with its dicts and lists replaced by `GuardedDict` and `GuardedList`."""
     if isinstance(value, dict):
         return GuardedDict({key: guard(member) for key, member in cast("dict[Any, Any]", value).items()})
     if isinstance(value, list):
@@ -25,7 +26,7 @@ def guard(value: Any) -> Any:
     return value
 
 
-def _defined(member: Any) -> Any:
+def _require_defined(member: Any) -> Any:
     if type(member) is Undefined:
         member.fail()
     return member
@@ -38,17 +39,17 @@ class GuardedList(list[Any]):
 
     def __getitem__(self, index: Any) -> Any:
         member = super().__getitem__(index)
-        return GuardedList(member) if isinstance(index, slice) else _defined(member)
+        return GuardedList(member) if isinstance(index, slice) else _require_defined(member)
 
     def __iter__(self) -> Iterator[Any]:
-        return map(_defined, super().__iter__())
+        return map(_require_defined, super().__iter__())
 
     def __reversed__(self) -> Iterator[Any]:
-        return map(_defined, super().__reversed__())
+        return map(_require_defined, super().__reversed__())
 
     def pop(self, *index: Any) -> Any:
         """Remove and return a member."""
-        return _defined(super().pop(*index))
+        return _require_defined(super().pop(*index))
 
 
 class GuardedDict(dict[Any, Any]):
@@ -57,15 +58,15 @@ class GuardedDict(dict[Any, Any]):
     __slots__ = ()
 
     def __getitem__(self, key: Any) -> Any:
-        return _defined(super().__getitem__(key))
+        return _require_defined(super().__getitem__(key))
 
     def get(self, key: Any, default: Any = None) -> Any:
         """Return the member `key`, or `default`."""
         return self[key] if key in self else default  # noqa: SIM401  # this implements `get`
 
-    def pop(self, *words: Any) -> Any:
+    def pop(self, *args: Any) -> Any:
         """Remove and return a member."""
-        return _defined(super().pop(*words))
+        return _require_defined(super().pop(*args))
 
     def values(self) -> Any:
         """Return the members."""

@@ -30,42 +30,44 @@ class Inspector:
     def __init__(self, environment: TemplateEnvironment) -> None:
         self._environment = environment
         self._templar = Templar(environment, MapScope({}))
-        self._sound: set[tuple[str, bool]] = set()  # texts without faults: a role may be used in hundreds of plays
+        self._valid_texts: set[tuple[str, bool]] = set()  # a cache: one role may be used in hundreds of plays
 
     def of_template(self, text: str) -> list[Diagnostic]:
-        """Return the faults of the templates in `text`."""
-        return self._faults_in_text(text, origin_of(text), expression=False) if isinstance(text, Trusted) else []
+        """Return the errors and warnings for the templates in `text`."""
+        return self._check_text(text, origin_of(text), expression=False) if isinstance(text, Trusted) else []
 
     def of_condition(self, condition: str) -> list[Diagnostic]:
-        """Return the faults of one condition, which is an expression."""
+        """Return the errors and warnings for one condition, which is normally an expression without `{{ }}`."""
         if not isinstance(condition, Trusted) or not condition.strip():
             return []
-        if has_template(condition) and (is_one_template(condition.strip()) or self._environment.takes_old):
+        if has_template(condition) and (is_one_template(condition.strip()) or self._environment.accepts_legacy_syntax):
             return self.of_template(condition)
-        return self._faults_in_text(condition, origin_of(condition), expression=True)
+        return self._check_text(condition, origin_of(condition), expression=True)
 
-    def _faults_in_text(self, text: str, origin: Origin | None, *, expression: bool) -> list[Diagnostic]:
-        if (text, expression) in self._sound:
+    def _check_text(self, text: str, origin: Origin | None, *, expression: bool) -> list[Diagnostic]:
+        if (text, expression) in self._valid_texts:
             return []
-        diagnostics = list(self._parsed(text, origin, expression=expression))
+        diagnostics = list(self._parse_and_check(text, origin, expression=expression))
         if not diagnostics:
-            self._sound.add((text, expression))
+            self._valid_texts.add((text, expression))
         return diagnostics
 
-    def _parsed(self, text: str, origin: Origin | None, *, expression: bool) -> Iterator[Diagnostic]:
+    def _parse_and_check(self, text: str, origin: Origin | None, *, expression: bool) -> Iterator[Diagnostic]:
         jinja: Any = self._environment.jinja
         try:
             tree = parse_expression(jinja, text) if expression else jinja.parse(text)
         except jinja2.TemplateSyntaxError as error:
-            yield from self._faults(error, text, origin)
+            yield from self._syntax_diagnostics(error, text, origin)
             return
-        for kind, name, sure in named_calls(tree):
+        for kind, name, is_certain in named_calls(tree):
             table: Any = jinja.filters if kind == "filter" else jinja.tests
             if name not in table:
-                fault = errors.unknown_call(kind, name, text, origin, self._templar)
-                yield fault if sure else replace(fault, severity=Severity.WARNING)
+                problem = errors.unknown_call(kind, name, text, origin, self._templar)
+                yield problem if is_certain else replace(problem, severity=Severity.WARNING)
 
-    def _faults(self, error: jinja2.TemplateSyntaxError, text: str, origin: Origin | None) -> Iterator[Diagnostic]:
-        fault: Any = errors.template_error(error, text, origin, self._templar)
-        if isinstance(fault, AuthorError):
-            yield from fault.diagnostics
+    def _syntax_diagnostics(
+        self, error: jinja2.TemplateSyntaxError, text: str, origin: Origin | None
+    ) -> Iterator[Diagnostic]:
+        problem: Any = errors.template_error(error, text, origin, self._templar)
+        if isinstance(problem, AuthorError):
+            yield from problem.diagnostics

@@ -1,8 +1,8 @@
-"""Containers that render their members on access.
+"""Subclasses of dict and list that render their members on access.
 
-Templates see every container as one of these. It is a copy, so a template that mutates it (`x.append(1)`) changes only
-its own view, and each value is rendered once, when first read. They subclass dict and list and behave as such
-everywhere. Non-template values are left unchanged, so rendered values can be stored back in place.
+Templates see every dict and list variable as one of these. Each is a shallow copy, so a template that mutates it
+(`x.append(1)`) does not change the variable. A member is rendered when it is first read, and the result replaces it in
+the copy. This is safe because rendering a result again leaves it unchanged.
 """
 
 from __future__ import annotations
@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
 RAW_MAP: type[dict[Any, Any]] = dict
 RAW_LIST: type[list[Any]] = list
+"""Aliases of dict and list. `RAW_MAP.items(lazy)` and the like read a lazy container without rendering it."""
 
 
 class LazyMap(dict[Any, Any]):
@@ -34,7 +35,7 @@ class LazyMap(dict[Any, Any]):
         self._render = render
         self._key_origins = raw.key_origins if type(raw) is SourceMap else None
 
-    def _forced(self) -> dict[Any, Any]:
+    def _render_all(self) -> dict[Any, Any]:
         """Render all values in place and return the dict itself."""
         render = self._render
         for key, raw in RAW_MAP.items(self):  # replacing values does not disturb the iteration
@@ -58,7 +59,7 @@ class LazyMap(dict[Any, Any]):
         return self[key]
 
     def __iter__(self) -> Iterator[Any]:
-        # The presence of this method makes dict() and ** use keys and items instead of our storage.
+        # Overriding __iter__ makes dict() and ** call our keys() and __getitem__, instead of copying the raw values.
         keys, origins = RAW_MAP.__iter__(self), self._key_origins
         if not origins:
             return keys
@@ -70,11 +71,11 @@ class LazyMap(dict[Any, Any]):
 
     def items(self) -> dict_items[Any, Any]:
         """Return keys and rendered values."""
-        return RAW_MAP.items(self._forced())
+        return RAW_MAP.items(self._render_all())
 
     def values(self) -> dict_values[Any, Any]:
         """Return the rendered values."""
-        return RAW_MAP.values(self._forced())
+        return RAW_MAP.values(self._render_all())
 
     def pop(self, key: Any, *default: Any) -> Any:
         """Remove `key` and return its rendered value."""
@@ -86,22 +87,22 @@ class LazyMap(dict[Any, Any]):
         return key, self._render(raw)
 
     def setdefault(self, key: Any, default: Any = None) -> Any:
-        """Return the rendered value of `key`, put there if it is missing."""
+        """Return the rendered value of `key`, first setting it to `default` if it is missing."""
         RAW_MAP.setdefault(self, key, default)
         return self[key]
 
     def copy(self) -> LazyMap:
-        """Return a copy that renders as this one does."""
+        """Return a shallow copy that is also lazy."""
         return LazyMap(self._render, dict(RAW_MAP.items(self)))
 
     def __or__(self, other: Any) -> dict[Any, Any]:
-        return dict(self._forced()) | other
+        return dict(self._render_all()) | other
 
     def __ror__(self, other: Any) -> dict[Any, Any]:
-        return other | dict(self._forced())
+        return other | dict(self._render_all())
 
     def __eq__(self, other: object) -> bool:
-        return RAW_MAP.__eq__(self._forced(), other)
+        return RAW_MAP.__eq__(self._render_all(), other)
 
     def __ne__(self, other: object) -> bool:
         return not self == other
@@ -109,7 +110,7 @@ class LazyMap(dict[Any, Any]):
     __hash__ = None
 
     def __repr__(self) -> str:
-        return RAW_MAP.__repr__(self._forced())
+        return RAW_MAP.__repr__(self._render_all())
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Pickle and copy as a plain dict."""
@@ -126,7 +127,7 @@ class LazyList(list[Any]):
         super().__init__(raw)
         self._render = render
 
-    def _forced(self) -> list[Any]:
+    def _render_all(self) -> list[Any]:
         """Render all elements in place and return the list itself."""
         render = self._render
         for index, raw in enumerate(RAW_LIST.__iter__(self)):
@@ -151,7 +152,7 @@ class LazyList(list[Any]):
 
     def __iter__(self) -> Iterator[Any]:
         index = 0
-        while index < len(self):  # like list, this sees elements added on the way
+        while index < len(self):  # like list, this sees elements appended during the iteration
             yield self[index]
             index += 1
 
@@ -159,16 +160,16 @@ class LazyList(list[Any]):
         for index in range(len(self) - 1, -1, -1):
             yield self[index]
 
-    def __contains__(self, wanted: object) -> bool:
-        return any(value is wanted or value == wanted for value in self)
+    def __contains__(self, item: object) -> bool:
+        return any(value is item or value == item for value in self)
 
     def index(self, value: Any, *bounds: SupportsIndex) -> int:
         """Return the first index of `value`. Raises ValueError."""
-        return RAW_LIST.index(self._forced(), value, *bounds)
+        return RAW_LIST.index(self._render_all(), value, *bounds)
 
     def count(self, value: Any) -> int:
         """Count the elements equal to `value`."""
-        return RAW_LIST.count(self._forced(), value)
+        return RAW_LIST.count(self._render_all(), value)
 
     def pop(self, index: SupportsIndex = -1) -> Any:
         """Remove the element at `index` and return it rendered."""
@@ -176,50 +177,50 @@ class LazyList(list[Any]):
 
     def remove(self, value: Any) -> None:
         """Remove the first element equal to `value`. Raises ValueError."""
-        RAW_LIST.remove(self._forced(), value)
+        RAW_LIST.remove(self._render_all(), value)
 
     def sort(self, *, key: Any = None, reverse: bool = False) -> None:
         """Sort in place."""
-        RAW_LIST.sort(self._forced(), key=key, reverse=reverse)
+        RAW_LIST.sort(self._render_all(), key=key, reverse=reverse)
 
     def copy(self) -> LazyList:
-        """Return a copy that renders as this one does."""
+        """Return a shallow copy that is also lazy."""
         return LazyList(self._render, RAW_LIST.__getitem__(self, slice(None)))
 
     def __add__(self, other: Any) -> list[Any]:
-        return RAW_LIST.__getitem__(self._forced(), slice(None)) + other
+        return RAW_LIST.__getitem__(self._render_all(), slice(None)) + other
 
     def __radd__(self, other: Any) -> list[Any]:
-        return other + RAW_LIST.__getitem__(self._forced(), slice(None))
+        return other + RAW_LIST.__getitem__(self._render_all(), slice(None))
 
     def __mul__(self, times: SupportsIndex) -> list[Any]:
-        return RAW_LIST.__mul__(self._forced(), times)
+        return RAW_LIST.__mul__(self._render_all(), times)
 
     def __rmul__(self, times: SupportsIndex) -> list[Any]:
-        return RAW_LIST.__mul__(self._forced(), times)
+        return RAW_LIST.__mul__(self._render_all(), times)
 
     def __eq__(self, other: object) -> bool:
-        return RAW_LIST.__eq__(self._forced(), other)
+        return RAW_LIST.__eq__(self._render_all(), other)
 
     def __ne__(self, other: object) -> bool:
         return not self == other
 
     def __lt__(self, other: Any) -> bool:
-        return RAW_LIST.__lt__(self._forced(), other)
+        return RAW_LIST.__lt__(self._render_all(), other)
 
     def __le__(self, other: Any) -> bool:
-        return RAW_LIST.__le__(self._forced(), other)
+        return RAW_LIST.__le__(self._render_all(), other)
 
     def __gt__(self, other: Any) -> bool:
-        return RAW_LIST.__gt__(self._forced(), other)
+        return RAW_LIST.__gt__(self._render_all(), other)
 
     def __ge__(self, other: Any) -> bool:
-        return RAW_LIST.__ge__(self._forced(), other)
+        return RAW_LIST.__ge__(self._render_all(), other)
 
     __hash__ = None
 
     def __repr__(self) -> str:
-        return RAW_LIST.__repr__(self._forced())
+        return RAW_LIST.__repr__(self._render_all())
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Pickle and copy as a plain list."""
@@ -227,5 +228,8 @@ class LazyList(list[Any]):
 
 
 def members(value: LazyList) -> Iterator[Any]:
-    """Return all elements of `value` rendered, quicker than one by one."""
-    return RAW_LIST.__iter__(value._forced())  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # no method: templates would see it
+    """Render all elements of `value` and return an iterator over them. This is faster than `iter(value)`.
+
+    It is a function rather than a method, so that templates cannot call it.
+    """
+    return RAW_LIST.__iter__(value._render_all())  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # same module

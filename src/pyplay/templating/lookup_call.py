@@ -33,7 +33,7 @@ ERRORS = ("strict", "warn", "ignore")
 
 
 def find_lookup(templar: Renderer, name: str) -> Callable[..., Any]:
-    """Return the lookup of that name, bare or with `ansible.builtin.` before it. Raises LookupFailed."""
+    """Return the lookup `name`, which may be a short or a full name. Raises LookupFailed if there is none."""
     lookups = templar.environment.lookups
     bare = short_name(name)
     function = lookups.get(name) or lookups.get(bare) or lookups.get(BUILTIN_PREFIX + bare)
@@ -64,15 +64,18 @@ def lookup_call(templar: Renderer, *, wantlist: bool = True) -> LookupCall:
 def run_lookup(
     templar: Renderer, name: str, terms: Any, options: dict[str, Any] | None = None, *, wantlist: bool = True
 ) -> list[Any]:
-    """Run the lookup `name` on the resolved `terms` and return its list as plain data.
+    """Run the lookup `name` on the already rendered `terms`, and return its results as a plain list.
 
-    `with_name:` loops over this list. Raises LookupFailed, UndefinedUse, or the lookup's own errors.
+    This is the list that a `with_<name>` loop iterates over. Raises LookupFailed, UndefinedUse or one of pyplay's
+    errors.
     """
     call = lookup_call(templar, wantlist=wantlist)
     function = find_lookup(templar, name)
-    contents: list[str] = []  # of the encrypted files that it reads
+    decrypted_texts: list[str] = []  # the contents of the encrypted files that the lookup reads
     if (read := call.read_bytes) is not None:
-        call = replace(call, read_bytes=partial(_read_into, contents, read, templar.environment.secrets))
+        call = replace(
+            call, read_bytes=partial(_read_and_note_secret, decrypted_texts, read, templar.environment.secrets)
+        )
 
     def ask() -> list[Any]:
         return plain_keeping_trust(list(function(terms, call, **(options or {}))))
@@ -84,41 +87,48 @@ def run_lookup(
     except Exception as error:  # plugin code may raise anything
         raise LookupFailed(f"lookup '{name}': {error or type(error).__name__}") from error
     if short_name(name) not in REARRANGING:
-        templar.environment.secrets.derive((terms, options, contents), results)
+        templar.environment.secrets.derive((terms, options, decrypted_texts), results)
     return results
 
 
-def _read_into(contents: list[str], read: Callable[[str], bytes], secrets: SecretTexts, path: str) -> bytes:
-    """Return the file at `path`. If it was encrypted, add its text to `contents`."""
+def _read_and_note_secret(
+    decrypted_texts: list[str], read: Callable[[str], bytes], secrets: SecretTexts, path: str
+) -> bytes:
+    """Return the content of the file at `path`.
+
+    If the file was encrypted, also append its text to `decrypted_texts`.
+    """
     data = read(path)
     if secrets and (text := data.decode("utf-8", "replace").strip()) in secrets:
-        contents.append(text)
+        decrypted_texts.append(text)
     return data
 
 
 def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[str, Any], *, wantlist: bool) -> Any:
-    """Call the lookup `name` as templates do.
+    """Implement the template functions `lookup` and `query`.
 
-    The option `errors` says what a failure causes: an error (`strict`), a warning (`warn`) or nothing (`ignore`). With
-    `warn` or `ignore`, a failed lookup returns None or an empty list. Source: the Ansible documentation, "Lookups".
+    The option `errors` selects what a failure causes: an error (`strict`), a warning (`warn`) or nothing (`ignore`).
+    With `warn` or `ignore`, a failed lookup returns None, or an empty list with `wantlist`.
+    Source: the Ansible documentation, "Lookups".
     """
     errors = options.pop("errors", "strict")
-    for word in (name, wantlist, errors):
-        if isinstance(word, Undefined):
-            return word
+    for argument in (name, wantlist, errors):
+        if isinstance(argument, Undefined):
+            return argument
     if errors not in ERRORS:
         raise LookupFailed(
             f"lookup '{name}': invalid value {errors!r} for errors", help=f"choose from {', '.join(ERRORS)}"
         )
     arguments = None
     try:
-        ready = _ready(find_lookup(templar, name))
-        arguments = ready(terms), ready(options)
+        prepare = _argument_preparer(find_lookup(templar, name))
+        arguments = prepare(terms), prepare(options)
         results = run_lookup(templar, name, *arguments, wantlist=wantlist)
     except (UndefinedUse, PyplayError, LookupFailed) as error:
         if isinstance(error, UndefinedUse) and (errors == "strict" or not arguments or error.undefined.error is None):
-            return error.undefined  # to be defaulted, or to fail when it is used
-        if isinstance(getattr(error, "unknown", None), Placeholder):  # in a plan, this is not a failure
+            return error.undefined  # it can be replaced by `default`, and fails if it is used
+        # a plan used an unknown value; that is not a failure
+        if isinstance(getattr(error, "unknown", None), Placeholder):
             raise
         if errors == "strict":
             return templar.environment.state.tolerate(error)
@@ -133,12 +143,12 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
     return ",".join(results) if all(isinstance(value, str) for value in results) else results
 
 
-def _ready(function: Callable[..., Any]) -> Callable[[Any], Any]:
+def _argument_preparer(function: Callable[..., Any]) -> Callable[[Any], Any]:
     """Return the function that prepares a lookup's terms and options, keeping undefined values if it accepts them."""
-    return _undefined_left if is_lazy(function) else finish
+    return _prepare_keeping_undefined if is_lazy(function) else finish
 
 
-def _undefined_left(value: Any) -> Any:
+def _prepare_keeping_undefined(value: Any) -> Any:
     """Return terms or options as plain data, keeping undefined values and dropping omitted ones."""
     data: Any = plain(value)
     if isinstance(data, dict):

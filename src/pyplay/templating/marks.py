@@ -1,4 +1,4 @@
-"""Marks that filters, tests and functions carry to tell the engine how they want to be called."""
+"""Decorators that declare how a filter, test or lookup must be called, and whether it reads the disk or the clock."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ LAZY = "pyplay_lazy"
 
 
 def lazy(function: Function) -> Function:
-    """Mark a filter or test as one that takes undefined values (`default`, `defined`, `mandatory`, …).
+    """Mark a filter, test or lookup as accepting undefined arguments, as `mandatory` and `ternary` do.
 
-    Its arguments arrive unprepared: undefined ones are allowed, and containers render their members on access. All
-    others get resolved plain values, and an undefined argument is an error before they are called.
+    A marked filter or test receives its arguments unconverted: they may be undefined, and containers render their
+    members on access. An unmarked function receives plain values, and is not called at all if an argument is undefined.
     """
     setattr(function, LAZY, True)
     return function
@@ -29,31 +29,34 @@ def is_lazy(function: object) -> bool:
 
 
 DISK, CLOCK = "disk", "clock"
-"""The kinds of external state that filters, tests and functions may read."""
+"""The kinds of external state that a function may read.
+
+Look-ahead, which renders a task before the earlier ones have finished, must not read this state too early.
+"""
 
 READS = "pyplay_reads"
-"""Attribute that tells which of these a filter, test or function looks at."""
+"""The attribute that holds `DISK` or `CLOCK` on a marked function."""
 
-_PURE = frozenset({"pyplay", "jinja2", "markupsafe", "builtins", "operator", "_operator", "math"})
+_BUILTIN_PACKAGES = frozenset({"pyplay", "jinja2", "markupsafe", "builtins", "operator", "_operator", "math"})
 
 
 def reads_disk(function: Function) -> Function:
-    """Mark a filter or test whose answer depends on the controller's disk: another task may change it."""
+    """Mark a filter or test whose result depends on the controller's disk, which an earlier task may change."""
     setattr(function, READS, DISK)
     return function
 
 
 def reads_clock(function: Function) -> Function:
-    """Mark a filter or function whose answer depends on when it is called."""
+    """Mark a filter or function whose result depends on the current time."""
     setattr(function, READS, CLOCK)
     return function
 
 
 def external_state_of(function: object) -> str:
-    """Return the external state that `function` reads, or "". User plugins may read anything."""
+    """Return `DISK` or `CLOCK` if `function` reads that state, else "". Plugins are assumed to read the disk."""
     return getattr(function, READS, "" if is_builtin_function(function) else DISK)
 
 
 def is_builtin_function(function: object) -> bool:
-    """Whether `function` is pyplay's or Jinja's, not one of users or collections."""
-    return str(getattr(function, "__module__", "")).partition(".")[0] in _PURE
+    """Whether `function` comes with pyplay, Jinja or Python, rather than from a user's or collection's plugin."""
+    return str(getattr(function, "__module__", "")).partition(".")[0] in _BUILTIN_PACKAGES

@@ -6,7 +6,7 @@ from typing import Final, Self
 
 
 class Omit:
-    """The type of `OMIT`, which is the only one of its kind, also after pickling."""
+    """The type of the singleton `OMIT`."""
 
     __slots__ = ()
 
@@ -21,7 +21,7 @@ class Omit:
         return "<omit>"
 
     def __reduce__(self) -> str:
-        """Pickle as a reference to the module's name."""
+        """Pickle as a reference to the global `OMIT`, so that `is OMIT` also works after unpickling."""
         return "OMIT"
 
     def __copy__(self) -> Omit:

@@ -1,4 +1,7 @@
-"""Read the variables that pyplay itself uses. `source.reads` lists them, and says who may set each."""
+"""Read the variables that control pyplay itself, such as `ansible_ssh_args`, so that a host cannot influence them.
+
+`source.reads` lists these variables, and who may set each.
+"""
 
 from __future__ import annotations
 
@@ -20,9 +23,9 @@ if TYPE_CHECKING:
 
 
 def read_option(templar: Templar, name: str) -> Any:
-    """Return the rendered value of the variable `name`, or None if it is not defined, null or rendered to `omit`.
+    """Return the rendered value of the variable `name`, or None if it is undefined, null or rendered to `omit`.
 
-    Raises OptionsError if it must be user-written but is data. Templating errors propagate.
+    Raises OptionsError if the variable accepts only user-written values but holds data. Template errors propagate.
     """
     raw = templar.scope.get(name)
     if raw is MISSING or raw is None:
@@ -38,15 +41,20 @@ def read_option(templar: Templar, name: str) -> Any:
 
 
 def for_option(templar: Templar, raw: Any, *, strict: bool) -> Templar:
-    """Return the templar for the option `raw`. In it, no fact takes the place of a variable that a user has set.
+    """Return the templar with which to render the option value `raw`. In it, facts do not override user variables.
 
     Otherwise, given `ProxyCommand=ssh {{ gate }}`, a host could control the command by returning a fact named `gate`.
-    If `strict`, a fact does not stand in for an unset variable either, unless a built-in module returns it.
+    With `strict`, a fact is hidden even if no user variable has its name, unless it is a standard fact of a built-in
+    module.
     """
-    return _guarded(templar, strict=strict) if is_template(raw) or isinstance(raw, (SourceList, SourceMap)) else templar
+    return (
+        _with_option_scope(templar, strict=strict)
+        if is_template(raw) or isinstance(raw, (SourceList, SourceMap))
+        else templar
+    )
 
 
-def _guarded(templar: Templar, *, strict: bool) -> Templar:
+def _with_option_scope(templar: Templar, *, strict: bool) -> Templar:
     scope: Any = _OptionScope(templar.scope, strict=strict)
     return type(templar)(
         templar.environment,
@@ -59,7 +67,7 @@ def _guarded(templar: Templar, *, strict: bool) -> Templar:
 
 
 class _OptionScope:
-    """The scope of `for_option`."""
+    """A scope that prefers user variables to facts. See `for_option`."""
 
     __slots__ = ("_base", "_strict")
 
@@ -69,9 +77,9 @@ class _OptionScope:
     def get(self, name: str, /) -> Any:
         value = self._base.get(name)
         if name == "hostvars" and hasattr(value, "seen_by"):
-            return value.seen_by(partial(_guarded, strict=self._strict))
-        own = _without_facts(self._base, name, value)
-        return value if own is MISSING and (not self._strict or is_builtin_fact(name)) else own
+            return value.seen_by(partial(_with_option_scope, strict=self._strict))
+        user_value = _without_facts(self._base, name, value)
+        return value if user_value is MISSING and (not self._strict or is_builtin_fact(name)) else user_value
 
     def names(self) -> Iterator[str]:
         return (name for name in self._base.names() if self.get(name) is not MISSING)
@@ -82,7 +90,7 @@ class _OptionScope:
 
 def _without_facts(scope: Any, name: str, value: Any) -> Any:
     """Return the value that `name` would have without facts. `value` is its current value in `scope`."""
-    while hasattr(scope, "parts"):  # overlays have the loop's variables, and the facts of earlier items and attempts
+    while hasattr(scope, "parts"):  # Overlays hold the loop variables, and the facts set by earlier items and retries.
         extra, scope = scope.parts
         if name in extra:
             is_item = name in (extra.get("ansible_loop_var"), extra.get("ansible_index_var"))

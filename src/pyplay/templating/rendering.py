@@ -1,4 +1,7 @@
-"""The rendering state, and the templar protocols that this package depends on."""
+"""The per-thread state of rendering, and protocols for the templar and the environment.
+
+The protocols let the modules that `templar` and `environment` import refer to those classes without an import cycle.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +10,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.templating.lookups.base import TemplarLike
-from pyplay.templating.undefined import Undefined, failed
+from pyplay.templating.undefined import Undefined, deferred_error
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterator, Mapping
@@ -17,17 +20,21 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.templating.secrets import SecretTexts
 
-    Frame = tuple[int, int, str]  # the ids of the scope and template, and the template's name in messages
+    Frame = tuple[int, int, str]  # (id of the scope, id of the template, the name to show in messages)
 
 MAX_FAILED_CALLS = 1000
-"""How many failed calls one template may leave unused. Each holds kilobytes, and a host can provoke one per line."""
+"""How many filter, test or lookup calls may fail in one template before the error is raised at once.
+
+Normally a failure is stored in an undefined value, and raised only if that is used. Each stored failure takes
+kilobytes, and a host can provoke one for every line of its output.
+"""
 
 
 class RenderState(threading.local):
     """The rendering state of one thread.
 
-    `stack` holds the templates under way, to find cycles; `template` is the innermost one. `sink` takes the notices of
-    the outermost one. `templar` is used to load included and imported files.
+    `stack` lists the templates being rendered, to detect cycles, and `template` is the innermost one. `sink` is the
+    list that collects warnings for the outermost template. `templar` is used to find included and imported files.
     """
 
     def __init__(self, secrets: SecretTexts) -> None:
@@ -39,10 +46,10 @@ class RenderState(threading.local):
         self._depth = self._failures = 0
 
     def enter(self, template: str, notices: list[Diagnostic]) -> str:
-        """Make `template` the innermost one. Returns the one around it, for `leave`."""
+        """Start rendering `template`. Return the enclosing template, which the caller must pass to `leave`."""
         if not self.stack:
             self.sink = notices
-        if not self._depth:  # a template file counts, although it is not on the stack
+        if not self._depth:  # unlike `stack`, the depth also counts template files
             self._failures = 0
             self._secrets.start_template()
         self._depth += 1
@@ -50,20 +57,20 @@ class RenderState(threading.local):
         return outer
 
     def leave(self, outer: str) -> None:
-        """Go back to the template that `enter` returned."""
+        """Finish the current template. `outer` is the value that `enter` returned."""
         self.template = outer
         self._depth -= 1
 
     def tolerate(self, error: Exception) -> Undefined:
-        """Return the value that stands for the `error` of a call. Raises it if the template has had too many."""
+        """Return an undefined value that carries `error`. Raises `error` instead after too many failed calls."""
         self._failures += 1
         if self._failures > MAX_FAILED_CALLS:
             raise error
-        return failed(error)
+        return deferred_error(error)
 
     @contextmanager
     def loading_for(self, templar: Renderer) -> Generator[None]:
-        """Within the block, search included files where `templar` does."""
+        """Use the search path of `templar` to find included files while the `with` block runs."""
         outer, self.templar = self.templar, templar
         try:
             yield
@@ -75,7 +82,7 @@ class CompiledFile(Protocol):
     """A template file that is ready to run."""
 
     def parts(self, templar: Renderer) -> Iterator[Any]:
-        """Render it for `templar`, part by part."""
+        """Render the file with the variables of `templar`, yielding the output part by part."""
         ...
 
 
@@ -95,13 +102,13 @@ class RenderEnvironment(Protocol):
         ...
 
     @property
-    def takes_old(self) -> bool:
-        """Whether syntax that ansible-core 2.18 accepted is accepted, with a warning."""
+    def accepts_legacy_syntax(self) -> bool:
+        """Whether syntax that worked up to ansible-core 2.18 is accepted with a warning."""
         ...
 
     @property
-    def broken_conditionals(self) -> bool:
-        """Whether conditions may be other than boolean, with a warning."""
+    def allows_broken_conditionals(self) -> bool:
+        """Whether a non-boolean condition is only a warning instead of an error."""
         ...
 
     def compile_template(self, text: str, options: Mapping[str, Any], path: str | None) -> CompiledFile:
@@ -121,19 +128,19 @@ class Renderer(TemplarLike, Protocol):
         ...
 
     def variable(self, name: str) -> Any:
-        """Return the variable `name`, rendered at its top level; Jinja's `missing` if there is none."""
+        """Return the variable `name`, rendered as by `render`, or Jinja's `missing` if there is none."""
         ...
 
     def render(self, value: Any) -> Any:
-        """Return `value` rendered at its top level."""
+        """Render `value` if it is a template. A container is wrapped so that its members are rendered on access."""
         ...
 
     def expression(self, expression: str, *, is_condition: bool = False) -> Any:
-        """Return the value of a bare expression, rendered at its top level."""
+        """Evaluate an expression written without `{{ }}`. Containers in the result may be lazy."""
         ...
 
     def with_search_directory(self, directory: str) -> Renderer:
-        """Return a templar that searches files in `directory` before all others."""
+        """Return a templar that searches `directory` for files first."""
         ...
 
     def template_directories(self) -> list[str]:

@@ -1,4 +1,7 @@
-"""Scopes: where templates find variables, raw, by name."""
+"""Scopes, in which a templar looks up variables by name. A scope returns *raw* values, which are not rendered yet.
+
+The scope of a real task is `variables.scope.VariableScope`. This module has the protocol and two simple scopes.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,10 @@ class Scope(Protocol):
         ...
 
     def is_injected(self, name: str, /) -> bool:
-        """Whether `name` is a fact that is injected as a variable by default, not by an explicit setting."""
+        """Whether `name` is a fact that is a variable only because `inject_facts_as_vars` is on by default.
+
+        Reading such a variable is deprecated, unless the user has set the setting explicitly.
+        """
         ...
 
     def is_fact(self, name: str, /) -> bool:
@@ -71,7 +77,7 @@ class MapScope:
 
 
 class OverlayScope:
-    """A few variables before all others: loop items, `vars` of one call."""
+    """A scope in which a few `extra` variables, such as a loop item, take precedence over the scope `base`."""
 
     __slots__ = ("_base", "_extra")
 
@@ -103,9 +109,10 @@ class OverlayScope:
 
 
 class SelfReference(Trusted):
-    """A template that supplies the value of an unset variable. If it reads that same variable, it finds it undefined.
+    """A template that defines a variable and may also read it. Inside the template, that variable is undefined.
 
-    An example is `remote_user: "{{ ansible_user | default('admin') }}"`, which defines `ansible_user` in that task.
+    For example, `remote_user: "{{ ansible_user | default('admin') }}"` defines `ansible_user` for its task. Without
+    this class, it would be reported as a recursive definition.
     """
 
     __slots__ = ()

@@ -1,7 +1,7 @@
-"""Vault values in templates: decrypted text that remembers its ciphertext, and values that cannot be decrypted.
+"""How inline `!vault` values appear in templates: as `DecryptedText`, or as `Sealed` if they cannot be decrypted.
 
-A value that cannot be decrypted may be passed around, and fails only when it is used. So the other keys of a mapping
-stay readable, `v is vault_encrypted` works, and `v | unvault(…)` can decrypt it. Source: observed in ansible-core 2.21.
+A `Sealed` value may be passed around, and fails only when it is used. So the other keys of a mapping stay readable, `v
+is vault_encrypted` works, and `v | unvault(…)` can still decrypt it. Source: observed in ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -16,24 +16,24 @@ if TYPE_CHECKING:
 
 
 class DecryptedText(str):
-    """A decrypted inline value. It is a plain string except to code that checks for encryption, such as `to_yaml`."""
+    """A decrypted inline value. It acts as a plain string, but keeps its ciphertext in `sealed` for `to_yaml`."""
 
     __slots__ = ("sealed",)
     sealed: VaultText
 
     def __new__(cls, text: str, sealed: VaultText) -> Self:
-        """Return `text`, which `sealed` held."""
+        """Wrap `text`, the decrypted content of `sealed`."""
         self = super().__new__(cls, text)
         self.sealed = sealed
         return self
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Keep the ciphertext between the processes of a run: a value of set_fact stays `vault_encrypted`."""
+        """Keep the ciphertext when pickled, so that a value stored by `set_fact` is still `vault_encrypted`."""
         return DecryptedText, (str.__str__(self), self.sealed)
 
 
 class Sealed:
-    """A placeholder for `text`, which could not be decrypted. Any use of it raises `error`."""
+    """The vault value `text`, which could not be decrypted. Any use of it raises `error`."""
 
     __slots__ = ("error", "text")
 

@@ -1,8 +1,11 @@
-"""Track the secrets seen in this process, so that they can be masked in all output.
+"""Track the secrets that this process has decrypted, so that they can be masked in all output.
 
-Values that filters, lookups, methods and slices derive from a secret are secret too: `SecretTexts.derive` receives
-their arguments and result. Secrets are recognized by their text, regardless of how they got into an argument. If there
-are no secrets, nothing is inspected.
+Secrets are recognized by their text, not by their type, so it does not matter how one got into a value. A value derived
+from a secret, as in `password | b64encode`, is a secret too. To track this, every filter, lookup, string method and
+slice passes its arguments and result to `SecretTexts.derive`. While there are no secrets, nothing is inspected.
+
+The first secrets are found with one regular expression (the *pattern*). Secrets that would make it slow go into a
+`SecretIndex`. Hosts can influence secrets and output, so the work is bounded throughout.
 """
 
 from __future__ import annotations
@@ -30,55 +33,59 @@ else:  # most runs have no secrets, and do not even load the package
         forms, index, short = map(import_module, _PARTS)
 
 MAX_PATTERN_SECRETS = 1000
-"""The most secrets that are found with a regular expression. All others go into an index."""
+"""The maximum number of secrets in the pattern. Further secrets go into the index."""
 MAX_PENDING_FORMS = 300
-"""The number of secret forms that are searched individually; above it, one pattern is compiled for all."""
+"""How many forms of new secrets are searched one by one, before the pattern is recompiled to include them."""
 MAX_DERIVED_PER_TEMPLATE = 20_000
-"""How many values or lines one template may derive. A host that knows a secret could otherwise stall the run."""
-_LINE = 1000  # characters that count as one more line
-_PATTERN_SIZE = 1 << 17  # characters of all secrets in the pattern
-_ALIKE = 16  # how often one secret's beginning may occur in the pattern's secrets
-_SEARCHED = 1 << 28  # characters that are searched for the parts of one result
-_DEPTH = 20  # levels of a container that are looked into
+"""How many values or lines one template may derive from secrets.
+
+Without a limit, a host that knows a secret could stall the run.
+"""
+_CHARS_PER_LINE = 1000  # for the limit above, this many characters count as one more line
+_MAX_PATTERN_CHARS = 1 << 17  # total length of the secrets in the pattern
+_MAX_PREFIX_REPEATS = 16  # how often the first characters of one secret may recur in the pattern
+_MAX_SEARCHED_CHARS = 1 << 28  # characters to scan when checking one result against its arguments
+_MAX_DEPTH = 20  # how deeply containers are searched
 _PAIR = late_pattern(r"('[\w-]{1,200}': )(True|False|-?[\d.]{1,3}(?![\d.])|'[^']{1,3}'|\[[^\[\]:]{1,700}\])")
 
 
 class SecretWord(str):
-    """A secret that is masked only where it stands alone, as a number does."""
+    """A secret that is masked only as a whole word. Numbers use it, so that `1234` is not masked inside `912345`."""
 
     __slots__ = ()
 
 
-class _Work(threading.local):
-    """How much the template that a thread is rendering has derived."""
+class _DerivedCount(threading.local):
+    """The number of values that the current template of a thread has derived from secrets."""
 
-    derived = 0
+    total = 0
 
 
 class SecretTexts:
-    """Texts that must not be shown: vault values that were decrypted, in the order in which they were used.
+    """The texts that must not be shown: decrypted vault values and values derived from them, in order of use.
 
-    `expects_short` is set if the run has a vault password. Only then do templates look for short secrets.
+    `expects_short` is set if the run has a vault password. Only then do templates look for secrets that are too short
+    to search for; see `secrecy.short`.
     """
 
     def __init__(self) -> None:
         self.expects_short = False
         self._texts: dict[str, None] = {}
-        self._patterned: list[str] = []
-        self._heads: dict[str, int] = {}  # how often each patterned secret's beginning occurs in those secrets
-        self._size = 0
+        self._pattern_secrets: list[str] = []
+        self._prefix_counts: dict[str, int] = {}  # see _MAX_PREFIX_REPEATS
+        self._pattern_chars = 0
         self._pattern: re.Pattern[str] | None = None
-        self._fresh: dict[str, None] = {}  # texts and their forms that are not in the pattern yet
-        self._work = _Work()
+        self._pending_forms: dict[str, None] = {}  # forms that are not in the compiled pattern yet
+        self._derived_count = _DerivedCount()
         self._has_pairs = False
-        self._short: dict[str, set[str]] = {}  # the short secrets of each name, in lower case
+        self._short_values: dict[str, set[str]] = {}  # name -> its short secrets, in lower case
 
     @cached_property
     def _index(self) -> index.SecretIndex:
         return index.SecretIndex()
 
     def add(self, text: str) -> None:
-        """Remember `text`, and the lines of it if it has several, since programs print them one by one."""
+        """Add the secret `text`. Each of its lines is added, too, because programs may print them separately."""
         if isinstance(text, short.SecretPair):
             self._texts[text], self._has_pairs = None, True
             return
@@ -87,112 +94,128 @@ class SecretTexts:
             stripped = str.__str__(part).strip()
             if len(stripped) >= forms.MIN_LENGTH and stripped not in self._texts:
                 secret = SecretWord(stripped) if is_word else stripped
-                if self._suits_pattern(stripped):
+                if self._reserve_pattern_space(stripped):
                     self._add_to_pattern(secret)
                 else:
                     self._index.add(stripped, is_word=is_word)
                 self._texts[secret] = None
 
     def add_scalar(self, value: float | dt.date) -> None:
-        """Remember a number or a date.
-
-        For a date, also remember how it is spelled in JSON and inside a rendered list.
-        """
+        """Add a secret number or date. A date is also added in its ISO and `repr` forms."""
         self.add(SecretWord(value))
         if not isinstance(value, int | float):
             self.add(SecretWord(value.isoformat()))
             self.add(SecretWord(repr(value)))
 
     def add_short(self, name: Any, value: Any, raw: Any = None, *, encrypted: bool = True) -> None:
-        """Remember the short `value` of `name` if it was `encrypted` or its template `raw` outputs a short secret."""
+        """Add the short `value` of the variable or key `name` as a secret, if it is one.
+
+        It is a secret if it was `encrypted`, or if it was rendered from the template `raw` and that outputs another
+        short secret.
+        """
         if not (
             short.is_short(value)
             if encrypted
-            else self._short and isinstance(raw, Trusted) and self._shows_short(raw, value)
+            else self._short_values and isinstance(raw, Trusted) and self._outputs_short_secret(raw, value)
         ):
             return
         if pair := short.pair_of(name, value):
             self.add(pair)
             if short.is_short(value):
-                self._short.setdefault(short.last_name(name), set()).add(str(value).lower())
+                self._short_values.setdefault(short.last_name(name), set()).add(str(value).lower())
 
-    def _shows_short(self, template: str, value: Any) -> bool:
-        shorts = [each for name in short.output_names(template) for each in tuple(self._short.get(name, ()))]
+    def _outputs_short_secret(self, template: str, value: Any) -> bool:
+        short_values = [
+            value_text
+            for name in short.output_names(template)
+            for value_text in tuple(self._short_values.get(name, ()))
+        ]
         is_text = isinstance(value, str) or short.is_short(value)
-        return is_text and any(each in str(value).lower() for each in shorts)
+        return is_text and any(value_text in str(value).lower() for value_text in short_values)
 
-    def _suits_pattern(self, text: str) -> bool:
-        """Whether the pattern stays quick with `text`. A host may have chosen it to almost match everywhere."""
-        if len(self._patterned) >= MAX_PATTERN_SECRETS or self._size + len(text) > _PATTERN_SIZE:
+    def _reserve_pattern_space(self, text: str) -> bool:
+        """Return whether `text` fits into the pattern without making it slow. If so, count it towards the limits.
+
+        A host may have chosen a text that almost matches everywhere.
+        """
+        if len(self._pattern_secrets) >= MAX_PATTERN_SECRETS or self._pattern_chars + len(text) > _MAX_PATTERN_CHARS:
             return False
-        head = text[: forms.MIN_LENGTH]
-        alike = self._heads.get(head, 0) + text.count(head)
-        if alike <= _ALIKE:
-            self._heads[head], self._size = alike, self._size + len(text)
-        return alike <= _ALIKE
+        prefix = text[: forms.MIN_LENGTH]
+        repeats = self._prefix_counts.get(prefix, 0) + text.count(prefix)
+        if repeats <= _MAX_PREFIX_REPEATS:
+            self._prefix_counts[prefix], self._pattern_chars = repeats, self._pattern_chars + len(text)
+        return repeats <= _MAX_PREFIX_REPEATS
 
     def _add_to_pattern(self, text: str) -> None:
-        """Start masking `text`. The pattern is kept if there are few new texts and none contains an older one."""
+        """Add `text` to the pattern's secrets.
+
+        Recompiling is slow, so the text's forms are searched separately while few are pending. The pattern is discarded
+        instead, to be recompiled by `mask`, if the text is a `SecretWord` or contains an older secret.
+        """
         if (
             self._pattern is None
             or isinstance(text, SecretWord)
-            or len(self._fresh) > MAX_PENDING_FORMS
-            or self._rest_of(text) != text
+            or len(self._pending_forms) > MAX_PENDING_FORMS
+            or self._mask_literals(text) != text
         ):
             self._pattern = None
         else:
-            self._fresh.update(dict.fromkeys(forms.forms_of(text)))
-        self._patterned.append(text)
+            self._pending_forms.update(dict.fromkeys(forms.forms_of(text)))
+        self._pattern_secrets.append(text)
 
     def derive(self, arguments: Iterable[Any], result: Any) -> None:
-        """If any of `arguments` contains a secret, remember the new strings in `result` as secrets.
+        """If any of the `arguments` of a call contains a secret, add the new strings in its `result` as secrets.
 
-        A string in which all those secrets can still be found needs no entry of its own. Raises TemplateError if
-        the current template derives too much.
+        A string is not added if the original secrets are still recognizable in it, since masking those is enough.
+        Raises TemplateError if the current template derives too many values.
         """
         if not self._texts:
             return
-        before = [text for argument in arguments for text in _texts_of(argument, pairs=self._has_pairs)]
-        before = [text for text in before if not isinstance(text, short.SecretPair) or text in self._texts]
-        rest = [self._rest_of(text) for text in before]
-        if rest == before:
+        argument_texts = [text for argument in arguments for text in _texts_of(argument, pairs=self._has_pairs)]
+        argument_texts = [
+            text for text in argument_texts if not isinstance(text, short.SecretPair) or text in self._texts
+        ]
+        masked_arguments = [self._mask_literals(text) for text in argument_texts]
+        if masked_arguments == argument_texts:
             return
-        whole = "\0".join(rest)
-        new = list(_not_within(whole, _texts_of(result)))
-        is_changed = any(isinstance(text, short.SecretPair) for text in before) or not self._found_in(
-            before
-        ) <= self._found_in(new)
-        new = [text for text in new if text not in self._texts and (is_changed or self._rest_of(text) == text)]
-        self._count(sum(map(_cost_of, new)))
-        for text in new:
+        joined = "\0".join(masked_arguments)
+        new_texts = list(_texts_not_in(joined, _texts_of(result)))
+        is_changed = any(isinstance(text, short.SecretPair) for text in argument_texts) or not self._secrets_in(
+            argument_texts
+        ) <= self._secrets_in(new_texts)
+        new_texts = [
+            text for text in new_texts if text not in self._texts and (is_changed or self._mask_literals(text) == text)
+        ]
+        self._count(sum(map(_cost_of, new_texts)))
+        for text in new_texts:
             self.add(text)
         if self.has_split_secret([result]):
-            self._count(len(result) // _LINE)
+            self._count(len(result) // _CHARS_PER_LINE)
             self.add(str(result))
-        if whole == MASK:
+        if joined == MASK:
             self._add_members(result)
 
     def start_template(self) -> None:
         """Start counting the derived values of the outermost template in this thread."""
-        self._work.derived = 0
+        self._derived_count.total = 0
 
     def _count(self, values: int) -> None:
-        self._work.derived += values
-        if self._work.derived > MAX_DERIVED_PER_TEMPLATE:
+        self._derived_count.total += values
+        if self._derived_count.total > MAX_DERIVED_PER_TEMPLATE:
             message = (
                 f"this template derives more than {MAX_DERIVED_PER_TEMPLATE} values or lines from a secret, "
                 "too many to mask"
             )
             raise TemplateError.of("too-many-secrets", message, help="select the part that you need first")
 
-    def _found_in(self, texts: Iterable[str]) -> set[str]:
+    def _secrets_in(self, texts: Iterable[str]) -> set[str]:
         """Return the secrets, or their indexed pieces, that occur literally in `texts`."""
-        whole = "\0".join(texts)
-        pieces = {whole[start:end] for start, end in self._index.spans(whole)}
-        return pieces | {secret for secret in self._patterned if secret in whole}
+        joined = "\0".join(texts)
+        pieces = {joined[start:end] for start, end in self._index.spans(joined)}
+        return pieces | {secret for secret in self._pattern_secrets if secret in joined}
 
-    def _add_members(self, value: Any, depth: int = _DEPTH) -> None:
-        """Remember the short members of a document that was a secret as a whole."""
+    def _add_members(self, value: Any, depth: int = _MAX_DEPTH) -> None:
+        """Add the short members of `value`, which was parsed from a secret, as in `secret | from_json`."""
         if isinstance(value, dict) and depth:
             for name, member in cast("dict[Any, Any]", value).items():
                 self._count(short.is_short(member))
@@ -203,20 +226,22 @@ class SecretTexts:
                 self._add_members(member, depth - 1)
 
     def has_split_secret(self, arguments: Iterable[Any]) -> bool:
-        """Whether one of `arguments` is a list that spells a secret."""
-        return any((letters := join_fragments(each)) and self._rest_of(letters) != letters for each in arguments)
+        """Whether one of `arguments` is a secret split into a list of fragments, as by `secret | list`."""
+        return any(
+            (letters := join_fragments(argument)) and self._mask_literals(letters) != letters for argument in arguments
+        )
 
-    def _rest_of(self, text: str) -> str:
+    def _mask_literals(self, text: str) -> str:
         """Return `text` with all literal occurrences of secrets masked."""
         if text in self._texts:
             return MASK
-        inside = [secret for secret in self._patterned if secret in text and not isinstance(secret, SecretWord)]
-        return index.mask_spans(text, sorted((*_places_of(inside, text), *self._index.spans(text))))
+        inside = [secret for secret in self._pattern_secrets if secret in text and not isinstance(secret, SecretWord)]
+        return index.mask_spans(text, sorted((*_spans_of(inside, text), *self._index.spans(text))))
 
     def occur_in(self, value: Any) -> bool:
-        """Whether a text or number in `value` holds a secret."""
-        whole = "\0".join(_texts_of(value))
-        return any(secret in whole for secret in self._patterned) or any(self._index.spans(whole))
+        """Whether any string or number in `value` contains a secret."""
+        joined = "\0".join(_texts_of(value))
+        return any(secret in joined for secret in self._pattern_secrets) or any(self._index.spans(joined))
 
     def __iter__(self) -> Iterator[str]:
         return iter(list(self._texts))
@@ -233,19 +258,19 @@ class SecretTexts:
             return text
         if isinstance(text, short.SecretPair):
             return MASK if text in self._texts else text
-        if self._pattern is None or (self._index and self._fresh):
-            self._fresh.clear()
+        if self._pattern is None or (self._index and self._pending_forms):
+            self._pending_forms.clear()
             spellings = {
                 form
-                for secret in self._patterned
+                for secret in self._pattern_secrets
                 if not isinstance(secret, SecretWord)
                 for form in forms.forms_of(secret)
             }
-            words = [forms.word_pattern(secret) for secret in self._patterned if isinstance(secret, SecretWord)]
+            words = [forms.word_pattern(secret) for secret in self._pattern_secrets if isinstance(secret, SecretWord)]
             self._pattern = re.compile(
                 "|".join([*([forms.alternation_pattern(spellings)] if spellings else []), *words]) or "(?!)"
             )
-        spans = _places_of(self._fresh, text) if self._fresh else []
+        spans = _spans_of(self._pending_forms, text) if self._pending_forms else []
         match = self._pattern.search(text)
         while match:  # secrets may overlap, and a host can choose one that covers only the start of another
             spans.append(match.span())
@@ -259,7 +284,7 @@ class SecretTexts:
         return text
 
 
-def _places_of(needles: Iterable[str], text: str) -> list[tuple[int, int]]:
+def _spans_of(needles: Iterable[str], text: str) -> list[tuple[int, int]]:
     """Return the start and end of each occurrence of `needles` in `text`, overlapping ones included."""
     spans: list[tuple[int, int]] = []
     for needle in needles:
@@ -271,12 +296,15 @@ def _places_of(needles: Iterable[str], text: str) -> list[tuple[int, int]]:
 
 
 def _cost_of(text: str) -> int:
-    """Return how many values `text` counts as. Its first 4,000 characters weigh more: they have encoded forms."""
-    return len(text.splitlines()) + len(text) // _LINE + min(len(text), 4000) // 100
+    """Return how much `text` counts towards `MAX_DERIVED_PER_TEMPLATE`.
+
+    Its first 4,000 characters cost extra, because encoded forms are generated for texts up to about that length.
+    """
+    return len(text.splitlines()) + len(text) // _CHARS_PER_LINE + min(len(text), 4000) // 100
 
 
 def join_fragments(value: Any, depth: int = 2) -> str:
-    """Return the text that a list of single characters or short pieces spells, or "" for any other value."""
+    """Join a list of very short strings: `["p", "w", "d"]` gives "pwd". Return "" for any other value."""
     if not isinstance(value, list):
         return ""
     pieces: list[str] = []
@@ -292,30 +320,32 @@ def join_fragments(value: Any, depth: int = 2) -> str:
     return "".join(pieces)
 
 
-def _not_within(whole: str, texts: Iterable[str]) -> Iterator[str]:
-    """Yield the `texts` that are long enough to be masked and do not occur in `whole`.
+def _texts_not_in(joined: str, texts: Iterable[str]) -> Iterator[str]:
+    """Yield the `texts` that are long enough to be masked and do not occur in `joined`.
 
-    A host may have written both, so the work is bounded. Parts mostly come in order, so each search starts at the
-    previous match. Once too much was searched, the remaining texts are all yielded, which masks more rather than less.
+    A host may control both, so the work is bounded. The texts are usually parts of `joined` in order, so each search
+    starts at the previous match. Once the budget is used up, all remaining texts are yielded, which masks too much
+    rather than too little.
     """
-    at, left = 0, _SEARCHED + 8 * len(whole)
+    at, budget = 0, _MAX_SEARCHED_CHARS + 8 * len(joined)
     for text in dict.fromkeys(texts):
         if len(text) < forms.MIN_LENGTH:
             continue
-        place = whole.find(text, at) if left > 0 else -1
-        left -= len(whole) if place < 0 else place - at
-        if place < 0 < left:
-            place = whole.find(text)
+        place = joined.find(text, at) if budget > 0 else -1
+        budget -= len(joined) if place < 0 else place - at
+        if place < 0 < budget:
+            place = joined.find(text)
         if place < 0:
             yield text
         else:
             at = place
 
 
-def _texts_of(value: Any, depth: int = _DEPTH, *, pairs: bool = False) -> list[str]:
-    """Return the texts in `value`.
+def _texts_of(value: Any, depth: int = _MAX_DEPTH, *, pairs: bool = False) -> list[str]:
+    """Return all strings in `value`, at any depth.
 
-    This includes its numbers and dates (as words), the text that its lists spell, and with `pairs` its pairs.
+    Numbers and dates are included as `SecretWord`, and lists of fragments also in joined form. With `pairs`, short dict
+    items are included as `SecretPair`.
     """
     if isinstance(value, str):
         return [value]

@@ -9,5 +9,5 @@ def has_template(text: str) -> bool:
 
 
 def is_template(value: object) -> bool:
-    """Whether `value` is a text with template syntax; whether it is trusted is another question."""
+    """Whether `value` is a string with template syntax. This does not check whether it is trusted."""
     return isinstance(value, str) and has_template(value)

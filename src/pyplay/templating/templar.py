@@ -1,8 +1,9 @@
-"""The Templar: renders values for one scope.
+"""The `Templar`, which renders values with the variables of one scope. It is the entry point of this package.
 
-Only `Trusted` strings are templates. A template's result is plain and is not rendered again, but variables that it
-names are rendered when they are read, however deep. Results are native: a single expression returns its value. Source:
-Ansible 2.19, "Templating"; details observed in ansible-core 2.21.
+Only `Trusted` strings, which the user wrote, are templates. A template's result is a plain value and is never rendered
+again. But a variable that the template reads is rendered first, and so are the variables that it refers to in turn. A
+template that is a single expression returns that expression's value, not a string.
+Source: Ansible 2.19, "Templating"; details observed in ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ from pyplay.templating.scope import MISSING, OverlayScope, SelfReference
 from pyplay.templating.sealed import DecryptedText, Sealed
 from pyplay.templating.secrecy.short import is_from_vault, is_short
 from pyplay.templating.syntax import has_template
-from pyplay.templating.undefined import Undefined, UndefinedUse, failed
+from pyplay.templating.undefined import Undefined, UndefinedUse, deferred_error
 from pyplay.templating.values import UnstorableError, finish
 
 if TYPE_CHECKING:
@@ -39,8 +40,8 @@ if TYPE_CHECKING:
 MAX_DEPTH = 80
 """The maximum depth of variable references, far below Python's recursion limit."""
 
-_FACT = "ansible_"
-_OLD_NAMES = {"play_hosts": "play-hosts", "vars": "vars-dictionary"}
+_FACT_PREFIX = "ansible_"
+_DEPRECATED_NAMES = {"play_hosts": "play-hosts", "vars": "vars-dictionary"}
 _MAPS = (dict, SourceMap)
 _LISTS = (list, SourceList)
 
@@ -48,9 +49,9 @@ _LISTS = (list, SourceList)
 class Templar:
     """Renders values with the variables of `scope`.
 
-    `search_path` are the directories that relative file names are searched in, nearest first; `basedir` is the
-    playbook's. `subdir` is the directory that lookups search for the task's module: `files`, `templates` or `vars`.
-    `notices` collects warnings and deprecations met while rendering; whoever reports them takes them out.
+    `search_path` lists the directories in which relative file names are searched, nearest first. `basedir` is the
+    playbook's directory. `subdir` is the subdirectory that lookups search for the current task: `files`, `templates` or
+    `vars`. Warnings and deprecations collect in `notices` until the caller fetches them with `take_notices`.
     """
 
     __slots__ = ("basedir", "environment", "notices", "scope", "search_path", "subdir")
@@ -75,22 +76,22 @@ class Templar:
     # public interface
 
     def resolve(self, value: Any) -> Any:
-        """Return `value` rendered all the way down, as plain containers.
+        """Render `value` and all its members, and return the result as plain containers.
 
-        `omit` members are dropped, but a top-level `omit` is kept.
-        Strings without template syntax are returned unchanged. Raises UndefinedError and TemplateError with the
-        template's location.
+        Members that are `omit` are dropped, but a top-level `omit` is returned. Strings without template syntax are
+        returned unchanged.
+        Raises UndefinedError or TemplateError, with the template's location.
         """
         try:
-            return self._deep(value)
+            return self._resolve(value)
         except jinja2.TemplateError as error:
             text = "" if isinstance(value, jinja2.Undefined) else str(value)
             raise errors.template_error(error, text, origin_of(value), self) from error
 
     def resolve_defined(self, value: Any) -> Any:
-        """Return `value` as `resolve` does, but leave out undefined members at any depth.
+        """Like `resolve`, but leave out undefined members at any depth.
 
-        Raises as `resolve`; a `value` that is undefined itself is an error.
+        It is still an error if `value` itself is undefined.
         """
         try:
             return defined_members(self.render(value))
@@ -98,9 +99,9 @@ class Templar:
             raise errors.template_error(error, str(value), origin_of(value), self) from error
 
     def evaluate(self, expression: str) -> Any:
-        """Return the value of a bare expression, rendered recursively. Raises as `resolve`.
+        """Evaluate an expression written without `{{ }}`, and render the result fully. Raises like `resolve`.
 
-        The caller is responsible for trust: text that came from a host must never get here.
+        This does not check trust: the caller must never pass text that came from a host.
         """
         try:
             return finish(self.expression(expression))
@@ -108,7 +109,7 @@ class Templar:
             raise errors.template_error(error, expression, origin_of(expression), self) from error
 
     def condition(self, value: Any) -> bool:
-        """Whether `value`, a condition or a list of them, holds. Raises as `resolve`, also for a non-boolean."""
+        """Whether `value`, a condition or a list of them, is true. Raises like `resolve`, and for a non-boolean."""
         return conditional.check(self, value).holds
 
     def check(self, value: Any) -> conditional.ConditionResult:
@@ -127,7 +128,7 @@ class Templar:
         return finish(text_files.render_native(self, text, **options))
 
     def lookup(self, name: str, terms: Any, options: dict[str, Any] | None = None) -> list[Any]:
-        """Run the lookup `name` on resolved `terms`, returning the list that `with_name` loops over.
+        """Run the lookup `name` on already rendered `terms`, and return the items for a `with_<name>` loop.
 
         Raises TemplateError.
         """
@@ -139,7 +140,7 @@ class Templar:
             raise errors.template_error(error, f"with_{name}", origin_of(terms), self) from error
 
     def with_vars(self, extra: Mapping[str, Any]) -> Templar:
-        """Return a templar that sees the variables `extra`, raw, before all others."""
+        """Return a templar in which the unrendered variables `extra` take precedence over all others."""
         return self.with_scope(OverlayScope(extra, self.scope))
 
     def with_scope(self, scope: Scope) -> Templar:
@@ -154,61 +155,65 @@ class Templar:
         )
 
     def with_search_directory(self, directory: str) -> Templar:
-        """Return a templar that searches files in `directory` before all others."""
+        """Return a templar that searches `directory` for files first."""
         path = (directory, *self.search_path)
         return type(self)(self.environment, self.scope, search_path=path, basedir=self.basedir, notices=self.notices)
 
     def take_notices(self) -> list[Diagnostic]:
-        """Return the warnings and deprecations since the last call, each once."""
+        """Return and clear the warnings and deprecations collected since the last call, without duplicates."""
         if not self.notices:
             return []
         reported = self.environment.reported
-        taken = [notice for notice in dict.fromkeys(self.notices) if notice.key not in reported]
-        reported.update(notice.key for notice in taken if notice.key)
+        new_notices = [notice for notice in dict.fromkeys(self.notices) if notice.key not in reported]
+        reported.update(notice.key for notice in new_notices if notice.key)
         self.notices.clear()
-        return taken
+        return new_notices
 
     # used by templates and this package
 
     def render(self, value: Any) -> Any:
-        """Return `value` rendered at its top level only. Containers render their members on access.
+        """Render `value` if it is a template. A container is wrapped so that its members are rendered on access.
 
-        An undefined or failed result is given as an `Undefined`, to fail when it is used.
+        If the result is undefined or rendering fails, return an `Undefined`, which raises when it is used.
         """
         kind = value.__class__
         if kind in ATOMS:
             return value
         if kind is Trusted:
-            return self._template(value) if has_template(value) else value
+            return self._render_template(value) if has_template(value) else value
         if kind in _MAPS:
-            return self._noting_map(value) if self.environment.secrets.expects_short else LazyMap(self.render, value)
+            return (
+                self._lazy_map_tracking_secrets(value)
+                if self.environment.secrets.expects_short
+                else LazyMap(self.render, value)
+            )
         if kind in _LISTS:
             return LazyList(self.render, value)
-        return self._render_rare(value)
+        return self._render_other_type(value)
 
-    def _noting_map(self, mapping: dict[Any, Any]) -> LazyMap:
-        """Return the lazy form of `mapping`, remembering those of its members that are short secrets."""
+    def _lazy_map_tracking_secrets(self, mapping: dict[Any, Any]) -> LazyMap:
+        """Return a `LazyMap` of `mapping`, and register its members that are short secrets (see `secrecy.short`)."""
         names: dict[int, Any] = {}
         for name, raw in mapping.items():
             if is_short(raw):
-                self._note_member(mapping, name, raw)
+                self._track_short_member(mapping, name, raw)
             elif isinstance(raw, (Trusted, VaultText)):
                 names[id(raw)] = name
 
         def render(raw: Any) -> Any:
             value = self.render(raw)
             if id(raw) in names:
-                self._note_member(mapping, names[id(raw)], value)
+                self._track_short_member(mapping, names[id(raw)], value)
             return value
 
         return LazyMap(render if names else self.render, mapping)
 
-    def _note_member(self, mapping: dict[Any, Any], name: Any, value: Any) -> None:
+    def _track_short_member(self, mapping: dict[Any, Any], name: Any, value: Any) -> None:
         raw = dict[Any, Any].get(mapping, name)
         origin = mapping.key_origins.get(name) if isinstance(mapping, SourceMap) else None
         self.environment.secrets.add_short(name, value, raw, encrypted=is_from_vault(raw, origin))
 
-    def _note_variable(self, name: str, raw: Any, value: Any) -> None:
+    def _track_short_variable(self, name: str, raw: Any, value: Any) -> None:
         if is_short(value):
             scope: Any = self.scope
             while hasattr(scope, "parts") and name not in scope.parts[0]:
@@ -216,12 +221,12 @@ class Templar:
             source = None if hasattr(scope, "parts") or not hasattr(scope, "source_of") else scope.source_of(name)
             self.environment.secrets.add_short(name, value, raw, encrypted=is_from_vault(raw, source and source.origin))
 
-    def _render_rare(self, value: Any) -> Any:
+    def _render_other_type(self, value: Any) -> Any:
         if isinstance(value, (LazyMap, LazyList)):
             return cast("Any", value)
         if isinstance(value, AtomList):
             return AtomList(value)  # a copy, which the template may change
-        if isinstance(value, VaultText):  # as in core, its content is not a template
+        if isinstance(value, VaultText):  # as in ansible-core, its content is not a template
             try:
                 secret = value.reveal()
             except PyplayError as error:
@@ -231,7 +236,7 @@ class Templar:
         if isinstance(value, Secret):
             return self._render_secret(value)
         if isinstance(value, Trusted):
-            return self._template(value) if has_template(value) else value
+            return self._render_template(value) if has_template(value) else value
         if isinstance(value, SECRET_SCALARS):
             self.environment.secrets.add_scalar(as_plain(value))
             return as_plain(value)
@@ -248,54 +253,54 @@ class Templar:
         self.environment.secrets.add(value)
         if not has_template(value):
             return value
-        result = self._template(value)
+        result = self._render_template(value)
         if isinstance(result, str):
             self.environment.secrets.add(result)
         return result
 
     def variable(self, name: str) -> Any:
-        """Return the variable or global `name`, rendered at its top; Jinja's `missing` if there is none."""
+        """Return the variable or global `name`, rendered as by `render`, or Jinja's `missing` if there is none."""
         raw = self.scope.get(name)
-        if name[:8] == _FACT or name in _OLD_NAMES:
-            self._notice_name(name, raw)
+        if name[:8] == _FACT_PREFIX or name in _DEPRECATED_NAMES:
+            self._warn_if_deprecated(name, raw)
         if raw is MISSING:
             return VarsView(self) if name == "vars" else self.environment.function(name)
         kind = raw.__class__
         value = raw if kind in ATOMS else self._render_variable(name, raw)
         if self.environment.secrets.expects_short:
-            self._note_variable(name, raw, value)
+            self._track_short_variable(name, raw, value)
         return value
 
     def _render_variable(self, name: str, raw: Any) -> Any:
         kind = raw.__class__
         if kind is Trusted:
-            return self._template(raw, name) if has_template(raw) else raw
+            return self._render_template(raw, name) if has_template(raw) else raw
         if kind is Computed:
             return raw
         if kind is SelfReference:
-            busy = any(label == name for _, _, label in self.environment.state.stack)
-            return missing if busy else self._template(raw, name)
+            is_rendering = any(label == name for _, _, label in self.environment.state.stack)
+            return missing if is_rendering else self._render_template(raw, name)
         return self.render(raw)
 
-    def _notice_name(self, name: str, raw: Any) -> None:
+    def _warn_if_deprecated(self, name: str, raw: Any) -> None:
         """Record the use of a deprecated variable name, or of a fact that is injected only by default."""
         environment = self.environment
-        if name in _OLD_NAMES:
+        if name in _DEPRECATED_NAMES:
             if name == "vars" or raw is not MISSING:
-                environment.deprecate(_OLD_NAMES[name])
+                environment.deprecate(_DEPRECATED_NAMES[name])
         elif name not in environment.reported and self.scope.is_injected(name):
-            environment.deprecate("injected-fact", name=name, short=name.removeprefix(_FACT))
+            environment.deprecate("injected-fact", name=name, short=name.removeprefix(_FACT_PREFIX))
 
     def expression(self, expression: str, *, is_condition: bool = False) -> Any:
-        """Return the value of a bare expression, rendered at its top, an `Undefined` if it is undefined."""
+        """Evaluate an expression written without `{{ }}`. The result may be an `Undefined` or a lazy container."""
         try:
             compiled = self.environment.compile_expression(expression, conditional=is_condition)
         except Exception as error:  # noqa: BLE001  # Jinja's compiler runs users' extensions
-            self._fail(error, expression)
+            self._raise_error(error, expression)
         return self._run(compiled, expression, "")
 
     def notice_embedded(self, constant: str) -> None:
-        """Record that a constant of an expression is itself a template."""
+        """Warn that the string `constant` inside an expression contains a template."""
         self.notices.append(
             Diagnostic(
                 "template-in-constant",
@@ -310,49 +315,49 @@ class Templar:
         return list(dict.fromkeys(search_directories(self.search_path, self.basedir, "templates")))
 
     def find_template(self, name: str) -> str | None:
-        """Return the path of the template file `name`, or None if it is nowhere."""
+        """Return the path of the template file `name`, or None if it is not found."""
         return find_file(self.search_path, self.basedir, "templates", name)
 
-    def _deep(self, value: Any, known: dict[int, Any] | None = None) -> Any:
-        """Return `value` rendered. `known` caches containers, so that YAML aliases are rendered once."""
+    def _resolve(self, value: Any, cache: dict[int, Any] | None = None) -> Any:
+        """Render `value` fully. `cache` holds rendered containers by id, so that a YAML alias is rendered only once."""
         kind = value.__class__
         if kind in ATOMS:
             return value
         if kind is Trusted:
-            return self._finished(value) if has_template(value) else value
+            return self._resolve_template(value) if has_template(value) else value
         if kind in _MAPS or kind in _LISTS:
-            known = {} if known is None else known
-            rendered = known.get(id(value))
+            cache = {} if cache is None else cache
+            rendered = cache.get(id(value))
             if rendered is None:
-                rendered = known[id(value)] = self._deep_members(value, known)
+                rendered = cache[id(value)] = self._resolve_members(value, cache)
             return rendered
-        return finish(self._render_rare(value))
+        return finish(self._render_other_type(value))
 
-    def _deep_members(self, value: Any, known: dict[int, Any]) -> Any:
-        deep = self._deep
+    def _resolve_members(self, value: Any, cache: dict[int, Any]) -> Any:
+        resolve = self._resolve
         if isinstance(value, dict):
             rendered: dict[Any, Any] = {}
             for key, member in cast("dict[Any, Any]", value).items():
-                done = member if member.__class__ in ATOMS else deep(member, known)
-                if done is not OMIT:
-                    rendered[key] = done
-            for key, done in rendered.items() if self.environment.secrets.expects_short else ():
-                self._note_member(cast("dict[Any, Any]", value), key, done)
+                result = member if member.__class__ in ATOMS else resolve(member, cache)
+                if result is not OMIT:
+                    rendered[key] = result
+            for key, result in rendered.items() if self.environment.secrets.expects_short else ():
+                self._track_short_member(cast("dict[Any, Any]", value), key, result)
             return rendered
-        every = [member if member.__class__ in ATOMS else deep(member, known) for member in value]
-        return [done for done in every if done is not OMIT] if OMIT in every else every
+        results = [member if member.__class__ in ATOMS else resolve(member, cache) for member in value]
+        return [result for result in results if result is not OMIT] if OMIT in results else results
 
-    def _finished(self, template: str) -> Any:
+    def _resolve_template(self, template: str) -> Any:
         try:
-            return finish(self._template(template))
+            return finish(self._render_template(template))
         except UnstorableError as error:
-            self._fail(error, template)
+            self._raise_error(error, template)
 
-    def _template(self, template: str, name: str = "") -> Any:
+    def _render_template(self, template: str, name: str = "") -> Any:
         try:
             compiled = self.environment.compile_text(template)
         except Exception as error:  # noqa: BLE001  # Jinja's compiler runs users' extensions
-            return self._failed(error, template)
+            return self._defer_error(error, template)
         return self._run(compiled, template, name)
 
     def _run(self, compiled: Compiled | PathTemplate, template: str, name: str) -> Any:
@@ -360,7 +365,7 @@ class Templar:
         stack = state.stack
         entry = (id(self.scope), id(template), name or template)
         if entry in stack or len(stack) >= MAX_DEPTH:
-            return failed(errors.recursion_error(_cycle(stack, entry), origin_of(template)))
+            return deferred_error(errors.recursion_error(_cycle(stack, entry), origin_of(template)))
         outer = state.enter(template, self.notices)
         stack.append(entry)
         try:
@@ -370,22 +375,22 @@ class Templar:
         except PyplayError as error:
             if type(error) not in (TemplateError, UndefinedError):  # such as the use of an unknown value in a plan
                 raise
-            value = failed(error)
+            value = deferred_error(error)
         except RecursionError as error:
             raise errors.recursion_error(_cycle(stack, entry), origin_of(template)) from error
-        except Exception as error:  # noqa: BLE001  # expressions of users may raise anything
-            value = self._failed(error, template)
+        except Exception as error:  # noqa: BLE001  # a user's expression may raise anything
+            value = self._defer_error(error, template)
         finally:
             stack.pop()
             state.leave(outer)
         if isinstance(value, Undefined):
-            return value.placed(template, origin_of(template))
+            return value.with_origin(template, origin_of(template))
         return value
 
-    def _failed(self, error: Exception, template: str) -> Undefined:
-        return failed(errors.template_error(error, template, origin_of(template), self))
+    def _defer_error(self, error: Exception, template: str) -> Undefined:
+        return deferred_error(errors.template_error(error, template, origin_of(template), self))
 
-    def _fail(self, error: Exception, template: str) -> NoReturn:
+    def _raise_error(self, error: Exception, template: str) -> NoReturn:
         raise errors.template_error(error, template, origin_of(template), self) from error
 
 

@@ -12,37 +12,37 @@ _MAX_TRIED, _MAX_LENGTH = 150, 1000
 _LONE_EQUALS = re.compile(r"(?<![=!<>])=(?!=)")
 
 
-def find_fix(text: str, is_good: Callable[[str], bool]) -> str | None:
-    """Return the template `text` as it should probably be, or None if that is not known.
+def find_fix(text: str, is_valid: Callable[[str], bool]) -> str | None:
+    """Return the template `text` with its syntax error corrected, or None if no small edit makes it valid.
 
-    `is_good` says whether a template can be read.
+    `is_valid` is called to test each candidate.
     """
     if len(text) > _MAX_LENGTH:
         return None
     for tried, candidate in enumerate(_candidates(text)):
         if tried >= _MAX_TRIED:
             break
-        if is_good(candidate):
+        if is_valid(candidate):
             return candidate
     return None
 
 
 def _candidates(text: str) -> Iterator[str]:
-    yield from _delimiters(text)
+    yield from _delimiter_fixes(text)
     yield text.replace("&&", "and").replace("||", "or")
     yield re.sub(r"(?<![=!<>])!(?!=)\s*", "not ", text)
-    if "(" not in text:  # keyword arguments use it too
+    if "(" not in text:  # inside parentheses, a single = may be a keyword argument
         yield _LONE_EQUALS.sub("==", text)
-    yield from _quotes(text)
+    yield from _quote_fixes(text)
     for closing, opening in ((")", "("), ("]", "[")):
         if text.count(opening) > text.count(closing):
-            yield from (_put(text, at, closing) for at in _ends(text))
+            yield from (_insert(text, at, closing) for at in _word_ends(text))
         elif text.count(opening) < text.count(closing):
-            yield from (_put(text, match.start(), opening) for match in re.finditer(r"\b\w", text))
+            yield from (_insert(text, match.start(), opening) for match in re.finditer(r"\b\w", text))
             yield from (text[:at] + text[at + 1 :] for at, char in enumerate(text) if char == closing)
 
 
-def _delimiters(text: str) -> Iterator[str]:
+def _delimiter_fixes(text: str) -> Iterator[str]:
     """Yield variants of `text` in which an open `{{` or `{%` is closed."""
     for opening, closing, half in (("{{", "}}", "}"), ("{%", "%}", "}"), ("{%", "%}", "%")):
         if text.count(opening) <= text.count(closing):
@@ -56,22 +56,22 @@ def _delimiters(text: str) -> Iterator[str]:
             yield text[:at] + closing + text[at + 1 :]
         yield text.rstrip() + f" {closing}"
         for match in re.finditer(r"\{[{%]\s*[\w.]+", text):
-            yield _put(text, match.end(), f" {closing}")
+            yield _insert(text, match.end(), f" {closing}")
 
 
-def _quotes(text: str) -> Iterator[str]:
+def _quote_fixes(text: str) -> Iterator[str]:
     for quote in "'\"":
         if text.count(quote) % 2 == 0:
             continue
         starts = [match.start() for match in re.finditer(r"(?<=[(,\[=~ ])(?=[^\s(,\[=~|)\]}])", text)]
-        yield from (_put(text, at, quote) for at in starts)
-        yield from (_put(text, at, quote) for at in _ends(text))
+        yield from (_insert(text, at, quote) for at in starts)
+        yield from (_insert(text, at, quote) for at in _word_ends(text))
 
 
-def _ends(text: str) -> list[int]:
+def _word_ends(text: str) -> list[int]:
     """Return the places where a word may end."""
     return [match.start() for match in re.finditer(r"(?<=[^\s(,|])(?=[\s),\]|}]|$)", text)]
 
 
-def _put(text: str, at: int, what: str) -> str:
+def _insert(text: str, at: int, what: str) -> str:
     return text[:at] + what + text[at:]

@@ -1,5 +1,6 @@
-"""Rendering the content of template files to text: options, the `#jinja2:` line, and places in the file.
+"""Render template files, for the `template` module and lookup.
 
+This handles their Jinja options, the `#jinja2:` header line, trailing newlines, and line numbers in errors.
 Source: the Ansible documentation, "ansible.builtin.template".
 """
 
@@ -44,25 +45,27 @@ _ESCAPES = {"\\n": "\n", "\\r": "\r", "\\t": "\t", "\\\\": "\\"}
 
 
 def render_text(templar: Renderer, content: str, *, path: str | None = None, **options: Any) -> str:
-    """Return the text of the template `content`; newlines at its end are kept.
+    """Render the template `content` to a string, keeping its trailing newlines.
 
-    `path` is the file it was read from: errors name it, and includes are searched in its directory too. `options` are
-    the names of `OPTIONS`, None for the default (`trim_blocks` is on). A first line `#jinja2: name: value, …` overrides
-    them and is not part of the text. Raises UndefinedError and TemplateError with the line of the file.
+    `path` is the file that `content` was read from. It appears in errors, and its directory is searched for includes.
+    `options` are Jinja options from `OPTIONS`; a value of None selects the default (`trim_blocks` is on by default). A
+    first line of the form `#jinja2: name: value, …` overrides them, and is removed from the output.
+    Raises UndefinedError or TemplateError, with the line in the file.
     """
-    return _text(render_native(templar, content, path=path, **options), templar, path)
+    return _to_text(render_native(templar, content, path=path, **options), templar, path)
 
 
 def render_native(templar: Renderer, content: str, *, path: str | None = None, **options: Any) -> Any:
-    """Render `content` as `render_text` does, but keep the type of a single expression (lookup `template`).
+    """Like `render_text`, but a template that is a single expression returns its value. The `template` lookup uses it.
 
-    The result is not finished: it may be undefined, or contain undefined values. Text ends with at least as many
-    newlines as `content`, even where a block tag consumes the following newline (observed in ansible-core 2.21).
+    The result may be undefined or contain undefined values, until it is passed to `values.finish`. A string result ends
+    with at least as many newlines as `content`, even if a block tag has consumed the last one (observed in ansible-core
+    2.21).
     """
     set_options = {name: value for name, value in options.items() if value is not None}
     body, header = split_header(content, path)
     set_options.update(header)
-    shift = 1 if header else 0
+    line_offset = 1 if header else 0
     if path:
         templar = templar.with_search_directory(os.path.dirname(outside.abspath(path)))  # noqa: PTH120  # plain strings
     origin = Origin(path) if path else None
@@ -72,21 +75,21 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
         compiled = templar.environment.compile_template(body, set_options, path)
         newline = str(set_options.get("newline_sequence") or "\n")
         with state.loading_for(templar):
-            return _with_newlines(concat(compiled.parts(templar)), content, newline)
+            return _restore_newlines(concat(compiled.parts(templar)), content, newline)
     except UndefinedUse as error:
-        place = errors.locate_in_files(path, error, shift) if path else None
-        return error.undefined.placed("", place or origin)
+        place = errors.locate_in_files(path, error, line_offset) if path else None
+        return error.undefined.with_origin("", place or origin)
     except AuthorError:
         raise
     except Exception as error:
-        fault = errors.template_error(error, path or content, origin, templar)
-        place = errors.locate_in_files(path, error, shift) if path else None
-        raise (errors.add_file_location(fault, path, place) if path else fault) from error
+        author_error = errors.template_error(error, path or content, origin, templar)
+        place = errors.locate_in_files(path, error, line_offset) if path else None
+        raise (errors.add_file_location(author_error, path, place) if path else author_error) from error
     finally:
         state.leave(outer)
 
 
-def _with_newlines(value: Any, content: str, newline: str) -> Any:
+def _restore_newlines(value: Any, content: str, newline: str) -> Any:
     if value is None and not content.strip("\r\n"):  # not even a comment
         value = ""
     if not isinstance(value, str):
@@ -99,7 +102,7 @@ def _newlines_at_end(text: str) -> int:
     return max(end.count("\n"), end.count("\r"))
 
 
-def _text(value: Any, templar: Renderer, path: str | None) -> str:
+def _to_text(value: Any, templar: Renderer, path: str | None) -> str:
     try:
         return text_of(finish(value))
     except UndefinedUse as error:
@@ -107,7 +110,10 @@ def _text(value: Any, templar: Renderer, path: str | None) -> str:
 
 
 def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, Any]]:
-    """Return the template without its `#jinja2:` line, and the options in it. Raises TemplateError for unknown ones."""
+    """Return the template without its `#jinja2:` line, and the options set in that line.
+
+    Raises TemplateError for an unknown or invalid option.
+    """
     if not content.startswith(HEADER):
         return content, {}
     line, _, body = content.partition("\n")
@@ -121,12 +127,12 @@ def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, 
                 "bad-header", f"Missing key-value separator: the first line is not `{HEADER} name: value, …`", origin
             )
         name, value = match[1].strip(), match[2]
-        options[name] = _option(name, value, origin)
+        options[name] = _parse_option(name, value, origin)
         position = match.end()
     return body, options
 
 
-def _option(name: str, value: str, origin: Origin | None) -> Any:
+def _parse_option(name: str, value: str, origin: Origin | None) -> Any:
     kind = OPTIONS.get(name)
     if kind is None:
         raise TemplateError.of(

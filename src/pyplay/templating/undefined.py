@@ -1,10 +1,13 @@
-"""Undefined values: they may be passed on and defaulted, and fail when they are used.
+"""Undefined values. They can be passed around and replaced by `default`, and raise an error when they are used.
 
-`foo.bar.baz | default('x')` works with `foo` undefined, since any attribute of an undefined value is the same undefined
-value. Source: Ansible 2.19, "Undefined variables"; Jinja's StrictUndefined and ChainableUndefined.
+`foo.bar.baz | default('x')` works even if `foo` is undefined, because any attribute of an undefined value is that same
+undefined value.
 
-A variable, filter or lookup that fails also produces an undefined value, which carries the error. Such a value does no
-harm where it is not used (`a if true else broken`). But `default` and `is defined` do not suppress its error.
+A variable, filter or lookup that fails also produces an undefined value, which carries the error. The error is raised
+only if the value is used, so `a if true else broken` works. But `default` and `is defined` do not suppress such an
+error.
+
+Source: Ansible 2.19, "Undefined variables"; Jinja's StrictUndefined and ChainableUndefined.
 """
 
 from __future__ import annotations
@@ -32,8 +35,8 @@ class UndefinedUse(jinja2.UndefinedError):
 class Undefined(jinja2.StrictUndefined):
     """A variable or attribute that is missing.
 
-    `text` and `origin` are the innermost template that found it missing, filled in by the Templar. `error` is set
-    if the value is missing because computing it failed.
+    The `Templar` sets `text` and `origin` to the innermost template that produced this value. `error` is set if the
+    value is missing because computing it failed.
     """
 
     __slots__ = ("error", "origin", "text")
@@ -83,7 +86,7 @@ class Undefined(jinja2.StrictUndefined):
         """The object without the attribute; `jinja2.utils.missing` for a variable."""
         return self._undefined_obj
 
-    def placed(self, text: str, origin: Origin | None) -> Undefined:
+    def with_origin(self, text: str, origin: Origin | None) -> Undefined:
         """Record that the template `text` at `origin` produced this value; only the first call counts."""
         if self.text is None:
             self.text, self.origin = text, origin
@@ -106,10 +109,10 @@ class Undefined(jinja2.StrictUndefined):
 
 
 class MissingElse(Undefined):
-    """The value of `a if b` without else when `b` is false: empty and falsy.
+    """The value of `a if b`, without `else`, when `b` is false. It is empty and falsy.
 
-    Jinja uses its lenient undefined value here, whatever class the environment has, and playbooks count on it (`{{ ","
-    if not loop.last }}`). It fails only as a standalone value, because no variable can hold it.
+    Jinja uses its lenient undefined value here, even in a strict environment, and playbooks rely on that: `{{ "," if
+    not loop.last }}`. It is an error only as the whole result of a template, because a variable cannot hold it.
     """
 
     __slots__ = ()
@@ -123,7 +126,7 @@ class MissingElse(Undefined):
     def __getattr__(self, name: str) -> NoReturn:
         if name[:2] == "__":
             raise AttributeError(name)
-        raise jinja2.UndefinedError(self._undefined_message)  # which is never defaulted: observed in core
+        raise jinja2.UndefinedError(self._undefined_message)  # `default` cannot catch this, as in ansible-core
 
     def __getitem__(self, _key: object) -> NoReturn:
         raise jinja2.UndefinedError(self._undefined_message)
@@ -147,8 +150,8 @@ class MissingElse(Undefined):
         return hash(MissingElse)
 
 
-def failed(error: Exception) -> Undefined:
-    """Return a value that carries `error` until it is used."""
+def deferred_error(error: Exception) -> Undefined:
+    """Return an undefined value that carries `error`, and reports it when it is used."""
     value = Undefined(str(error) or type(error).__name__)
     value.error = error
     return value
@@ -160,10 +163,10 @@ def is_failed(value: object) -> bool:
 
 
 def type_name(value: object) -> str:
-    """Return the type name of `value` for messages: `dict object`, `None`. Our own views describe themselves."""
-    described = getattr(type(value), "described", None)
-    if described is not None:
-        return described(value)
+    """Return how messages name the type of `value`, such as `dict object`, `None` or `hostvars['web1']`."""
+    name_in_messages = getattr(type(value), "name_in_messages", None)
+    if name_in_messages is not None:
+        return name_in_messages(value)
     for base in (dict, list, str):
         if isinstance(value, base):
             return f"{base.__name__} object"

@@ -1,6 +1,6 @@
-"""A templar that reports templates in untrusted text, to help users see why one is not rendered.
+"""Templars that report template syntax in untrusted text, to help users see why a template is not rendered.
 
-It implements ansible-core's `_TEMPLAR_UNTRUSTED_TEMPLATE_BEHAVIOR`, and costs nothing unless that is set.
+They implement the setting `untrusted_template_behavior`, and are used only if it is `warning` or `error`.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ def templar_class(behaviour: str) -> type[Templar]:
 
 
 class WarningTemplar(Templar):
-    """Warns of every variable that is read and holds a template in untrusted text."""
+    """Warns whenever a template reads a variable that holds template syntax in untrusted text."""
 
     __slots__ = ()
 
@@ -35,11 +35,11 @@ class WarningTemplar(Templar):
         """Return the variable as `Templar` does, after checking its contents."""
         raw = self.scope.get(name)
         if raw is not MISSING:
-            for text in _untrusted(raw):
-                self._tell(f"Encountered untrusted template in variable '{name}': {text[:80]}")
+            for text in _find_untrusted_templates(raw):
+                self._report(f"Encountered untrusted template in variable '{name}': {text[:80]}")
         return super().variable(name)
 
-    def _tell(self, message: str) -> None:
+    def _report(self, message: str) -> None:
         self.notices.append(Diagnostic("untrusted-template", message, severity=Severity.WARNING, help=_HELP))
 
 
@@ -48,18 +48,18 @@ class StrictTemplar(WarningTemplar):
 
     __slots__ = ()
 
-    def _tell(self, message: str) -> None:
+    def _report(self, message: str) -> None:
         raise TemplateError.of("untrusted-template", message, help=_HELP)
 
 
-def _untrusted(value: Any) -> Iterator[str]:
-    """Yield the texts in `value` that are data and look like templates; vault values are skipped."""
+def _find_untrusted_templates(value: Any) -> Iterator[str]:
+    """Yield the plain strings in `value` that contain template syntax. Trusted and vault strings are skipped."""
     if type(value) is str:
         if is_template(value):
             yield value
     elif isinstance(value, dict):
         for member in cast("dict[Any, Any]", value).values():
-            yield from _untrusted(member)
+            yield from _find_untrusted_templates(member)
     elif isinstance(value, (list, tuple)):
         for member in cast("list[Any]", value):
-            yield from _untrusted(member)
+            yield from _find_untrusted_templates(member)

@@ -53,7 +53,7 @@ class HostVars(NameView):
     def __len__(self) -> int:
         return len(self._manager.inventory.hosts)
 
-    def described(self) -> str:
+    def name_in_messages(self) -> str:
         """Return the name of this mapping for messages."""
         return "hostvars"
 

@@ -1,4 +1,7 @@
-"""`ansible.plugins.cache`: the bases of cache plugins. Source: the Ansible documentation, "Developing plugins"."""
+"""Our `ansible.plugins.cache`: the base classes of cache plugins.
+
+Source: the Ansible documentation, "Developing plugins".
+"""
 
 from __future__ import annotations
 
@@ -53,7 +56,10 @@ class BaseFileCacheModule(BaseCacheModule):
             Path(temporary).unlink(missing_ok=True)
 
     def contains(self, key: str) -> bool:
-        """Whether `key` has a fresh file that no other user could have written: loading a pickle runs code."""
+        """Whether `key` has a file that has not expired.
+
+        Files that another user could have written are ignored, because loading one, such as a pickle, may run code.
+        """
         try:
             return is_trusted_file(os.lstat(self._get_cache_file_name(key))) and not self.has_expired(key)
         except OSError:

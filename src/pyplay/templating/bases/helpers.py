@@ -24,7 +24,7 @@ class Sentinel:
 
 
 def deduplicate_list(original_list: Any) -> list[Any]:
-    """Return the first of each group of equal members."""
+    """Return the list without duplicates, keeping the first occurrence of each item."""
     return list(dict.fromkeys(original_list))
 
 
@@ -50,12 +50,12 @@ def stringc(text: str, *_: Any, **__: Any) -> str:
 
 
 def colorize(lead: str, num: int, *_: Any) -> str:
-    """Return one figure of a recap."""
+    """Return one counter of the play recap, such as `ok=3`, without colour."""
     return f"{lead}={num!s:<4}"
 
 
 def hostcolor(host: str, *_: Any, **__: Any) -> str:
-    """Return the host's column of a recap."""
+    """Return the host name padded for the play recap, without colour."""
     return f"{host:<26}"
 
 
@@ -82,7 +82,7 @@ class Singleton(type):
     """A metaclass whose classes have one instance each."""
 
     def __call__(cls, *args: Any, **kwargs: Any) -> Any:
-        """Return the instance, which the first call makes."""
+        """Return the single instance, creating it on the first call."""
         if "_the_instance" not in vars(cls):
             cls._the_instance = super().__call__(*args, **kwargs)
         return cls._the_instance

@@ -1,4 +1,4 @@
-"""The variable manager and the inventory manager that plugins get from plays and tasks. They only read."""
+"""Read-only versions of Ansible's `VariableManager` and `InventoryManager`, which plugins get from plays and tasks."""
 
 from __future__ import annotations
 
@@ -49,7 +49,10 @@ class InventoryManager:
 
 
 class VariableManager:
-    """`variables_of(host, play, task)` returns the variables; each argument may be None."""
+    """Gives plugins access to variables.
+
+    They are supplied by `variables_of(host, play, task)`, where each argument may be None.
+    """
 
     def __init__(self, variables_of: Callable[[Any, Any, Any], Any], inventory: Inventory, options: RunOptions) -> None:
         self._variables_of, self._inventory = variables_of, InventoryManager(inventory, options.limit)

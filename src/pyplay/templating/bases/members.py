@@ -47,12 +47,12 @@ class Host(_Member):
 
     @cached_property
     def address(self) -> str:
-        """The host's name, whatever `ansible_host` says; the loopback address for the implicit localhost."""
+        """The host's name, regardless of `ansible_host`. For the implicit localhost it is the loopback address."""
         return "127.0.0.1" if self.implicit else self.name
 
     @property
     def implicit(self) -> bool:
-        """Whether this is the localhost that no inventory names."""
+        """Whether this is the implicit localhost, which is not defined in any inventory."""
         return self._host.implicit
 
     @cached_property
@@ -68,11 +68,11 @@ class Host(_Member):
     groups = property(get_groups)
 
     def get_vars(self) -> dict[str, Any]:
-        """Return `vars` with the host's names and groups."""
+        """Return `vars` together with the variables of `get_magic_vars`."""
         return self.vars | self.get_magic_vars()
 
     def get_magic_vars(self) -> dict[str, Any]:
-        """Return the host's names and groups."""
+        """Return `inventory_hostname`, `inventory_hostname_short` and `group_names`."""
         return {
             "inventory_hostname": self.name,
             "inventory_hostname_short": members.short_hostname(self.name),

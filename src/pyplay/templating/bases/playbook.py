@@ -1,5 +1,6 @@
-"""`ansible.playbook`: what callback and action plugins both read of plays, roles and tasks.
+"""Our `ansible.playbook`: plays, roles and tasks as callback and action plugins see them.
 
+Each class wraps an object of pyplay's own model (`playbook.model`), and offers the attributes of Ansible's class.
 Source: the attributes that published plugins read, observed with ansible-core 2.21.
 """
 
@@ -18,7 +19,7 @@ _DEFAULTS = {
     **dict.fromkeys(("any_errors_fatal", "become", "delegate_facts", "ignore_errors", "ignore_unreachable"), False),
     "run_once": False, "throttle": 0, "timeout": 0,
 }  # fmt: skip
-"""What keywords that nobody has written read as."""
+"""The values that plugins see for keywords that are not set."""
 _NOT_AS_WRITTEN = ("action", "args", "become_method", "connection", "delay", "poll")
 
 
@@ -31,7 +32,7 @@ class Block(SimpleNamespace):
 
 
 class ModelView:
-    """Keywords that are not set on the view are read from `source`, a part of our own model."""
+    """Wraps `source`, an object of pyplay's model. Attributes that are not set on the view are read from `source`."""
 
     FIELDS: ClassVar[tuple[str, ...]] = ()
     TEMPLATE_ATTRIBUTES = (*INHERITED, "name", "action", "args", "hosts", "tags", "vars", "when")
@@ -58,6 +59,7 @@ class ModelView:
         return _DEFAULTS.get(name) if value is None else value
 
     def _shown(self, value: Any) -> Any:
+        """Return `value` in the form in which plugins see it. Subclasses override this."""
         return copy_as_plain(value)
 
     @property
@@ -69,7 +71,7 @@ class ModelView:
         return self.get_ds()
 
     def copy(self, **changes: Any) -> Any:
-        """Return a view of the same thing, with some attributes changed."""
+        """Return another view of the same object, with the attributes in `changes` replaced."""
         other = object.__new__(type(self))
         vars(other).update(vars(self), **changes)
         return other
@@ -81,7 +83,7 @@ class ModelView:
     serialize = dump_attrs
 
     def get_ds(self) -> dict[str, Any]:
-        """Return the keywords that are set, inherited ones too."""
+        """Return the keywords that are set, including inherited ones."""
         return {name: value for name in self.FIELDS if (value := getattr(self, name, None))}
 
     def get_name(self) -> str:
@@ -89,12 +91,12 @@ class ModelView:
         return self.name
 
     def get_path(self) -> str:
-        """Return `file:line`, or nothing for an ad-hoc command."""
+        """Return `file:line`, or "" for an ad-hoc command."""
         origin = self.source.origin
         return "" if origin is None or origin.path.startswith("<") else f"{origin.path}:{origin.line}"
 
     def get_vars(self) -> dict[str, Any]:
-        """Return its own `vars`."""
+        """Return the value of the `vars` keyword."""
         return dict(self.vars)
 
     def get_loader(self) -> Any:
@@ -117,7 +119,7 @@ class Play(ModelView):
         return super()._keyword(name)
 
     def get_vars_files(self) -> list[Any]:
-        """Return its `vars_files`, as written."""
+        """Return the play's `vars_files`, not rendered."""
         return list(self.vars_files)
 
 
@@ -136,24 +138,26 @@ class Role(ModelView):
         return self.fqcn if include_role_fqcn else self._role_name
 
     def get_default_vars(self) -> dict[str, Any]:
-        """Return its defaults."""
+        """Return the role's defaults."""
         return dict(self.defaults)
 
     def get_role_params(self) -> dict[str, Any]:
-        """Return its parameters."""
+        """Return the parameters that were passed to the role."""
         return dict(self.params)
 
     def get_role_path(self) -> str:
-        """Return its directory."""
+        """Return the role's directory."""
         return self.source.path
 
     def get_direct_dependencies(self) -> list[Role]:
-        """Return the roles that its `meta/main.yml` names."""
+        """Return the roles listed as dependencies in `meta/main.yml`."""
         return list(map(Role, self.source.dependencies))
 
     def get_all_dependencies(self) -> list[Role]:
-        """Return its dependencies and theirs, in the order in which they run."""
-        return [each for role in self.get_direct_dependencies() for each in (*role.get_all_dependencies(), role)]
+        """Return the role's direct and indirect dependencies, in the order in which they run."""
+        return [
+            dependency for role in self.get_direct_dependencies() for dependency in (*role.get_all_dependencies(), role)
+        ]
 
 
 class Task(ModelView):
@@ -166,12 +170,12 @@ class Task(ModelView):
 
     @cached_property
     def _parent(self) -> Block:
-        variables: Any = {} if self.no_log else self._shown(_merged(self.source.block_vars))
+        variables: Any = {} if self.no_log else self._shown(_merge_levels(self.source.block_vars))
         return Block(_play=self.play, _parent=None, _role=self._role, vars=variables)
 
     @cached_property
     def loop_control(self) -> LoopControl:
-        """The options of its loop, as written."""
+        """The task's `loop_control`, not rendered."""
         return self.source.loop_control or LoopControl()
 
     def __repr__(self) -> str:
@@ -180,8 +184,8 @@ class Task(ModelView):
     def get_ds(self) -> dict[str, Any]:
         """Return the task as a mapping, with its inherited keywords."""
         fields = super().get_ds()
-        written = {name: fields[name] for name in fields if name not in _NOT_AS_WRITTEN}
-        return written | {self.action: self.args}
+        keywords = {name: fields[name] for name in fields if name not in _NOT_AS_WRITTEN}
+        return keywords | {self.action: self.args}
 
     def get_name(self, include_role_fqcn: bool = True) -> str:  # noqa: FBT001, FBT002
         """Return the name that a banner shows."""
@@ -189,21 +193,21 @@ class Task(ModelView):
         return f"{self._role.get_name(include_role_fqcn)} : {name}" if self._role else name
 
     def get_include_params(self) -> dict[str, Any]:
-        """Return the `vars` of the includes that brought it here."""
-        return self._shown(_merged(self.source.include_params))
+        """Return the `vars` of the include statements through which the task was loaded."""
+        return self._shown(_merge_levels(self.source.include_params))
 
     def get_play(self) -> Any:
-        """Return its play."""
+        """Return the task's play."""
         return self.play
 
     def get_dep_chain(self) -> list[Role] | None:
-        """Return the roles that lead to it, outermost first."""
+        """Return the chain of roles that ends with the task's role, outermost first, or None outside a role."""
         return self._role and [*map(Role, reversed(self.source.role.parents)), self._role]
 
     def get_search_path(self) -> list[str]:
-        """Return the directories in which its files are searched."""
+        """Return the directories in which the task's files are searched."""
         return list(search_path(self.play.source, self.source))
 
 
-def _merged(levels: Any) -> dict[str, Any]:
+def _merge_levels(levels: Any) -> dict[str, Any]:
     return {name: value for level in levels for name, value in level.items()}

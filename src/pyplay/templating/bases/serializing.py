@@ -11,7 +11,7 @@ from pyplay.source.shapes import is_list, is_map
 
 
 class AnsibleJSONEncoder(json.JSONEncoder):
-    """Also writes dates, sets, bytes and mappings of any class."""
+    """A JSON encoder that also handles dates, sets, bytes and mappings of any class."""
 
     def __init__(self, *, preprocess_unsafe: Any = None, vault_to_text: Any = None, **options: Any) -> None:
         del preprocess_unsafe, vault_to_text

@@ -21,7 +21,7 @@ def _members(module: str, *names: str, **renamed: str) -> dict[str, Any]:
 
 
 def json_members() -> dict[str, Any]:
-    """Return the encoder and decoder, which several modules have."""
+    """Return the JSON encoder and decoder classes, which several Ansible modules export."""
     return {"AnsibleJSONEncoder": serializing.AnsibleJSONEncoder, "AnsibleJSONDecoder": json.JSONDecoder}
 
 

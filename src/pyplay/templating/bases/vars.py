@@ -1,4 +1,4 @@
-"""`ansible.plugins.vars`: the base of vars plugins, and the loader that they are given."""
+"""Our `ansible.plugins.vars`: the base class of vars plugins, and the loader that is passed to them."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ class BaseVarsPlugin(AnsiblePlugin):
     is_stateless = False
 
     def get_vars(self, loader: Any, path: str, entities: Any) -> Any:
-        """Remember the directory that is being asked about."""
+        """Store the directory of `path` in `_basedir`. Plugins call this before they load their variables."""
         del loader, entities
         self._basedir = str(Path(path).parent) if Path(path).is_file() else path
 
@@ -49,7 +49,7 @@ class HostGroupVars(BaseVarsPlugin):
 
 
 class VarsLoader(DataLoader):
-    """Finds and reads files of variables, vaulted ones too."""
+    """Finds and reads vars files, including encrypted ones."""
 
     def __init__(self, vault: VaultSecrets | None) -> None:
         super().__init__()
@@ -58,7 +58,7 @@ class VarsLoader(DataLoader):
     def find_vars_files(
         self, path: Any, name: str, extensions: Sequence[str] | None = None, allow_dir: bool = True  # noqa: FBT001, FBT002
     ) -> list[str]:  # fmt: skip
-        """Return the file for `name` in `path`, or the files in its directory."""
+        """Return the vars files of the host or group `name` in `path`: one file, or the files in a directory."""
         folder = os.fsdecode(path)
         if extensions is None and allow_dir:
             return files_for(folder, name, EXTENSIONS)

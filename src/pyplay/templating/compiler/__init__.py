@@ -1,1 +1,1 @@
-"""Where Jinja is adapted: its lexer, the code it generates, and how it calls filters and tests."""
+"""Our changes to Jinja: its lexer, its code generator, and the way it calls filters and tests."""

@@ -1,9 +1,10 @@
-"""Call filters and tests: prepare their arguments and translate their errors.
+"""Wrap filters and tests, to prepare their arguments and to translate their errors.
 
-Unless marked `@lazy`, they get plain resolved values. With an undefined argument they are not called, and the result is
-that undefined value (`missing | upper | default('x')` is `x`); the same happens if they read an undefined member.
-Returned iterators become lists (`select(…)[0]`). Names may be bare or start with `ansible.builtin.` or
-`ansible.legacy.`.
+A function receives plain, fully rendered values, unless it is marked `@lazy`. If an argument is undefined, the function
+is not called, and the result is that undefined value. So `missing | upper | default('x')` gives `x`. The same happens
+if the function reads an undefined member of a container.
+
+If a function returns an iterator, it is converted to a list, so that `select(…)[0]` works.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from pyplay.templating.atoms import ATOMS
 from pyplay.templating.guarded import guard
 from pyplay.templating.marks import external_state_of, is_builtin_function, is_lazy
 from pyplay.templating.sealed import Sealed
-from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, failed, is_failed
+from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
 from pyplay.templating.values import MET_UNDEFINED, plain, plain_keeping_trust, undefined_member
 
 if TYPE_CHECKING:
@@ -35,23 +36,24 @@ if TYPE_CHECKING:
     Tolerate = Callable[[Exception], Undefined]
     ShortNameFinder = Callable[[str], Function | None]
 
-_PASS_ARG = "jinja_pass_arg"  # where Jinja's pass_context, pass_eval_context and pass_environment leave their mark  # noqa: S105
+_PASS_ARG = "jinja_pass_arg"  # noqa: S105  # the attribute set by Jinja's pass_context and related decorators
 _JINJA_LAZY = frozenset({"default", "d", "defined", "undefined"})  # Jinja built-ins that handle undefined values
-_OUTER_FILTERS = ("count", "length")
-_OUTER = frozenset({
-    *_OUTER_FILTERS, "boolean", "callable", "float", "integer", "iterable", "mapping", "none", "number", "sequence",
+_SHALLOW_FILTERS = ("count", "length")
+_SHALLOW_FUNCTIONS = frozenset({
+    *_SHALLOW_FILTERS, "boolean", "callable", "float", "integer", "iterable", "mapping", "none", "number", "sequence",
     "string",
 })  # fmt: skip
 """The Jinja built-ins that never read a container's members."""
-_RESULT_TESTS = "pyplay.templating.tests.results"  # they read one key; others may hold templates of include_vars
-_JINJAS: dict[str, Any] = {
+# These tests read a single key. The other keys are left unrendered: an include_vars result may hold templates there.
+_RESULT_TESTS = "pyplay.templating.tests.results"
+_JINJA_FUNCTIONS: dict[str, Any] = {
     **vars(jinja_tests)["TESTS"],
-    **{name: vars(jinja_filters)["FILTERS"][name] for name in _OUTER_FILTERS},
+    **{name: vars(jinja_filters)["FILTERS"][name] for name in _SHALLOW_FILTERS},
 }
 
 
-_EVERYTHING = 100
-_LOOKS: dict[str, tuple[int, int]] = {
+_ANY_DEPTH = 100
+_READ_DEPTHS: dict[str, tuple[int, int]] = {
     **dict.fromkeys(
         (
             "batch", "combinations", "commonpath", "list", "max", "min", "path_join", "permutations", "product",
@@ -61,7 +63,7 @@ _LOOKS: dict[str, tuple[int, int]] = {
     ),
     **dict.fromkeys(
         ("difference", "flatten", "intersect", "join", "symmetric_difference", "union"),
-        (_EVERYTHING, 0),
+        (_ANY_DEPTH, 0),
     ),
     **dict.fromkeys(("dict2items", "dictsort", "items", "xmlattr"), (0, 1)),
     "combine": (2, 1),
@@ -73,17 +75,18 @@ _LOOKS: dict[str, tuple[int, int]] = {
             "to_json", "to_nice_json", "to_nice_yaml", "to_yaml", "tojson", "trim", "upper", "urldecode", "urlencode",
             "urlize", "urlsplit", "wordcount",
         ),
-        (_EVERYTHING, _EVERYTHING),
+        (_ANY_DEPTH, _ANY_DEPTH),
     ),
 }  # fmt: skip
-"""How deep each filter reads a list argument and a mapping argument.
+"""How many levels deep each filter reads its arguments, as (depth for a list, depth for a mapping).
 
-An undefined member within that depth becomes the result, like an undefined argument; deeper ones are passed through.
-Unlisted filters handle undefined members themselves. Source: observed in ansible-core 2.21.
+An undefined member within that depth makes the whole result undefined, just as an undefined argument does. Deeper ones
+are passed through. Filters that are not listed handle undefined members themselves.
+Source: observed in ansible-core 2.21.
 """
 
 
-_REARRANGE = frozenset({
+_REARRANGING_FILTERS = frozenset({
     "batch", "combinations", "combine", "dict2items", "dictsort", "difference", "extract", "first", "flatten",
     "groupby", "intersect", "items", "items2dict", "last", "list", "map", "max", "min", "permutations", "product",
     "random", "reject", "rejectattr", "rekey_on_member", "reverse", "select", "selectattr", "shuffle", "slice", "sort",
@@ -100,11 +103,14 @@ DERIVES = frozenset({
     "to_json", "to_nice_json", "to_nice_yaml", "to_uuid", "to_yaml", "tojson", "trim", "truncate", "unicode_normalize",
     "upper", "urldecode", "urlencode", "urlize", "urlsplit", "vault", "wordwrap",
 })  # fmt: skip
-"""Filters whose result reveals a secret argument, or could be used in its place. All plugin filters count, too."""
+"""Filters whose result is secret if an argument is: the result reveals the secret, or can be used in its place.
+
+All filters from plugins are treated this way, too.
+"""
 
 
 class CallFailedError(jinja2.TemplateRuntimeError):
-    """A filter or test raised `cause`, something that is not one of the engine's errors."""
+    """A filter or test raised `cause`, which is not one of pyplay's own errors."""
 
     def __init__(self, kind: str, name: str, cause: Exception) -> None:
         self.help = str(getattr(cause, "help", "") or "")
@@ -114,35 +120,40 @@ class CallFailedError(jinja2.TemplateRuntimeError):
 
 
 def wrap_function(
-    kind: str, name: str, function: Function, secrets: SecretTexts, tolerate: Tolerate = failed
+    kind: str, name: str, function: Function, secrets: SecretTexts, tolerate: Tolerate = deferred_error
 ) -> Function:
-    """Wrap the filter or test (`kind`) `function`, so that it gets plain values and its errors carry its name.
+    """Wrap the filter or test `function`, so that it gets plain values and its errors include its name.
 
-    Values that a filter derives from secrets are added to `secrets`. `tolerate` turns its error into a value.
+    `kind` is "filter" or "test". Values that a filter derives from secrets are added to `secrets`. If the function
+    raises, `tolerate` turns the exception into an undefined value that fails when it is used.
     """
     derives = kind == "filter" and (name in DERIVES or not is_builtin_function(function))
-    mine = is_lazy(function)
-    lazy = mine or name in _JINJA_LAZY
-    ready = _checked if name in _OUTER and function is _JINJAS[name] else _reader(name, function)
+    is_marked_lazy = is_lazy(function)
+    lazy = is_marked_lazy or name in _JINJA_LAZY
+    prepare = (
+        _require_defined
+        if name in _SHALLOW_FUNCTIONS and function is _JINJA_FUNCTIONS[name]
+        else _argument_preparer(name, function)
+    )
 
     @functools.wraps(function)
     def call(*args: Any, **kwargs: Any) -> Any:
         try:
             if lazy:
-                if args and type(args[0]) is Sealed and not mine:
+                if args and type(args[0]) is Sealed and not is_marked_lazy:
                     args[0].fail()
                 return args[0] if args and is_failed(args[0]) else function(*args, **kwargs)
             result = function(
-                *[arg if type(arg) in ATOMS else ready(arg) for arg in args],
-                **{key: ready(arg) for key, arg in kwargs.items()} if kwargs else {},
+                *[arg if type(arg) in ATOMS else prepare(arg) for arg in args],
+                **{key: prepare(arg) for key, arg in kwargs.items()} if kwargs else {},
             )
             if isinstance(result, Iterator):
                 result = list(cast("Iterator[Any]", result))
-            if secrets and (derives or (kind == "filter" and _takes_apart(name, args, secrets))):
-                secrets.derive(map(ready, (*args, *kwargs.values())), result)
+            if secrets and (derives or (kind == "filter" and _splits_text(name, args, secrets))):
+                secrets.derive(map(prepare, (*args, *kwargs.values())), result)
             return result  # noqa: TRY300  # the statements above may raise the same error
         except UndefinedUse as error:
-            return error.undefined  # which may be defaulted, or fails when it is used
+            return error.undefined  # it can be replaced by `default`, and fails if it is used
         except (PyplayError, jinja2.UndefinedError, CallFailedError):
             raise
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
@@ -154,13 +165,18 @@ def wrap_function(
     return call
 
 
-def _takes_apart(name: str, args: tuple[Any, ...], secrets: SecretTexts) -> bool:
-    """Whether the filter `name` works on the characters of a text, or on a list that spells a secret."""
-    return (name in _REARRANGE and any(isinstance(arg, str) for arg in args[:2])) or secrets.has_split_secret(args)
+def _splits_text(name: str, args: tuple[Any, ...], secrets: SecretTexts) -> bool:
+    """Whether the filter `name` rearranges the characters of a string, or receives a secret split into a list."""
+    return (name in _REARRANGING_FILTERS and any(isinstance(arg, str) for arg in args[:2])) or secrets.has_split_secret(
+        args
+    )
 
 
-def _needing_attribute(function: Function) -> Function:
-    """Return the filter `function`, undefined for a single item without the attribute, as it is for several."""
+def _require_attribute(function: Function) -> Function:
+    """Wrap Jinja's `min`, `max` or `sort` so that a missing `attribute` is undefined in a one-item list, too.
+
+    Jinja notices the missing attribute only when it compares two items.
+    """
 
     @functools.wraps(function)
     def call(environment: jinja2.Environment, items: Any, *args: Any, **options: Any) -> Any:
@@ -173,8 +189,8 @@ def _needing_attribute(function: Function) -> Function:
     return call
 
 
-def _checked(arg: Any) -> Any:
-    """Return an argument whose members are not read: it must be defined, but its contents are left alone."""
+def _require_defined(arg: Any) -> Any:
+    """Return `arg` unchanged, or raise if it is undefined or cannot be decrypted. Its members are not checked."""
     if isinstance(arg, jinja2.Undefined):
         if isinstance(arg, MissingElse):
             return arg
@@ -186,48 +202,49 @@ def _checked(arg: Any) -> Any:
     return arg
 
 
-def _reader(name: str, function: Function) -> Callable[[Any], Any]:
-    """Return the function that prepares a filter's or test's arguments: plain values, none undefined.
+def _argument_preparer(name: str, function: Function) -> Callable[[Any], Any]:
+    """Return the function that converts each argument of the filter or test `function` to a plain, defined value.
 
-    User plugins may read any member, so members are checked when they are read.
+    It is not known which members a user's plugin will read, so plugins get containers that check each member on access
+    (see `guarded`).
     """
     if not is_builtin_function(function):
-        return _ready_guarded
+        return _prepare_guarded
     if function.__module__ == _RESULT_TESTS:
-        return _checked
-    in_lists, in_mappings = _LOOKS.get(name, (0, 0))
-    make = plain_keeping_trust if name in _REARRANGE else plain
-    if not in_lists and not in_mappings:
-        return _ready_trusted if make is plain_keeping_trust else _ready
+        return _require_defined
+    list_depth, mapping_depth = _READ_DEPTHS.get(name, (0, 0))
+    convert = plain_keeping_trust if name in _REARRANGING_FILTERS else plain
+    if not list_depth and not mapping_depth:
+        return _prepare_trusted if convert is plain_keeping_trust else _prepare_plain
 
-    def ready(arg: Any) -> Any:
-        done: dict[int, tuple[Any, Any]] = {}
-        value: Any = make(_checked(arg), done)
-        if MET_UNDEFINED in done:
-            member = undefined_member(value, in_mappings if type(value) is dict else in_lists)
+    def prepare(arg: Any) -> Any:
+        cache: dict[int, tuple[Any, Any]] = {}
+        value: Any = convert(_require_defined(arg), cache)
+        if MET_UNDEFINED in cache:
+            member = undefined_member(value, mapping_depth if type(value) is dict else list_depth)
             if member is not None:
                 member.fail()
         return cast("Any", value)
 
-    return ready
+    return prepare
 
 
-def _ready(arg: Any) -> Any:
-    return plain(_checked(arg))
+def _prepare_plain(arg: Any) -> Any:
+    return plain(_require_defined(arg))
 
 
-def _ready_guarded(arg: Any) -> Any:
-    done: dict[int, tuple[Any, Any]] = {}
-    value: Any = plain(_checked(arg), done)
-    return guard(value) if MET_UNDEFINED in done else value
+def _prepare_guarded(arg: Any) -> Any:
+    cache: dict[int, tuple[Any, Any]] = {}
+    value: Any = plain(_require_defined(arg), cache)
+    return guard(value) if MET_UNDEFINED in cache else value
 
 
-def _ready_trusted(arg: Any) -> Any:
-    return plain_keeping_trust(_checked(arg))
+def _prepare_trusted(arg: Any) -> Any:
+    return plain_keeping_trust(_require_defined(arg))
 
 
 def report_external_reads(function: Function, on_external_read: Callable[[str], object]) -> Function:
-    """Wrap `function` to call `on_external_read` first with the external state that it reads, if it reads any."""
+    """If `function` reads the disk or the clock, wrap it so that it calls `on_external_read` first."""
     reads = external_state_of(function)
     if not reads:
         return function
@@ -241,10 +258,11 @@ def report_external_reads(function: Function, on_external_read: Callable[[str], 
 
 
 class CallTable(dict[str, Any]):
-    """Filters or tests by name, guarded when first used; Jinja reads it as its own dict.
+    """The dict that Jinja uses as `environment.filters` or `environment.tests`. It wraps each function on first use.
 
-    `functions` holds pyplay's and users' functions under all their names, and `fallback` Jinja's own. `find_short_name`
-    resolves the remaining short names. `on_external_read` is called before a function that reads external state.
+    A name is searched in `functions` (pyplay's and the user's), then in `fallback` (Jinja's own). A short name that is
+    in neither is passed to `find_short_name`, which searches the collections. Built-in names may also be qualified with
+    `ansible.builtin.` or `ansible.legacy.`.
     """
 
     def __init__(
@@ -268,7 +286,7 @@ class CallTable(dict[str, Any]):
         if function is None:
             raise KeyError(name)
         if any(function is vars(jinja_filters)["FILTERS"][ordering] for ordering in ("max", "min", "sort")):
-            function = _needing_attribute(function)
+            function = _require_attribute(function)
         if not view().is_live and not is_builtin_function(function):
             from pyplay.templating.compiler.replayed import make_replayable  # noqa: PLC0415  # only plans
 
@@ -279,7 +297,7 @@ class CallTable(dict[str, Any]):
         return call
 
     def get(self, key: str, default: Any = None) -> Any:
-        """Return the guarded function of that name, or `default`."""
+        """Return the wrapped function named `key`, or `default`."""
         try:
             return self[key]
         except (KeyError, TypeError):
@@ -288,7 +306,7 @@ class CallTable(dict[str, Any]):
     def __contains__(self, name: object) -> bool:
         return isinstance(name, str) and self.get(name) is not None
 
-    def known(self) -> Iterator[str]:
+    def all_names(self) -> Iterator[str]:
         """Yield all names, for "did you mean"."""
         yield from self._functions
         yield from self._fallback

@@ -23,63 +23,66 @@ if TYPE_CHECKING:
 LOOKUP_FUNCTIONS = frozenset({"lookup", "query", "q"})
 _LOADERS = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends)
 EMBEDDED = "__render_constant__"
-"""Name of the function that renders a constant string which is a template; no variable can have it."""
+"""The name of the global function that renders a template inside a string constant. See `embed`."""
 SELF = "<self>"
-"""The variable that `self` reads in lifecycle rules. Elsewhere it is unset, and `self` is the template, as in Jinja."""
+"""The name of the variable that holds the value of `self` in lifecycle rules.
+
+Everywhere else this variable is unset, and `self` refers to the template, as usual in Jinja.
+"""
 
 
 class NativeCodeGenerator(CodeGenerator):
     """Generates code that returns native values."""
 
-    _plain = False
-    """Whether this is a template without statements: nothing in it is assigned, so each name is looked up once."""
+    _is_simple = False
+    """Whether the template has no `{% %}` statements. Then it assigns nothing, so each name is looked up only once."""
 
     def visit_Template(self, node: nodes.Template, frame: Frame | None = None) -> None:  # noqa: N802  # Jinja's name
         """Generate the Python module for a template.
 
-        Most of the time goes into compiling that module, so a template without statements gets a shorter one. It omits
-        Jinja's usual preamble, because `ScopedTemplate` provides those names.
+        Compiling that module takes most of the time, so a template without statements gets a shorter module. It omits
+        Jinja's usual imports, whose names `ScopedTemplate` provides instead.
         """
         root = Frame(EvalContext(self.environment, self.name))
-        if not _only_puts_out(node) or self.environment.extensions or not self._knows(node):
+        if not _has_only_output(node) or self.environment.extensions or not self._declare_functions(node):
             super().visit_Template(node, frame)
             return
         root.symbols.analyze_node(node)
         if "self" in root.symbols.refs:
             super().visit_Template(node, frame)
             return
-        self._plain = root.toplevel = root.rootlevel = True
+        self._is_simple = root.toplevel = root.rootlevel = True
         self.writeline("def root(context):")
         self.indent()
         if root.symbols.loads:
             self.writeline("resolve = context.resolve_or_undefined")
         self.enter_frame(root)
         for kind, names in (("filters", self.filters), ("tests", self.tests)):
-            for name, own in names.items():
-                self.writeline(f"{own} = environment.{kind}[{name!r}]")
+            for name, identifier in names.items():
+                self.writeline(f"{identifier} = environment.{kind}[{name!r}]")
         for part in node.body:
             self.visit(part, root)
         self.outdent()
         if self.name is not None:  # a file, whose line numbers appear in errors
             self.writeline(f"name = {self.name!r}")
-            lines = "&".join(f"{written}={line}" for written, line in self.debug_info)
+            lines = "&".join(f"{template_line}={line}" for template_line, line in self.debug_info)
             self.writeline(f"debug_info = {lines!r}")
 
     def visit_Name(self, node: nodes.Name, frame: Frame) -> None:  # noqa: N802  # Jinja's name
         """Write a variable's name. In a template without statements, its value was already looked up at the start."""
-        if self._plain:
+        if self._is_simple:
             self.write(frame.symbols.ref(node.name))
         elif node.name == "self" and node.ctx == "load":
             self.write(f"context.get({SELF!r}, {frame.symbols.ref(node.name)})")
         else:
             super().visit_Name(node, frame)
 
-    def _knows(self, node: nodes.Template) -> bool:
+    def _declare_functions(self, node: nodes.Template) -> bool:
         """Declare a template's filters and tests; return whether all of them exist."""
-        known, finder = cast("Any", self.environment), DependencyFinderVisitor()
+        environment, finder = cast("Any", self.environment), DependencyFinderVisitor()
         for part in node.body:
             finder.visit(part)
-        for names, table in ((finder.filters, known.filters), (finder.tests, known.tests)):
+        for names, table in ((finder.filters, environment.filters), (finder.tests, environment.tests)):
             if not all(name in table for name in names):
                 return False
         self.filters.update((name, self.temporary_identifier()) for name in sorted(finder.filters))
@@ -105,7 +108,7 @@ class NativeCodeGenerator(CodeGenerator):
     def _output_child_pre(self, node: nodes.Expr, frame: Frame, finalize: Any) -> None:  # noqa: ARG002  # Jinja's
         """Write the code before an output value: in template files, a check that fails if it is undefined."""
         if getattr(self.environment, "checks_output", False):
-            self.write("environment.checked(")
+            self.write("environment.require_defined(")
 
     def _output_child_post(self, node: nodes.Expr, frame: Frame, finalize: Any) -> None:  # noqa: ARG002  # Jinja's
         """Write the code after an output value."""
@@ -113,11 +116,11 @@ class NativeCodeGenerator(CodeGenerator):
             self.write(")")
 
     def visit_Getitem(self, node: nodes.Getitem, frame: Frame) -> None:  # noqa: N802  # Jinja's name
-        """Write a subscript. Jinja would write a slice as plain Python; here it goes through the environment, too."""
+        """Write a subscript. Unlike in Jinja, a slice calls the environment, which tracks slices of secrets."""
         if not isinstance(node.arg, nodes.Slice):
             super().visit_Getitem(node, frame)
             return
-        self.write("environment.part(")
+        self.write("environment.getslice(")
         self.visit(node.node, frame)
         for bound in (node.arg.start, node.arg.stop, node.arg.step):
             self.write(", ")
@@ -138,24 +141,25 @@ class NativeCodeGenerator(CodeGenerator):
         if node.expr2 is not None:
             self.visit(node.expr2, frame)
         else:
-            self.write("environment.unchosen()")
+            self.write("environment.missing_else()")
         self.write(")")
 
 
-def _only_puts_out(node: nodes.Template) -> bool:
-    """Whether a template has no statements: it is text and expressions."""
+def _has_only_output(node: nodes.Template) -> bool:
+    """Whether a template consists only of text and `{{ }}` expressions, without statements."""
     return bool(node.body) and all(isinstance(part, nodes.Output) and part.nodes for part in node.body)
 
 
 def may_load(tree: nodes.Template) -> bool:
-    """Whether a template may load others."""
-    return not _only_puts_out(tree) and next(tree.find_all(_LOADERS), None) is not None
+    """Whether a template contains `include`, `import` or `extends`."""
+    return not _has_only_output(tree) and next(tree.find_all(_LOADERS), None) is not None
 
 
 def embed(tree: nodes.Template, text: str, *, everywhere: bool) -> nodes.Template:
-    """Rewrite `tree`, parsed from `text`, so that string constants that are templates get rendered.
+    """Rewrite `tree`, parsed from `text`, so that string constants that contain templates are rendered.
 
-    As in ansible-core, only the arguments of lookups are rewritten, except in conditionals: those pass `everywhere`.
+    An example is `lookup('file', '{{ dir }}/motd')`. As in ansible-core, this applies only to the arguments of lookups,
+    except in conditions. For those, pass `everywhere`.
     """
     if not everywhere and "lookup" not in text and "q" not in text:
         return tree
@@ -179,12 +183,12 @@ def _replace_constants(node: nodes.Node) -> None:
     for name, value in list(node.iter_fields()):
         if isinstance(value, list):
             members = cast("list[Any]", value)
-            members[:] = [_replaced(member) if isinstance(member, nodes.Node) else member for member in members]
+            members[:] = [_replace_node(member) if isinstance(member, nodes.Node) else member for member in members]
         elif isinstance(value, nodes.Node):
-            setattr(node, name, _replaced(value))
+            setattr(node, name, _replace_node(value))
 
 
-def _replaced(node: nodes.Node) -> nodes.Node:
+def _replace_node(node: nodes.Node) -> nodes.Node:
     if isinstance(node, nodes.Const) and isinstance(node.value, str) and has_template(node.value):
         line = node.lineno
         function = nodes.Name(EMBEDDED, "load", lineno=line)

@@ -1,4 +1,4 @@
-"""Extensions of Jinja that the settings name."""
+"""Check the Jinja extensions named by the setting `jinja2_extensions`."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ if TYPE_CHECKING:
 def check_extensions(names: Iterable[str]) -> None:
     """Raise OptionsError for the first of `names` (`package.module.Class`) that is not a loadable extension."""
     for name in names:
-        reason = _fault(name)
+        reason = _load_error(name)
         if reason:
             message = f"jinja2_extensions names {name}, which cannot be loaded: {reason}"
             hint = "install it in pyplay's Python environment, or remove it from the setting"
             raise OptionsError.of("jinja-extension", message, help=hint)
 
 
-def _fault(name: str) -> str:
+def _load_error(name: str) -> str:
     try:
         extension: object = import_string(name)
     except Exception as error:  # noqa: BLE001  # third-party code

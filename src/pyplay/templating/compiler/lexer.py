@@ -1,7 +1,8 @@
-r"""Reading templates: in texts of playbooks, strings inside of `{{ }}` are raw.
+r"""A Jinja lexer that follows Ansible's rule for backslashes in string literals.
 
-`regex_replace('\d', …)` in a playbook works without doubling backslashes. In `{% %}`, in conditions and in template
-files strings are Jinja's. Source: observed in ansible-core 2.21.
+In a playbook value, string literals inside `{{ }}` are raw, so `regex_replace('\d', …)` works without doubling the
+backslash. Inside `{% %}`, in conditions and in template files, Jinja's normal escapes apply.
+Source: observed in ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -21,9 +22,9 @@ _KNOWN_ESCAPES = frozenset("\\'\"abfnrtvxuUN01234567\n")
 
 
 class TemplateLexer(lexer.Lexer):
-    """Jinja's lexer; with `raw`, strings between the delimiters of variables are raw.
+    """Jinja's lexer. With `raw`, string literals inside `{{ }}` are raw.
 
-    A backslash sequence that is not a Python escape stays as two characters, without a warning.
+    In other string literals, a backslash sequence that is not a Python escape is kept as it is, without a warning.
     """
 
     def __init__(self, environment: Environment, *, raw: bool) -> None:
@@ -34,17 +35,17 @@ class TemplateLexer(lexer.Lexer):
         self, stream: Iterable[tuple[int, str, str]], name: str | None = None, filename: str | None = None
     ) -> Iterator[lexer.Token]:
         """Return the tokens of `stream`."""
-        return super().wrap(self._escaped(stream), name, filename)
+        return super().wrap(self._escape_strings(stream), name, filename)
 
-    def _escaped(self, stream: Iterable[tuple[int, str, str]]) -> Iterator[tuple[int, str, str]]:
+    def _escape_strings(self, stream: Iterable[tuple[int, str, str]]) -> Iterator[tuple[int, str, str]]:
         raw = False
         for line, kind, value in stream:
             if kind in (lexer.TOKEN_VARIABLE_BEGIN, lexer.TOKEN_VARIABLE_END):
                 raw = self._raw and kind == lexer.TOKEN_VARIABLE_BEGIN
             if kind == lexer.TOKEN_STRING and "\\" in value:
-                value = value.replace("\\", "\\\\") if raw else _ESCAPE.sub(_known, value)  # noqa: PLW2901  # same token
+                value = value.replace("\\", "\\\\") if raw else _ESCAPE.sub(_keep_unknown_escape, value)  # noqa: PLW2901  # same token
             yield line, kind, value
 
 
-def _known(match: re.Match[str]) -> str:
+def _keep_unknown_escape(match: re.Match[str]) -> str:
     return match[0] if match[1] in _KNOWN_ESCAPES else f"\\{match[0]}"

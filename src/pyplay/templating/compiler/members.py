@@ -10,30 +10,32 @@ from collections.abc import Mapping
 from functools import cache
 
 MAPPING_METHODS = frozenset({"get", "items", "keys", "values"})
-_OURS = "pyplay."
+_OWN_PACKAGE = "pyplay."
 
 
 def is_hidden(value: object, name: str) -> bool:
     """Whether templates must not see the attribute `name` of `value`. Jinja's sandbox itself refuses `__class__`."""
     if name[:2] == "__":
         return False
-    shown = visible_attributes(type(value))
-    return shown is not None and name not in shown
+    visible = visible_attributes(type(value))
+    return visible is not None and name not in visible
 
 
 @cache
 def visible_attributes(kind: type) -> frozenset[str] | None:
-    """Return the attributes that templates see of values of the class `kind`, None for all that Jinja allows."""
-    if not kind.__module__.startswith(_OURS):
+    """Return the attributes that templates may read on instances of `kind`, or None if only Jinja's rules apply."""
+    if not kind.__module__.startswith(_OWN_PACKAGE):
         return None
     if names := getattr(kind, "TEMPLATE_ATTRIBUTES", None):  # objects that plugins put into their templates
         return frozenset(names)
     if issubclass(kind, Mapping) and not issubclass(kind, dict):
         return MAPPING_METHODS
-    return frozenset(name for base in kind.__mro__ if not base.__module__.startswith(_OURS) for name in _public(base))
+    return frozenset(
+        name for base in kind.__mro__ if not base.__module__.startswith(_OWN_PACKAGE) for name in _public_names(base)
+    )
 
 
-def _public(base: type) -> list[str]:
+def _public_names(base: type) -> list[str]:
     if base.__module__.startswith("jinja2."):  # an undefined value exposes nothing
         return []
     return [name for name in vars(base) if not name.startswith("_")]

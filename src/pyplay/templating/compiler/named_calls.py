@@ -11,27 +11,30 @@ if TYPE_CHECKING:
 
 _FILTER_CALLERS = frozenset({"map"})
 _TEST_CALLERS = {"select": 0, "reject": 0, "selectattr": 1, "rejectattr": 1}
-"""Filters that take the name of a test, and which of their arguments that is."""
+"""Filters that take the name of a test, with the position of that argument."""
 
-_SOFT = (nodes.CondExpr, nodes.If)
+_CONDITIONAL_NODES = (nodes.CondExpr, nodes.If)
 
 
-def named_calls(node: nodes.Node, *, soft: bool = False) -> Iterator[tuple[str, str, bool]]:
-    """Yield kind and name of every filter and test that a tree calls, and whether it is sure to be called."""
+def named_calls(node: nodes.Node, *, conditional: bool = False) -> Iterator[tuple[str, str, bool]]:
+    """Yield `(kind, name, is_certain)` for every filter and test that the tree `node` calls.
+
+    A call is not certain if it is inside an `if` statement or expression.
+    """
     if isinstance(node, nodes.Filter):
-        yield "filter", node.name, not soft
-        yield from _named(node, soft=soft)
+        yield "filter", node.name, not conditional
+        yield from _named_in_arguments(node, conditional=conditional)
     elif isinstance(node, nodes.Test):
-        yield "test", node.name, not soft
+        yield "test", node.name, not conditional
     for child in node.iter_child_nodes():
-        yield from named_calls(child, soft=soft or isinstance(node, _SOFT))
+        yield from named_calls(child, conditional=conditional or isinstance(node, _CONDITIONAL_NODES))
 
 
-def _named(node: nodes.Filter, *, soft: bool) -> Iterator[tuple[str, str, bool]]:
+def _named_in_arguments(node: nodes.Filter, *, conditional: bool) -> Iterator[tuple[str, str, bool]]:
     """Yield the filter or test whose name is an argument of a filter."""
     constants = [arg.value if isinstance(arg, nodes.Const) else None for arg in node.args]
     if node.name in _FILTER_CALLERS and constants and isinstance(constants[0], str):
-        yield "filter", constants[0], not soft
+        yield "filter", constants[0], not conditional
     at = _TEST_CALLERS.get(node.name)
     if at is not None and len(constants) > at and isinstance(name := constants[at], str):
-        yield "test", name, not soft
+        yield "test", name, not conditional

@@ -1,4 +1,4 @@
-"""Record the results of third-party filters and tests in a plan if they may read time, randomness or the system."""
+"""Record in a plan the results of third-party filters and tests that may read the time, randomness or the system."""
 
 from __future__ import annotations
 
@@ -11,16 +11,17 @@ from pyplay.source import outside
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-_IMPURE = frozenset({"random", "secrets", "uuid", "time", "datetime", "os", "subprocess", "socket", "urllib"})
+_IMPURE_MODULES = frozenset({"random", "secrets", "uuid", "time", "datetime", "os", "subprocess", "socket", "urllib"})
 
 
 def make_replayable(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
     """Wrap `function` so that an apply gets the same results as its plan.
 
-    Most only compute, and may be called a million times: one that uses none of the modules above is left unchanged.
+    Most functions are pure, and some are called a million times, so recording them all would be too costly. A function
+    is therefore returned unchanged if neither it nor its module refers to any of `_IMPURE_MODULES`.
     """
-    used = {*map(_home, getattr(function, "__globals__", {}).values())}
-    if _IMPURE.isdisjoint({*used, *getattr(getattr(function, "__code__", None), "co_names", ())}):
+    used = {*map(_top_level_module, getattr(function, "__globals__", {}).values())}
+    if _IMPURE_MODULES.isdisjoint({*used, *getattr(getattr(function, "__code__", None), "co_names", ())}):
         return function
 
     @functools.wraps(function)
@@ -30,6 +31,6 @@ def make_replayable(name: str, function: Callable[..., Any]) -> Callable[..., An
     return call
 
 
-def _home(value: Any) -> str:
+def _top_level_module(value: Any) -> str:
     name = value.__name__ if isinstance(value, ModuleType) else getattr(value, "__module__", "")
     return str(name).partition(".")[0]

@@ -1,6 +1,7 @@
-"""Limit the expansion of YAML aliases: a few lines can expand beyond available memory, or refer to themselves.
+"""Protect `from_yaml` against YAML aliases that expand to huge or recursive data (the "billion laughs" attack).
 
-Copying, comparing or writing such data visits each member once per alias that leads to it.
+Parsing such text is cheap. But copying, comparing or printing the result visits each member once for every alias that
+leads to it.
 """
 
 from __future__ import annotations
@@ -10,31 +11,32 @@ from typing import cast
 from pyplay.templating.filters.errors import FilterError
 
 MAX_MEMBERS = 1_000_000
-"""The maximum number of members that a text with aliases may expand to, unless the text itself is longer."""
+"""The maximum number of members that aliases may expand to. A longer text is allowed one per character."""
 
 
 def check_aliases(data: object, text: str | bytes) -> None:
     """Raise FilterError if `data`, read from `text`, has too many members, or contains itself."""
-    if ("*" if isinstance(text, str) else b"*") not in text:  # pyright: ignore[reportOperatorIssue]  # of one kind
+    # both are str, or both bytes
+    if ("*" if isinstance(text, str) else b"*") not in text:  # pyright: ignore[reportOperatorIssue]
         return
     limit = max(MAX_MEMBERS, len(text))
     sizes: dict[int, int] = {}
-    under_way: set[int] = set()
+    in_progress: set[int] = set()
     stack: list[tuple[object, bool]] = [(data, False)]
     while stack:
-        value, seen = stack.pop()
+        value, members_done = stack.pop()
         members = _members(value)
         key = id(value)
         if members is None or key in sizes:
             continue
-        if not seen:
-            if key in under_way:
+        if not members_done:
+            if key in in_progress:
                 raise FilterError("the text contains a recursive alias")
-            under_way.add(key)
+            in_progress.add(key)
             stack.append((value, True))
             stack += [(member, False) for member in members]
             continue
-        under_way.discard(key)
+        in_progress.discard(key)
         sizes[key] = 1 + sum(sizes.get(id(member), 1) for member in members)
         if sizes[key] > limit:
             raise FilterError(f"the text's aliases expand to more than {limit} items")

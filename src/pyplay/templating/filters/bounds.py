@@ -6,26 +6,26 @@ from typing import Any, cast
 
 from pyplay.templating.filters.errors import FilterError
 
-LEVELS = 100
-"""How deep data may be nested, as for results: templates and reporters walk it by recursion."""
-BITS = 14_000
-"""How long a number may be: Python refuses to write one of more than 4,300 digits."""
+MAX_DEPTH = 100
+"""The maximum nesting depth, the same as for task results. Templates and reporters walk data recursively."""
+MAX_INT_BITS = 14_000
+"""The maximum size of an integer. Python refuses to convert one of more than 4,300 digits to text."""
 
 
 def check_bounds(data: object) -> None:
-    """Raise FilterError if `data` is nested too deeply, or holds a number that cannot be written."""
+    """Raise FilterError if `data` is nested too deeply, or holds an integer that is too large to print."""
     level = [data]
-    for _ in range(LEVELS + 1):
-        deeper: list[object] = []
+    for _ in range(MAX_DEPTH + 1):
+        next_level: list[object] = []
         for value in level:
             if isinstance(value, dict):
                 mapping = cast("dict[Any, Any]", value)
-                deeper += [*mapping, *mapping.values()]
+                next_level += [*mapping, *mapping.values()]
             elif isinstance(value, (list, tuple, set)):
-                deeper += cast("list[Any]", value)
-            elif isinstance(value, int) and value.bit_length() > BITS:
-                raise FilterError(f"the text contains a number of more than {BITS} bits")
-        if not deeper:
+                next_level += cast("list[Any]", value)
+            elif isinstance(value, int) and value.bit_length() > MAX_INT_BITS:
+                raise FilterError(f"the text contains a number of more than {MAX_INT_BITS} bits")
+        if not next_level:
             return
-        level = deeper
-    raise FilterError(f"the text is nested more than {LEVELS} levels deep")
+        level = next_level
+    raise FilterError(f"the text is nested more than {MAX_DEPTH} levels deep")

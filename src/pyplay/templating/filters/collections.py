@@ -1,4 +1,4 @@
-"""Filters that take lists and mappings apart and put them together."""
+"""Filters that convert, flatten, split and combine lists and mappings."""
 
 from __future__ import annotations
 
@@ -47,15 +47,15 @@ def items2dict(value: Any, key_name: str = "key", value_name: str = "value") -> 
 
 def flatten(value: Any, levels: int | None = None, skip_nulls: Any = True) -> list[Any]:  # noqa: FBT002
     """Flatten nested lists, down to `levels` (default: all); `skip_nulls` drops null items."""
-    return list(_flat(as_list(value), levels, skip_nulls=bool(skip_nulls)))
+    return list(_iter_flat(as_list(value), levels, skip_nulls=bool(skip_nulls)))
 
 
-def _flat(items: Any, levels: int | None, *, skip_nulls: bool) -> Iterator[Any]:
+def _iter_flat(items: Any, levels: int | None, *, skip_nulls: bool) -> Iterator[Any]:
     for item in items:
         if skip_nulls and (item is None or (isinstance(item, str) and item in _NULLS)):
             continue
         if is_listlike(item) and (levels is None or levels > 0):
-            yield from _flat(item, None if levels is None else levels - 1, skip_nulls=skip_nulls)
+            yield from _iter_flat(item, None if levels is None else levels - 1, skip_nulls=skip_nulls)
         else:
             yield item
 

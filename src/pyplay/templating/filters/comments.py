@@ -11,7 +11,7 @@ from pyplay.templating.filters.plain import short_repr, type_name
 
 @dataclass(frozen=True, slots=True)
 class _Style:
-    """How a language writes comments: before every line, and lines before and after the whole."""
+    """A comment syntax: the `decoration` before every line, and the lines that open and close the comment."""
 
     decoration: str = ""
     beginning: str = ""
@@ -39,33 +39,34 @@ def comment(  # noqa: PLR0917  # the documented options may be given by position
     postfix_count: int = 1,
     newline: str = "\n",
 ) -> str:
-    """Return a text as a comment: style plain (#), erlang (%), c (//), cblock (/* */) or xml (<!-- -->).
+    """Format a text as a comment in the style plain (#), erlang (%), c (//), cblock (/* */) or xml (<!-- -->).
 
-    `decoration` goes before every line, `beginning` and `end` around the whole, `prefix` and `postfix` (the decoration)
-    above and below the text, `prefix_count` and `postfix_count` times; `newline` ends lines.
+    `decoration` starts every line. `beginning` and `end` are the lines that open and close the comment. The line
+    `prefix` is repeated `prefix_count` times above the text, and `postfix` is repeated `postfix_count` times below it;
+    both default to the decoration. `newline` is the line ending.
     """
     if not isinstance(text, str):
         raise FilterError(f"needs a string, not {type_name(text)}", help="value | string | comment")
     if style not in _STYLES:
         raise FilterError(f"Invalid style {short_repr(style)}", help=f"one of {', '.join(_STYLES)}")
-    look = _STYLES[style]
+    syntax = _STYLES[style]
     overrides = {"decoration": decoration, "beginning": beginning, "end": end}
-    look = replace(look, **{name: part for name, part in overrides.items() if part is not None})
-    edge = look.decoration.rstrip()
-    parts = [look.beginning + newline] if look.beginning else []
-    parts += [_ended(edge if prefix is None else prefix, newline)] * prefix_count
-    parts.append(_decorated(text, look.decoration, newline))
-    parts += [newline + (edge if postfix is None else postfix)] * postfix_count
-    parts += [newline + look.end] if look.end else []
+    syntax = replace(syntax, **{name: part for name, part in overrides.items() if part is not None})
+    empty_line = syntax.decoration.rstrip()
+    parts = [syntax.beginning + newline] if syntax.beginning else []
+    parts += [_end_line(empty_line if prefix is None else prefix, newline)] * prefix_count
+    parts.append(_decorate_lines(text, syntax.decoration, newline))
+    parts += [newline + (empty_line if postfix is None else postfix)] * postfix_count
+    parts += [newline + syntax.end] if syntax.end else []
     return "".join(parts)
 
 
-def _ended(prefix: str, newline: str) -> str:
+def _end_line(prefix: str, newline: str) -> str:
     """Return `prefix` with a newline added, unless it is empty or is the newline itself."""
     return prefix if prefix in ("", newline) else prefix + newline
 
 
-def _decorated(text: str, decoration: str, newline: str) -> str:
+def _decorate_lines(text: str, decoration: str, newline: str) -> str:
     first, *rest = text.split(newline)
     lines = [decoration + first]
     for position, line in enumerate(rest, start=1):

@@ -1,7 +1,8 @@
-"""The crypt(3) hashes, in Python: SHA-256, SHA-512 and MD5; bcrypt through the system's libcrypt.
+"""Password hashes in the format of crypt(3). SHA-256, SHA-512 and MD5 are implemented here; bcrypt needs libcrypt.
 
-Python's own `crypt` module is gone since 3.13. Sources: Ulrich Drepper, "Unix crypt using SHA-256 and SHA-512",
-version 0.6; Poul-Henning Kamp's MD5 scheme as FreeBSD's crypt(3) describes it.
+Python's own `crypt` module was removed in 3.13.
+Sources: Ulrich Drepper, "Unix crypt using SHA-256 and SHA-512", version 0.6; Poul-Henning Kamp's MD5 scheme as
+described in FreeBSD's crypt(3).
 """
 
 from __future__ import annotations
@@ -15,11 +16,11 @@ if TYPE_CHECKING:
 ALPHABET = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
 SHA_DEFAULT_ROUNDS = 5000
-"""Rounds that a hash without `rounds=` has."""
+"""The number of rounds of a hash that has no `rounds=` field."""
 
 
 def _encode(digest: bytes, order: Sequence[Sequence[int]]) -> str:
-    """Return bytes of `digest`, taken in groups of `order`, as characters of six bits, low bits first."""
+    """Encode `digest` in crypt's base64 variant. `order` lists the byte indexes of each group; low bits come first."""
     characters: list[str] = []
     for group in order:
         value = int.from_bytes(bytes(digest[index] for index in group), "big")
@@ -30,7 +31,11 @@ def _encode(digest: bytes, order: Sequence[Sequence[int]]) -> str:
 
 
 def _triples(size: int, step: tuple[int, int, int], count: int, last: Sequence[int]) -> list[Sequence[int]]:
-    """Return the order of bytes: three columns, rotated from row to row by `step`."""
+    """Return the byte order for `_encode`: `count` groups of three indexes, followed by the group `last`.
+
+    Each group takes one index from each third of the digest. From one group to the next, the thirds are rotated by
+    `step[0]`.
+    """
     width = size // 3
     row = [0, width, 2 * width]
     order: list[Sequence[int]] = []
@@ -90,9 +95,9 @@ def _md5(parts: Iterable[bytes]) -> bytes:
 
 def md5_crypt(password: bytes, salt: str) -> str:
     """Return `$1$…`, the MD5 hash with at most 8 characters of `salt`: for systems that support nothing stronger."""
-    seasoning = salt.encode()
-    alternate = _md5((password, seasoning, password))
-    parts = [password, b"$1$", seasoning, _repeat(alternate, len(password))]
+    salt_bytes = salt.encode()
+    alternate = _md5((password, salt_bytes, password))
+    parts = [password, b"$1$", salt_bytes, _repeat(alternate, len(password))]
     length = len(password)
     while length:
         parts.append(b"\0" if length & 1 else password[:1])
@@ -100,7 +105,7 @@ def md5_crypt(password: bytes, salt: str) -> str:
     digest = _md5(parts)
     for number in range(1000):
         first, last = (password, digest) if number & 1 else (digest, password)
-        digest = _md5((first, seasoning if number % 3 else b"", password if number % 7 else b"", last))
+        digest = _md5((first, salt_bytes if number % 3 else b"", password if number % 7 else b"", last))
     return f"$1${salt}${_encode(digest, _MD5_ORDER)}"
 
 
@@ -123,4 +128,4 @@ def libcrypt(password: bytes, setting: str) -> str | None:
 
 
 _CRYPT_DATA = 256 * 1024
-"""Room for `struct crypt_data`: 131,232 bytes in older glibc, less elsewhere."""
+"""The buffer size for `struct crypt_data`, which takes 131,232 bytes in older glibc and less elsewhere."""

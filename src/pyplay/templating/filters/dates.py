@@ -15,13 +15,16 @@ from pyplay.templating.marks import reads_clock
 
 @reads_clock
 def strftime(string_format: Any, second: Any = None, utc: Any = False) -> str:  # noqa: FBT002
-    """Format a time with a pattern such as `%Y-%m-%d`: now, or `second` seconds after 1970; local, or in `utc`."""
+    """Format a time with a pattern such as `%Y-%m-%d`.
+
+    The time is now, or `second` seconds after 1970. It is local time unless `utc` is true.
+    """
     if not isinstance(string_format, str):
         raise FilterError(f"needs a format, not {type_name(string_format)}")
-    return outside.answer(("clock", string_format, second, utc), lambda: _written(string_format, second, utc))
+    return outside.answer(("clock", string_format, second, utc), lambda: _format_time(string_format, second, utc))
 
 
-def _written(string_format: str, second: Any, utc: Any) -> str:
+def _format_time(string_format: str, second: Any, utc: Any) -> str:
     try:
         seconds = None if second is None else float(second)
         moment = datetime.fromtimestamp(time.time() if seconds is None else seconds, UTC if utc else None)
@@ -33,7 +36,7 @@ def _written(string_format: str, second: Any, utc: Any) -> str:
 
 
 def _offset(moment: datetime) -> str:
-    """Return the UTC offset with a colon, `%:z`: Python before 3.12 does not know it."""
+    """Return the UTC offset with a colon, for `%:z`, which Python supports only since 3.12."""
     text = moment.astimezone().strftime("%z") if moment.tzinfo is None else moment.strftime("%z")
     return f"{text[:3]}:{text[3:]}"
 

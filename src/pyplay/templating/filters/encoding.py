@@ -20,7 +20,7 @@ _URL_PARTS = ("fragment", "hostname", "netloc", "password", "path", "port", "que
 
 def b64encode(value: Any, encoding: str = "utf-8", urlsafe: bool = False) -> str:  # noqa: FBT001, FBT002  # as documented
     """Return `value` as Base64. `encoding` is how text becomes bytes; `urlsafe` uses - and _ instead of + and /."""
-    data = str(value).encode(_known_encoding(encoding), "surrogateescape")
+    data = str(value).encode(_check_encoding(encoding), "surrogateescape")
     return (base64.urlsafe_b64encode(data) if urlsafe else base64.b64encode(data)).decode("ascii")
 
 
@@ -32,12 +32,12 @@ def b64decode(value: Any, encoding: str = "utf-8", urlsafe: bool = False) -> str
     except (binascii.Error, ValueError) as error:
         raise FilterError(f"not Base64: {str(error).lower()}") from error
     try:
-        return data.decode(_known_encoding(encoding), "surrogateescape")
+        return data.decode(_check_encoding(encoding), "surrogateescape")
     except UnicodeDecodeError as error:
         raise FilterError(f"the bytes are not valid {encoding}: {error.reason}", help="specify the encoding") from error
 
 
-def _known_encoding(encoding: str) -> str:
+def _check_encoding(encoding: str) -> str:
     try:
         "".encode(encoding)
     except LookupError as error:

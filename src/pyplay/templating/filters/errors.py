@@ -1,7 +1,7 @@
 """The exceptions of filters, tests and lookups.
 
 jinja2.TemplateRuntimeError
-└── PluginError        message and hint; the templating engine adds place and expression
+└── PluginError        has a message and a hint; the templar adds the location and the template
     ├── FilterError    a filter or a test
     └── LookupFailed   a lookup (in lookups/base.py)
 """
@@ -20,4 +20,4 @@ class PluginError(TemplateRuntimeError):
 
 
 class FilterError(PluginError):
-    """A filter or a test was given something that it cannot work with."""
+    """A filter or a test received an invalid argument."""

@@ -13,8 +13,8 @@ def digest(value: Any, hashtype: str = "sha1") -> str:
     try:
         state = hashlib.new(hashtype, usedforsecurity=False)
     except ValueError as error:
-        known = ", ".join(sorted(hashlib.algorithms_guaranteed))
-        raise FilterError(f"unsupported hash type {hashtype!r}", help=f"known: {known}") from error
+        algorithms = ", ".join(sorted(hashlib.algorithms_guaranteed))
+        raise FilterError(f"unsupported hash type {hashtype!r}", help=f"known: {algorithms}") from error
     state.update(str(value).encode("utf-8", "surrogateescape"))
     if state.digest_size == 0:
         raise FilterError(f"{hashtype} has no fixed length", help="use sha3_256 or blake2b")

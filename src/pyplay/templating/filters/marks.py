@@ -1,6 +1,7 @@
-"""Filters that read or change a value's tags, named as in core's private collection.
+"""Filters that read or change a value's tags (trust, origin), named as in ansible-core's `ansible._protomatter`.
 
-They are meant for debugging and testing playbooks: trusting text from a host lets that host run code.
+They are meant for debugging and testing playbooks. Applying trust to text from a host lets that host run code on the
+controller.
 """
 
 from __future__ import annotations

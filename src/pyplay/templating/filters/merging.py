@@ -12,8 +12,8 @@ if TYPE_CHECKING:
 
 
 def _without(items: list[Any], others: list[Any]) -> list[Any]:
-    known = {freeze(item) for item in others}
-    return [item for item in items if freeze(item) not in known]
+    other_keys = {freeze(item) for item in others}
+    return [item for item in items if freeze(item) not in other_keys]
 
 
 LIST_MERGES: Mapping[str, Callable[[list[Any], list[Any]], list[Any]]] = {
@@ -29,7 +29,10 @@ LIST_MERGES: Mapping[str, Callable[[list[Any], list[Any]], list[Any]]] = {
 def merge(
     old: Mapping[str, Any], new: Mapping[str, Any], *, recursive: bool = False, list_merge: str = "replace"
 ) -> dict[str, Any]:
-    """Return `old` overlaid with `new`; mappings inside too if `recursive`; lists found in both by `list_merge`."""
+    """Return `old` updated with `new`.
+
+    Nested mappings are merged if `recursive` is true. Two lists under the same key are combined as `list_merge` says.
+    """
     if not recursive and list_merge == "replace":
         return {**old, **new}
     if not old or old == new:  # as in ansible-core, the lists of equal mappings are not joined
@@ -48,23 +51,23 @@ def merge(
 
 
 def combine(*terms: Any, recursive: Any = False, list_merge: str = "replace", **unknown: Any) -> dict[str, Any]:
-    """Return one mapping from several, later ones winning; a list of mappings counts as its items.
+    """Merge several mappings into one; later ones win. A list of mappings counts as its items.
 
-    `recursive` merges mappings inside too. `list_merge` sets how lists under the same key are combined: replace, keep,
-    append, prepend, append_rp, prepend_rp (the last two leave no duplicates of the newer list's items in the older
-    one).
+    `recursive` also merges nested mappings. `list_merge` sets how lists under the same key are combined: replace, keep,
+    append, prepend, append_rp or prepend_rp. The last two first remove from the older list the items that are also in
+    the newer one.
     """
     if unknown:
         raise FilterError(
             "'recursive' and 'list_merge' are the only valid keyword arguments, not " + ", ".join(map(repr, unknown))
         )
-    every = _flattened(terms)
-    if len(every) == 1:
-        return every[0]  # whatever it is: observed in core
+    mappings = _flatten_terms(terms)
+    if len(mappings) == 1:
+        return mappings[0]  # even if it is not a mapping, as in ansible-core
     if list_merge not in LIST_MERGES:
         raise FilterError(f"unknown list_merge {list_merge!r}", help=f"one of {', '.join(LIST_MERGES)}")
     result: dict[str, Any] = {}
-    for term in every:
+    for term in mappings:
         if not is_mapping(term):
             raise FilterError(
                 f"failed to combine variables, expected dicts but got {type_name(term)}: {short_repr(term)}"
@@ -73,7 +76,7 @@ def combine(*terms: Any, recursive: Any = False, list_merge: str = "replace", **
     return result
 
 
-def _flattened(terms: tuple[Any, ...]) -> list[Any]:
+def _flatten_terms(terms: tuple[Any, ...]) -> list[Any]:
     flat: list[Any] = []
     for term in terms:
         flat.extend(term) if is_listlike(term) else flat.append(term)

@@ -40,7 +40,7 @@ SCHEMES = {
 ALIASES = {"blowfish": "bcrypt", "sha512_crypt": "sha512", "sha256_crypt": "sha256", "md5_crypt": "md5"}
 
 
-def password_hash(  # noqa: PLR0917  # options may be given by position, as in core
+def password_hash(  # noqa: PLR0917  # options may be given by position, as in ansible-core
     value: Any,
     hashtype: str = "sha512",
     salt: str | None = None,
@@ -50,15 +50,15 @@ def password_hash(  # noqa: PLR0917  # options may be given by position, as in c
 ) -> str:
     """Return the hash of a password for /etc/shadow: sha512, sha256, bcrypt (blowfish) or md5.
 
-    Without `salt` a new one of `salt_size` characters is drawn every time, so the hash is never the same; give one for
-    idempotent tasks.
-    `rounds` is how often it is hashed (for bcrypt: the power of two); `ident` is bcrypt's variant, 2b.
+    Without `salt`, a random salt of `salt_size` characters is generated, so the hash differs on every call. Pass a salt
+    to keep a task idempotent. `rounds` is the number of iterations (for bcrypt, its base-2 logarithm). `ident` selects
+    the bcrypt variant, 2b by default.
     """
     if is_mapping(value) or is_listlike(value):
         raise FilterError(f"needs a string, not {type_name(value)}")
     scheme = _scheme(hashtype)
     return hash_password(
-        str(value), scheme, checked_salt(scheme, salt, salt_size), _checked_rounds(scheme, rounds), ident
+        str(value), scheme, resolve_salt(scheme, salt, salt_size), _validate_rounds(scheme, rounds), ident
     )
 
 
@@ -66,8 +66,8 @@ def _scheme(hashtype: str) -> Scheme:
     try:
         return SCHEMES[ALIASES.get(hashtype, hashtype)]
     except KeyError as error:
-        known = ", ".join([*SCHEMES, "blowfish"])
-        raise FilterError(f"password_hash does not support {hashtype!r}", help=f"one of {known}") from error
+        supported = ", ".join([*SCHEMES, "blowfish"])
+        raise FilterError(f"password_hash does not support {hashtype!r}", help=f"one of {supported}") from error
 
 
 def find_scheme(hashtype: str) -> Scheme:
@@ -76,18 +76,18 @@ def find_scheme(hashtype: str) -> Scheme:
 
 
 def new_salt(length: int) -> str:
-    """Draw a salt of `length` characters."""
+    """Return a random salt of `length` characters."""
     source = outside.random_source("salt")
     return "".join(source.choice(crypt.ALPHABET) for _ in range(length))
 
 
-def checked_salt(scheme: Scheme, salt: Any, size: Any = None) -> str:
-    """Return `salt`, or a new one (of `size` characters) if it is absent or empty.
+def resolve_salt(scheme: Scheme, salt: Any, size: Any = None) -> str:
+    """Return `salt`, or a random salt of `size` characters if `salt` is missing or empty.
 
-    Raises FilterError if the scheme cannot take it.
+    Raises FilterError if the salt or size is not valid for `scheme`.
     """
     if not salt:
-        return _new_salt(scheme, _checked_size(scheme, size))
+        return _new_salt(scheme, _validate_size(scheme, size))
     if not isinstance(salt, str):
         raise FilterError(f"the salt must be a string, not {type_name(salt)}", help="quote it")
     if not _SALT_CHARACTERS.fullmatch(salt):
@@ -99,14 +99,14 @@ def checked_salt(scheme: Scheme, salt: Any, size: Any = None) -> str:
     return str(salt)
 
 
-def _checked_size(scheme: Scheme, size: Any) -> int:
+def _validate_size(scheme: Scheme, size: Any) -> int:
     if size is None or size == 0:
         return scheme.salt_length
     if not isinstance(size, int) or isinstance(size, bool):
         raise FilterError(f"salt_size must be an integer, not {short_repr(size)}", help="salt_size | int")
     if not 0 <= size <= scheme.salt_length or (scheme.exact_salt and size != scheme.salt_length):
-        most = "" if scheme.exact_salt else "at most "
-        raise FilterError(f"invalid salt size supplied ({size}), expected {most}{scheme.salt_length}")
+        qualifier = "" if scheme.exact_salt else "at most "
+        raise FilterError(f"invalid salt size supplied ({size}), expected {qualifier}{scheme.salt_length}")
     return size
 
 
@@ -116,11 +116,11 @@ def _new_salt(scheme: Scheme, size: int) -> str:
     return new_salt(size)
 
 
-def _checked_rounds(scheme: Scheme, rounds: Any) -> int | None:
+def _validate_rounds(scheme: Scheme, rounds: Any) -> int | None:
     if rounds is None:
         return scheme.default_rounds
     if scheme.default_rounds is None:
-        return None  # md5 has its fixed number, as core and passlib take it
+        return None  # md5 has a fixed number of rounds; ansible-core and passlib ignore the option, too
     low, high = scheme.rounds
     try:
         number = int(rounds)
@@ -140,7 +140,10 @@ def hash_password(
     *,
     libcrypt: Crypt = crypt.libcrypt,
 ) -> str:
-    """Return the hash by the system's crypt(3) where it knows the scheme, else by our own code (not bcrypt)."""
+    """Hash `password` with the system's crypt(3) if that supports the scheme, and otherwise in Python.
+
+    There is no Python fallback for bcrypt. Raises FilterError.
+    """
     data = password.encode("utf-8", "surrogateescape")
     if b"\0" in data:
         raise FilterError("a password cannot contain a NUL character")

@@ -1,4 +1,4 @@
-"""Filters on file names. They look at text; only realpath and fileglob look at the controller's disk."""
+"""Filters on file names. Only `realpath` and `fileglob` read the controller's disk; the rest work on the text."""
 
 # ruff: noqa: PTH122  # names in, names out, unchanged otherwise
 
@@ -53,7 +53,7 @@ def normpath(value: Any) -> str:
 
 @reads_disk
 def realpath(value: Any) -> str:
-    """Return the absolute path with symbolic links followed, as the controller's disk has them."""
+    """Return the absolute path, with symbolic links resolved on the controller."""
     return outside.realpath(_text(value, "realpath"))
 
 

@@ -1,4 +1,4 @@
-"""Plain data: values without trust, origins or laziness."""
+"""Helpers shared by filters, tests and lookups: type checks, conversions, and descriptions of values for messages."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def is_mapping(value: object) -> TypeGuard[Mapping[Any, Any]]:
 
 
 def is_listlike(value: object) -> TypeGuard[Sequence[Any]]:
-    """Whether `value` is a list, tuple or range: items in order, not text."""
+    """Whether `value` is a list, tuple or range. Strings do not count."""
     return isinstance(value, (list, tuple, range))
 
 
@@ -52,12 +52,12 @@ def _list_hint(value: object) -> str:
 
 
 def is_lazy_sequence(value: object) -> bool:
-    """Whether `value` is a view, set, range or generator: something a playbook knows as a list."""
+    """Whether `value` is a dict view, set, range or generator, all of which playbooks treat as lists."""
     return isinstance(value, (AbstractSet, ValuesView, range, GeneratorType, map, filter, zip, islice))
 
 
 def type_name(value: object) -> str:
-    """Return the name by which playbook authors know the type of `value`: `str`, `dict`, `NoneType` and the like."""
+    """Return the type of `value` as playbook authors know it: `str`, `dict`, `NoneType` and the like."""
     for kind in (bool, int, float, str, dict, list):
         if isinstance(value, kind):
             return kind.__name__
@@ -74,7 +74,10 @@ def short_repr(value: object, limit: int = 80) -> str:
 
 
 def freeze(value: Any) -> Any:
-    """Return a hashable stand-in for `value`: two stand-ins are equal exactly if the values are. For sets of dicts."""
+    """Return a hashable key for `value`, so that lists and dicts can be put in sets.
+
+    Two keys are equal exactly if the values are.
+    """
     if isinstance(value, Mapping):
         return ("dict", frozenset((key, freeze(item)) for key, item in value.items()))  # type: ignore[misc]
     if isinstance(value, list):

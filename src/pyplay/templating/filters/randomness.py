@@ -16,7 +16,10 @@ def _source(seed: Any, size: Any) -> Random:
 
 
 def random(end: Any, start: int | None = None, step: int | None = None, seed: Any = None) -> Any:
-    """Return one item of a list, or a whole number from `start` (0) to below the value given, in steps of `step`."""
+    """Return a random item of a list. Given a number, return a random integer below it.
+
+    The integers start at `start` (0) and increase by `step`. The same `seed` always gives the same result.
+    """
     source = _source(seed, end if isinstance(end, int) else None)
     try:
         if isinstance(end, int):

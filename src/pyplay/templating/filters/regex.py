@@ -57,15 +57,18 @@ def regex_findall(value: Any, regex: Any, multiline: Any = False, ignorecase: An
 
 
 def regex_search(value: Any, regex: Any, *groups: Any, multiline: Any = False, ignorecase: Any = False) -> Any:
-    r"""Return the first text that `regex` matches, or None; with `groups` (`\1`, `\g<name>`) a list of these."""
-    wanted = [_group(group) for group in groups]
+    r"""Return the first match of `regex`, or None.
+
+    If `groups` such as `\1` or `\g<name>` are given, return a list with the text of those groups instead.
+    """
+    group_ids = [_group(group) for group in groups]
     match = compile_pattern(regex, ignorecase=ignorecase, multiline=multiline).search(str(value))
     if match is None:
         return None
-    if not wanted:
+    if not group_ids:
         return match.group()
     try:
-        return [match.group(group) for group in wanted]
+        return [match.group(group) for group in group_ids]
     except IndexError as error:
         raise FilterError(
             f"{short_repr(regex)} does not have all of the groups {', '.join(map(str, groups))}"

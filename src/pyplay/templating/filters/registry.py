@@ -1,4 +1,4 @@
-"""All built-in filters by name. Jinja's own come with the environment; where a name is in both, ours wins."""
+"""All of pyplay's built-in filters by name. They override Jinja's own filters of the same name."""
 
 from __future__ import annotations
 

@@ -25,11 +25,11 @@ from pyplay.templating.filters.plain import (
 from pyplay.templating.filters.yaml_dump import Dumper
 
 _TAGLESS = "tagless"
-_INNER = (
+_INTERNAL_PROFILES = (
     *("cache_persistence", "fallback_to_str", "module_legacy_c2m", "module_legacy_m2c", "module_modern_c2m"),
     "module_modern_m2c",
 )  # internal to ansible-core, but also accepted by to_json
-_MARKED = ("inventory_legacy", "legacy")
+_LEGACY_PROFILES = ("inventory_legacy", "legacy")
 _Loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
@@ -62,16 +62,15 @@ def to_json(
     vault_to_text: Any = True,
     preprocess_unsafe: Any = True,
 ) -> str:
-    """Return a value as JSON, on one line unless `indent` is given; the options are as in Python's json module.
+    """Return a value as JSON, on one line unless `indent` is given. The options are those of Python's json module.
 
-    `vault_to_text` and `preprocess_unsafe` are accepted for older playbooks: vaulted values are always written
-    decrypted and nothing is marked as unsafe, which is what a `profile` would ask for. Extra positional arguments are
-    ignored, as in core.
+    `profile`, `vault_to_text` and `preprocess_unsafe` are accepted but have no effect: vaulted values are always
+    written decrypted, and nothing is marked as unsafe. Extra positional arguments are ignored, as in ansible-core.
     """
     del vault_to_text, preprocess_unsafe
-    if profile and profile not in (*_MARKED, _TAGLESS, *_INNER):
+    if profile and profile not in (*_LEGACY_PROFILES, _TAGLESS, *_INTERNAL_PROFILES):
         raise FilterError(
-            f"Unknown profile name {short_repr(profile)}", help=f"one of {', '.join((*_MARKED, _TAGLESS))}"
+            f"Unknown profile name {short_repr(profile)}", help=f"one of {', '.join((*_LEGACY_PROFILES, _TAGLESS))}"
         )
     encoder = json.JSONEncoder(
         indent=indent or None,
@@ -95,7 +94,7 @@ def to_json(
 
 
 def _with_text_keys(value: Any) -> Any:
-    """Return `value` with the keys of its mappings written as JSON writes them."""
+    """Return `value` with all mapping keys converted to strings, as JSON does: `True` becomes "true"."""
     if is_mapping(value):
         return {_text_key(key): _with_text_keys(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
@@ -120,10 +119,10 @@ def from_json(value: Any, profile: Any = None, **options: Any) -> Any:
     profile.
     """
     if not isinstance(value, (str, bytes)):
-        raise FilterError(f"needs a string, not {type_name(value)}", help=_decoded_help(value))
-    if profile not in (None, _TAGLESS, *_MARKED):
+        raise FilterError(f"needs a string, not {type_name(value)}", help=_already_parsed_hint(value))
+    if profile not in (None, _TAGLESS, *_LEGACY_PROFILES):
         raise FilterError(
-            f"Unknown profile name {short_repr(profile)}", help=f"one of {', '.join((*_MARKED, _TAGLESS))}"
+            f"Unknown profile name {short_repr(profile)}", help=f"one of {', '.join((*_LEGACY_PROFILES, _TAGLESS))}"
         )
     try:
         parsed = json.loads(value, **options)
@@ -133,8 +132,8 @@ def from_json(value: Any, profile: Any = None, **options: Any) -> Any:
         ) from error
     check_bounds(parsed)
     if _may_hold_surrogates(value):
-        _refuse_surrogates(parsed)
-    return plain(parsed) if profile in _MARKED else parsed
+        _reject_surrogates(parsed)
+    return plain(parsed) if profile in _LEGACY_PROFILES else parsed
 
 
 _ESCAPED_SURROGATE = re.compile(r"\\u[dD][89a-fA-F]")
@@ -151,19 +150,19 @@ def _may_hold_surrogates(text: str | bytes) -> bool:
     return _ESCAPED_SURROGATE.search(text) is not None
 
 
-def _refuse_surrogates(value: Any) -> None:
+def _reject_surrogates(value: Any) -> None:
     """Raise FilterError if a text in `value` contains a lone surrogate."""
     try:
         json.dumps(value, ensure_ascii=False).encode()
     except UnicodeEncodeError as error:
-        half = error.object[error.start]
+        surrogate = error.object[error.start]
         raise FilterError(
-            f"it contains a lone surrogate, \\u{ord(half):04x}, which is not valid UTF-8",
+            f"it contains a lone surrogate, \\u{ord(surrogate):04x}, which is not valid UTF-8",
             help="write both halves of the surrogate pair, or remove it",
         ) from error
 
 
-def _decoded_help(value: Any) -> str:
+def _already_parsed_hint(value: Any) -> str:
     return "the value is already parsed: remove the filter" if isinstance(value, (dict, list)) else ""
 
 
@@ -233,7 +232,7 @@ def from_yaml(environment: Any, value: Any) -> Any:
     try:
         data = yaml.load(str(value) if isinstance(value, str) else value, Loader=_Loader)  # noqa: S506  # a safe loader
     except yaml.YAMLError as error:
-        raise FilterError(f"{_yaml_fault(error)}") from error
+        raise FilterError(f"{_describe_yaml_error(error)}") from error
     check_aliases(data, value)
     check_bounds(data)
     return data
@@ -248,13 +247,13 @@ def from_yaml_all(value: Any) -> Any:
     try:
         documents = list(yaml.load_all(str(value) if isinstance(value, str) else value, Loader=_Loader))
     except yaml.YAMLError as error:
-        raise FilterError(f"{_yaml_fault(error)}") from error
+        raise FilterError(f"{_describe_yaml_error(error)}") from error
     check_aliases(documents, value)
     check_bounds(documents)
     return documents
 
 
-def _yaml_fault(error: yaml.YAMLError) -> str:
+def _describe_yaml_error(error: yaml.YAMLError) -> str:
     if isinstance(error, yaml.MarkedYAMLError) and error.problem_mark is not None:
         mark = error.problem_mark
         return f"{error.problem} at line {mark.line + 1}, column {mark.column + 1} of the text"

@@ -1,4 +1,7 @@
-"""Filters that treat lists as sets. Items keep their order of first appearance, whereas core uses hash order."""
+"""Filters that treat lists as sets.
+
+Items keep their original order, whereas ansible-core returns them in hash order.
+"""
 
 from __future__ import annotations
 
@@ -18,34 +21,34 @@ if TYPE_CHECKING:
 
 
 def _by_key(items: list[Any]) -> dict[Any, Any]:
-    """Return the items without duplicates, by their hashable stand-in, in order of first appearance."""
-    kept: dict[Any, Any] = {}
+    """Return the distinct `items` in their original order, keyed by the hashable form that `freeze` returns."""
+    unique_items: dict[Any, Any] = {}
     for item in items:
-        kept.setdefault(freeze(item), item)
-    return kept
+        unique_items.setdefault(freeze(item), item)
+    return unique_items
 
 
 @pass_environment
 def unique(environment: Environment, value: Any, case_sensitive: Any = None, attribute: Any = None) -> list[Any]:
-    """Return the items of a list without duplicates; text is compared without case unless `case_sensitive`.
+    """Return the items of a list without duplicates. Strings are compared ignoring case, unless `case_sensitive`.
 
-    With `attribute`, items with the same attribute count as duplicates. As in core, comparing mappings is an error if
-    that or `case_sensitive: false` is given.
+    With `attribute`, items that have the same value for that attribute are duplicates. As in ansible-core, comparing
+    mappings is an error if `attribute` or `case_sensitive=false` is given.
     """
     strict = attribute is not None or (case_sensitive is not None and not case_sensitive)
-    get: Callable[[Any], Any] = make_attrgetter(environment, attribute) if attribute is not None else _itself
-    kept: dict[Any, Any] = {}
+    get: Callable[[Any], Any] = make_attrgetter(environment, attribute) if attribute is not None else _identity
+    unique_items: dict[Any, Any] = {}
     for item in as_list(value):
         key = get(item)
         if strict and isinstance(key, Mapping):
             raise FilterError(
                 "cannot fall back to comparing mappings by attribute or case-insensitively", help="value | unique"
             )
-        kept.setdefault(key.lower() if isinstance(key, str) and not case_sensitive else freeze(key), item)
-    return list(kept.values())
+        unique_items.setdefault(key.lower() if isinstance(key, str) and not case_sensitive else freeze(key), item)
+    return list(unique_items.values())
 
 
-def _itself(item: Any) -> Any:
+def _identity(item: Any) -> Any:
     return item
 
 

@@ -43,7 +43,7 @@ def ternary(value: Any, true_val: Any, false_val: Any, none_val: Any = None) -> 
 
 @lazy
 def mandatory(value: Any, msg: Any = None) -> Any:
-    """Return the value, or fail, saying `msg`, if it is not defined."""
+    """Return the value, or fail with the message `msg` if it is undefined."""
     if not isinstance(value, Undefined):
         return value
     if msg is not None and not isinstance(msg, Undefined):

@@ -1,4 +1,4 @@
-"""The YAML representer: writes trusted text, source mappings, views and dates as the plain data they are."""
+"""The YAML dumper of `to_yaml`. It writes pyplay's subclasses of str, dict and list as the ordinary types."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _Base: Any = getattr(yaml, "CSafeDumper", yaml.SafeDumper)
 VAULT_BEHAVIORS = ("decrypt", "redact", "keep_encrypted", "fail")
 
 
-class Dumper(_Base):  # libyaml's, where PyYAML was built with it
+class Dumper(_Base):  # uses libyaml if it is available
     """Writes data as YAML; vaulted values are decrypted."""
 
     vaults = "decrypt"
@@ -36,16 +36,16 @@ class Dumper(_Base):  # libyaml's, where PyYAML was built with it
         """
         behavior = behavior or VAULT_BEHAVIORS[0]
         if behavior not in VAULT_BEHAVIORS:
-            known = ", ".join(VAULT_BEHAVIORS)
-            raise FilterError(f"vault_behavior must be one of {known}, not {behavior!r}")
+            choices = ", ".join(VAULT_BEHAVIORS)
+            raise FilterError(f"vault_behavior must be one of {choices}, not {behavior!r}")
         return type("Dumper", (Dumper,), {"vaults": behavior})
 
 
-def _text(dumper: Any, value: str) -> Any:
+def _represent_text(dumper: Any, value: str) -> Any:
     return dumper.represent_str(str(value))
 
 
-def _secret(dumper: Any, value: Secret) -> Any:
+def _represent_secret(dumper: Any, value: Secret) -> Any:
     if dumper.vaults == "fail":
         raise FilterError(
             "refusing to dump a vaulted value", help="set vault_behavior to choose how such values are dumped"
@@ -53,47 +53,47 @@ def _secret(dumper: Any, value: Secret) -> Any:
     return dumper.represent_str("<redacted>" if dumper.vaults == "redact" else str(value))
 
 
-def _sealed(dumper: Any, value: VaultText) -> Any:
+def _represent_encrypted(dumper: Any, value: VaultText) -> Any:
     if dumper.vaults == "keep_encrypted":
         return dumper.represent_scalar("!vault", str.__str__(value), style="|")
-    return _secret(dumper, value.reveal())
+    return _represent_secret(dumper, value.reveal())
 
 
-def _opened(dumper: Any, value: DecryptedText) -> Any:
-    return _sealed(dumper, value.sealed)
+def _represent_decrypted(dumper: Any, value: DecryptedText) -> Any:
+    return _represent_encrypted(dumper, value.sealed)
 
 
-def _mapping(dumper: Any, value: Mapping[Any, Any]) -> Any:
+def _represent_mapping(dumper: Any, value: Mapping[Any, Any]) -> Any:
     return dumper.represent_dict(dict(value))
 
 
-def _sequence(dumper: Any, value: Any) -> Any:
+def _represent_sequence(dumper: Any, value: Any) -> Any:
     return dumper.represent_list(list(value))
 
 
-def _undefined(_: Any, value: Undefined) -> Any:
+def _represent_undefined(_: Any, value: Undefined) -> Any:
     raise_undefined(value)
 
 
-def _other(dumper: Any, value: Any) -> Any:
+def _represent_other(dumper: Any, value: Any) -> Any:
     if is_mapping(value):
-        return _mapping(dumper, value)
+        return _represent_mapping(dumper, value)
     if is_lazy_sequence(value):
-        return _sequence(dumper, value)
+        return _represent_sequence(dumper, value)
     if isinstance(value, SECRET_SCALARS):  # a key in an encrypted file
         return dumper.represent_data(as_plain(value))
     raise FilterError(f"cannot convert a value of type {type_name(value)} to YAML: {short_repr(value)}")
 
 
 for _kind, _representer in (
-    (DecryptedText, _opened),
-    (VaultText, _sealed),
-    (Secret, _secret),
-    (str, _text),
-    (dict, _mapping),
-    (Undefined, _undefined),
-    (list, _sequence),
-    (tuple, _sequence),
-    (object, _other),
+    (DecryptedText, _represent_decrypted),
+    (VaultText, _represent_encrypted),
+    (Secret, _represent_secret),
+    (str, _represent_text),
+    (dict, _represent_mapping),
+    (Undefined, _represent_undefined),
+    (list, _represent_sequence),
+    (tuple, _represent_sequence),
+    (object, _represent_other),
 ):
     Dumper.add_multi_representer(_kind, _representer)

@@ -1,1 +1,1 @@
-"""Lookups, one per file."""
+"""The built-in lookups. `base.py` describes their interface, and `registry.py` lists them."""

@@ -1,9 +1,10 @@
 """The interface between lookups and their caller.
 
 A lookup is a function `run(terms, call, **options) -> list`. `terms` are the arguments after the name in
-`lookup('name', …)`, or the whole value of `with_name:`; terms and options are already resolved. The result is data and
-is never evaluated as a template. The engine handles failures (`errors='ignore'|'warn'`) and converts the list
-(`wantlist`, joining with commas).
+`lookup('name', …)`, or the whole value of `with_name:`. Terms and options are already rendered. The result is data, and
+is never evaluated as a template.
+
+The caller, `templating.lookup_call`, implements the options that all lookups share: `errors` and `wantlist`.
 """
 
 from __future__ import annotations
@@ -35,7 +36,7 @@ class TemplarLike(Protocol):
 
     @property
     def search_path(self) -> Sequence[str]:
-        """Directories to search, nearest first: of the task's role, its parents, the playbook."""
+        """The directories to search for files, nearest first: the task's role, its parent roles, the playbook."""
         ...
 
     @property
@@ -50,15 +51,15 @@ class TemplarLike(Protocol):
 
     @property
     def scope(self) -> Scope:
-        """The raw variables."""
+        """The variables, not rendered."""
         ...
 
     def resolve(self, value: Any) -> Any:
-        """Render `value` deeply."""
+        """Render `value` and all its members."""
         ...
 
     def evaluate(self, expression: str) -> Any:
-        """Return the value of a bare expression."""
+        """Evaluate an expression written without `{{ }}`."""
         ...
 
     def render_text(self, text: str, **options: Any) -> str:
@@ -70,7 +71,7 @@ class TemplarLike(Protocol):
         ...
 
     def with_vars(self, extra: Mapping[str, Any]) -> TemplarLike:
-        """Return a templar that sees `extra` before all else."""
+        """Return a templar in which the variables `extra` take precedence over all others."""
         ...
 
 
@@ -78,7 +79,7 @@ def _no_inventory(pattern: str) -> list[str]:
     raise LookupFailed(f"host pattern {pattern!r}: no inventory is available here")
 
 
-def _silent(_: Diagnostic) -> None:
+def _discard_warning(_: Diagnostic) -> None:
     """Discard a warning."""
 
 
@@ -92,9 +93,13 @@ class SettingsLike(Protocol):
 class LookupCall:
     """The context of one lookup call.
 
-    `variables` provides resolved values by name, lazily. `settings` is `source.settings.Settings`; `read_bytes` returns
-    the contents of a file, decrypted if it is a vault file; `inventory_hostnames` the names of the hosts of a pattern;
-    `subdir` is where `first_found` looks: the directory of the task module's files.
+    Attributes:
+        variables: The variables by name. Each is rendered when it is read.
+        settings: The run's `Settings`, if there are any.
+        inventory_hostnames: Returns the names of the hosts that match a pattern.
+        read_bytes: Returns the content of a file, decrypted if it is a vault file.
+        subdir: The subdirectory that `first_found` searches. It depends on the task's module: `templates` for
+            `template`, for example.
     """
 
     templar: TemplarLike
@@ -102,7 +107,7 @@ class LookupCall:
     settings: SettingsLike | None = None
     inventory_hostnames: Callable[[str], list[str]] = _no_inventory
     read_bytes: Callable[[str], bytes] | None = None
-    on_warning: Callable[[Diagnostic], None] = _silent
+    on_warning: Callable[[Diagnostic], None] = _discard_warning
     wantlist: bool = False
     subdir: str = "files"
     template: str = ""
@@ -112,13 +117,13 @@ class LookupCall:
         return may_be_evaluated(term) or f"'{term}'" in self.template or f'"{term}"' in self.template
 
     def deprecate(self, code: str, **words: str) -> None:
-        """Record that the lookup is called with the deprecated spelling `code`; see `diagnostics.deprecated`."""
+        """Record that the call uses the deprecated feature `code`; see `diagnostics.deprecated`."""
         self.on_warning(deprecated(code, words))
 
     def find_file(self, subdir: str, name: str) -> str | None:
-        """Return the absolute path of the file `name`, searched in `subdir` of the search path.
+        """Return the absolute path of the file `name`, or None if it is not found.
 
-        Returns None if there is none.
+        In each directory of the search path, `subdir` is tried first, and then the directory itself.
         """
         path = find_file(self.templar.search_path, self.templar.basedir, subdir, name)
         return path or find_in_role_tasks(self.templar.search_path, self.templar.basedir, name)

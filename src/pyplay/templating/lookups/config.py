@@ -1,4 +1,4 @@
-"""The lookup that returns settings, by Ansible's names for them."""
+"""The `config` lookup, which returns the values of settings and plugin options."""
 
 from __future__ import annotations
 
@@ -30,10 +30,10 @@ def config(
     show_origin: Any = False,
     **unknown: Any,
 ) -> list[Any]:
-    """Return the values of settings by their names in Ansible's configuration (`DEFAULT_FORKS`) or here (`forks`).
+    """Return the values of settings, given by Ansible's name (`DEFAULT_FORKS`) or pyplay's (`forks`).
 
-    With `plugin_type` and `plugin_name`: of that plugin's option. `on_missing` handles an unknown name: error, warn or
-    skip. `show_origin` returns (value, origin) pairs.
+    With `plugin_type` and `plugin_name`, the names refer to that plugin's options. `on_missing` handles an unknown
+    name: error, warn or skip. `show_origin` returns (value, origin) pairs.
     """
     warn_unknown(unknown, "config", call)
     if on_missing not in ("error", "warn", "skip"):
@@ -54,11 +54,11 @@ def config(
             raise LookupFailed(
                 f"lookup 'config': Invalid setting identifier {term!r}", help="a setting name must be a string"
             )
-        known = _value(str(term), plugin_type, plugin_name, catalogue, call)
-        if known is None:
-            _missing(str(term), plugin_name, on_missing, call)
+        value_and_origin = _value(str(term), plugin_type, plugin_name, catalogue, call)
+        if value_and_origin is None:
+            _report_missing(str(term), plugin_name, on_missing, call)
             continue
-        value, origin = plain_value(known[0]), known[1]
+        value, origin = plain_value(value_and_origin[0]), value_and_origin[1]
         values.append([value, origin] if with_origin else value)
     return values
 
@@ -67,10 +67,10 @@ def _value(
     name: str, type_: str | None, plugin: str | None, catalogue: Catalogue, call: LookupCall
 ) -> tuple[Any, str] | None:
     """Return the value of a setting and its origin, or None if there is no setting of this name."""
-    from pyplay.source.config.catalogue import from_variables  # noqa: PLC0415  # as above
+    from pyplay.source.config.catalogue import from_variables  # noqa: PLC0415  # only this lookup needs it
 
     if type_ is not None and plugin is not None:
-        options = _documented(type_, plugin, call)
+        options = _plugin_definitions(type_, plugin, call)
         if options is not None:
             return _option(name, options, call)
         _check_plugin(type_, plugin)
@@ -81,8 +81,8 @@ def _value(
     return (entry.value, entry.origin) if entry else None
 
 
-def _documented(type_: str, plugin: str, call: LookupCall) -> Mapping[str, Any] | None:
-    """Return the options that a lookup of users or collections documents, None for all other plugins."""
+def _plugin_definitions(type_: str, plugin: str, call: LookupCall) -> Mapping[str, Any] | None:
+    """Return the option definitions of a user's or collection's lookup plugin, or None for any other plugin."""
     if type_ != "lookup":
         return None
     from pyplay.templating.lookup_call import find_lookup  # noqa: PLC0415  # avoids an import cycle
@@ -95,10 +95,10 @@ def _documented(type_: str, plugin: str, call: LookupCall) -> Mapping[str, Any] 
 
 
 def _option(name: str, definitions: Mapping[str, Any], call: LookupCall) -> tuple[Any, str] | None:
-    """Return the option `name` of those that a plugin documents, or None if it has none of that name."""
+    """Return the value and origin of the option `name`, or None if it is not in `definitions`."""
     if name not in definitions:
         return None
-    from pyplay.templating.shims.plugin_options import PluginOptions, read_ini  # noqa: PLC0415  # as above
+    from pyplay.templating.shims.plugin_options import PluginOptions, read_ini  # noqa: PLC0415  # only this lookup needs it
 
     options = PluginOptions(
         definitions, lambda: read_ini(getattr(call.settings, "config_file", None)), variables=call.variables
@@ -110,27 +110,29 @@ def _option(name: str, definitions: Mapping[str, Any], call: LookupCall) -> tupl
 
 
 def _check_plugin(type_: str, plugin: str) -> None:
-    from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS, PLUGIN_TYPES  # noqa: PLC0415  # as above
+    from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS, PLUGIN_TYPES  # noqa: PLC0415  # only this lookup needs it
 
     if type_ not in PLUGIN_TYPES:
         raise LookupFailed(f"lookup 'config': unknown plugin_type {type_!r}", help=f"one of {', '.join(PLUGIN_TYPES)}")
     if "." in plugin and not plugin.startswith(CORE_PREFIXES):
-        known = sorted({option.plugin for option in PLUGIN_OPTIONS if option.type == type_})
+        plugin_names = sorted({option.plugin for option in PLUGIN_OPTIONS if option.type == type_})
         raise LookupFailed(
             f"lookup 'config': Unable to load {type_} plugin {plugin!r}: its settings are unknown",
-            help=f"settings are known for {', '.join(known)}" if known else "",
+            help=f"settings are known for {', '.join(plugin_names)}" if plugin_names else "",
         )
 
 
-def _missing(name: str, plugin: str | None, on_missing: str, call: LookupCall) -> None:
+def _report_missing(name: str, plugin: str | None, on_missing: str, call: LookupCall) -> None:
     if on_missing == "skip":
         return
-    from pyplay.source.config.catalogue import BASE_SETTINGS  # noqa: PLC0415  # as above
-    from pyplay.source.config.setting_names import ansible_name  # noqa: PLC0415  # as above
+    from pyplay.source.config.catalogue import BASE_SETTINGS  # noqa: PLC0415  # only this lookup needs it
+    from pyplay.source.config.setting_names import ansible_name  # noqa: PLC0415  # only this lookup needs it
 
     message = f"lookup 'config': No config definition exists for {name!r}" + (f" of {plugin}" if plugin else "")
-    near = nearest(name, [ansible_name(row) for row in BASE_SETTINGS] + [row.name for row in BASE_SETTINGS if row.own])
-    hint = f"did you mean {near}?" if near else ""
+    suggestion = nearest(
+        name, [ansible_name(row) for row in BASE_SETTINGS] + [row.name for row in BASE_SETTINGS if row.own]
+    )
+    hint = f"did you mean {suggestion}?" if suggestion else ""
     if on_missing == "warn":
         call.on_warning(Diagnostic("unknown-setting", message, help=hint, severity=Severity.WARNING))
         return

@@ -49,9 +49,9 @@ def unvault(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
 
 
 def fileglob(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
-    """Return the files, not directories, that shell patterns match, sorted; a pattern is searched in `files/` first.
+    """Return the files, not directories, that match shell patterns, sorted. A pattern is tried in `files/` first.
 
-    The first directory of the search path with a match is the one that counts.
+    Only the first directory of the search path that has a match is used.
     """
     warn_unknown(unknown, "fileglob", call)
     paths: list[str] = []
@@ -71,64 +71,68 @@ _SEPARATORS = {"files": re.compile("[,;]"), "paths": re.compile("[,:;]")}
 
 
 @dataclass(slots=True)
-class _Wanted:
-    """The `names` to search in order, the `paths` for later names, and whether to `skip` if none is found."""
+class _Search:
+    """The state of a `first_found` search.
+
+    `names` are the files to try, in order. `paths` are the directories that apply to names added from now on. With
+    `skip`, finding nothing is not an error.
+    """
 
     paths: list[str]
     skip: bool
     names: list[str] = field(default_factory=list[str])
 
     def add(self, names: list[str]) -> None:
-        """Look for these names, too."""
-        self.names += _combined(names, self.paths)
+        """Append `names` to the files to try, combined with each of the current `paths`."""
+        self.names += _join_paths(names, self.paths)
 
 
 def first_found(
     terms: Any, call: LookupCall, /, *, files: Any = None, paths: Any = None, skip: Any = False, **unknown: Any
 ) -> list[str]:
-    """Return the path of the first existing file, as a list of one; fail if there is none, unless `skip` is true.
+    """Return the path of the first file that exists, as a one-item list. Fail if there is none, unless `skip` is true.
 
-    Terms are names, or mappings with `files`, `paths` (directories) and `skip`. A mapping's `paths` and `skip` override
-    the call's, also for later terms; the call's `files` is used if there is no term. Searched in `files/`, in
-    `templates/` for template, in `vars/` for include_vars.
+    Each term is a file name, or a mapping with `files`, `paths` (directories) and `skip`. A mapping's `paths` and
+    `skip` override the options of the call, and also apply to later terms. The option `files` is used only if there are
+    no terms. Files are searched in `files/`, but in `templates/` for a template task and in `vars/` for include_vars.
     Source: observed with ansible-core 2.21.
     """
     warn_unknown(unknown, "first_found", call)
-    wanted = _Wanted(_names(paths, "paths", call), boolean(skip, "first_found", "skip"))
+    search = _Search(_names(paths, "paths", call), boolean(skip, "first_found", "skip"))
     if not terms and files is not None:
-        wanted.add(_names(files, "files", call))
+        search.add(_names(files, "files", call))
     for term in as_terms(terms):
-        _collect(term, wanted, call)
-    for name in wanted.names:
+        _collect(term, search, call)
+    for name in search.names:
         path = call.find_file(call.subdir, name)
         if path is not None:
             return [path]
-    if wanted.skip:
+    if search.skip:
         return []
-    tried = ", ".join(wanted.names[:8]) or "no name was given"
+    tried = ", ".join(search.names[:8]) or "no name was given"
     raise LookupFailed(
         f"lookup 'first_found': none of these files was found: {tried}", help="use skip=true to ignore missing files"
     )
 
 
-def _collect(term: Any, wanted: _Wanted, call: LookupCall) -> None:
+def _collect(term: Any, search: _Search, call: LookupCall) -> None:
     if isinstance(term, str):
-        wanted.add(_names(term, "files", call))
+        search.add(_names(term, "files", call))
     elif is_mapping(term):
         options: Mapping[str, Any] = term
-        wanted.paths = _names(options.get("paths"), "paths", call)
-        wanted.skip = boolean(options.get("skip", False), "first_found", "skip")
-        wanted.add(_names(options.get("files"), "files", call))
+        search.paths = _names(options.get("paths"), "paths", call)
+        search.skip = boolean(options.get("skip", False), "first_found", "skip")
+        search.add(_names(options.get("files"), "files", call))
     elif is_listlike(term):
         for inner in term:
-            _collect(inner, wanted, call)
+            _collect(inner, search, call)
     else:
         raise LookupFailed(
             f"lookup 'first_found' needs names, mappings or lists, not {type_name(term)}: {short_repr(term)}"
         )
 
 
-def _combined(names: list[str], paths: list[str]) -> list[str]:
+def _join_paths(names: list[str], paths: list[str]) -> list[str]:
     return [os.path.join(path, name) for path in paths for name in names] if paths else names
 
 

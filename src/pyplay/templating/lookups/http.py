@@ -25,7 +25,7 @@ REDIRECTS = {"all": "all", "yes": "all", "none": "none", "no": "none", "safe": "
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """How to fetch. `timeout` in seconds."""
+    """The options of an HTTP request, as the `url` lookup names them. `timeout` is in seconds."""
 
     validate_certs: bool = True
     ca_path: str | None = None
@@ -45,27 +45,29 @@ class Request:
     unix_socket: str | None = None
 
 
-def fetch(url: str, how: Request) -> bytes:
+def fetch(url: str, options: Request) -> bytes:
     """Return the content of `url`. Raises LookupFailed with the status or the connection error."""
-    bare, user, password = _credentials(url, how)
-    request = _headed(bare, user, password, how)
+    clean_url, user, password = _credentials(url, options)
+    request = _build_request(clean_url, user, password, options)
     try:
-        with _opener(bare, user, password, how).open(request, timeout=how.timeout) as answer:
-            return answer.read()
+        with _opener(clean_url, user, password, options).open(request, timeout=options.timeout) as response:
+            return response.read()
     except urllib.error.HTTPError as error:
         with error:
-            raise LookupFailed(f"lookup 'url': {bare} returned {error.code} {error.reason}") from error
+            raise LookupFailed(f"lookup 'url': {clean_url} returned {error.code} {error.reason}") from error
     except urllib.error.URLError as error:
-        raise LookupFailed(f"lookup 'url': {bare}: {error.reason}", help=_certificate_help(error.reason)) from error
+        raise LookupFailed(
+            f"lookup 'url': {clean_url}: {error.reason}", help=_certificate_help(error.reason)
+        ) from error
     except (OSError, http.client.HTTPException, ValueError) as error:
-        raise LookupFailed(f"lookup 'url': {bare}: {error}") from error
+        raise LookupFailed(f"lookup 'url': {clean_url}: {error}") from error
 
 
 def _certificate_help(reason: object) -> str:
     return "set ca_path to the CA certificate to trust" if isinstance(reason, ssl.SSLCertVerificationError) else ""
 
 
-def _credentials(url: str, how: Request) -> tuple[str, str | None, str]:
+def _credentials(url: str, options: Request) -> tuple[str, str | None, str]:
     """Return the URL without credentials, and the user and password from the options, the URL or netrc."""
     try:
         parts = urlsplit(url)
@@ -74,13 +76,13 @@ def _credentials(url: str, how: Request) -> tuple[str, str | None, str]:
         raise LookupFailed(f"lookup 'url': {url!r} is not a valid URL: {error}") from error
     if not parts.scheme:
         raise LookupFailed(f"lookup 'url': {url!r} is not a valid URL", help="start it with https://")
-    bare = urlunsplit(parts._replace(netloc=parts.netloc.rpartition("@")[2]))
-    if how.username:
-        return bare, how.username, how.password or ""
+    clean_url = urlunsplit(parts._replace(netloc=parts.netloc.rpartition("@")[2]))
+    if options.username:
+        return clean_url, options.username, options.password or ""
     if parts.username is not None:
-        return bare, unquote(parts.username), unquote(parts.password or "")
-    known = _from_netrc(host) if how.use_netrc and host else None
-    return (bare, known[0], known[1]) if known else (bare, None, "")
+        return clean_url, unquote(parts.username), unquote(parts.password or "")
+    netrc_entry = _from_netrc(host) if options.use_netrc and host else None
+    return (clean_url, netrc_entry[0], netrc_entry[1]) if netrc_entry else (clean_url, None, "")
 
 
 def _from_netrc(host: str) -> tuple[str, str] | None:
@@ -91,49 +93,49 @@ def _from_netrc(host: str) -> tuple[str, str] | None:
     return (entry[0], entry[2] or "") if entry else None
 
 
-def _headed(url: str, user: str | None, password: str, how: Request) -> urllib.request.Request:
+def _build_request(url: str, user: str | None, password: str, options: Request) -> urllib.request.Request:
     request = urllib.request.Request(url)  # noqa: S310  # any scheme that urllib knows, as documented
-    unredirected = {name.lower() for name in how.unredirected_headers}
-    headers = {"User-agent": how.http_agent}
-    if how.force:
+    unredirected = {name.lower() for name in options.unredirected_headers}
+    headers = {"User-agent": options.http_agent}
+    if options.force:
         headers["Cache-control"] = "no-cache"
-    if user is not None and how.force_basic_auth:
+    if user is not None and options.force_basic_auth:
         headers["Authorization"] = "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()
-    headers |= {str(name): str(value) for name, value in how.headers.items()}
+    headers |= {str(name): str(value) for name, value in options.headers.items()}
     for name, value in headers.items():
         add = request.add_unredirected_header if name.lower() in unredirected else request.add_header
         add(name, value)
     return request
 
 
-def _opener(url: str, user: str | None, password: str, how: Request) -> urllib.request.OpenerDirector:
-    handlers: list[Any] = [_Redirects(how.follow_redirects), urllib.request.HTTPSHandler(context=_context(how))]
-    if not how.use_proxy:
+def _opener(url: str, user: str | None, password: str, options: Request) -> urllib.request.OpenerDirector:
+    handlers: list[Any] = [_Redirects(options.follow_redirects), urllib.request.HTTPSHandler(context=_context(options))]
+    if not options.use_proxy:
         handlers.append(urllib.request.ProxyHandler({}))
-    if how.unix_socket:
-        handlers.append(_UnixHandler(how.unix_socket))
-    if user is not None and not how.force_basic_auth:
+    if options.unix_socket:
+        handlers.append(_UnixHandler(options.unix_socket))
+    if user is not None and not options.force_basic_auth:
         manager = urllib.request.HTTPPasswordMgrWithDefaultRealm()
         manager.add_password(None, url, user, password)
         handlers += [urllib.request.HTTPBasicAuthHandler(manager), urllib.request.HTTPDigestAuthHandler(manager)]
     return urllib.request.build_opener(*handlers)
 
 
-def _context(how: Request) -> ssl.SSLContext:
+def _context(options: Request) -> ssl.SSLContext:
     try:
-        context = ssl.create_default_context(cafile=how.ca_path)
-        if how.ciphers:
-            context.set_ciphers(":".join(how.ciphers))
+        context = ssl.create_default_context(cafile=options.ca_path)
+        if options.ciphers:
+            context.set_ciphers(":".join(options.ciphers))
     except (OSError, ssl.SSLError) as error:
         raise LookupFailed(f"lookup 'url': cannot set up TLS: {error}", help="check ca_path and ciphers") from error
-    if not how.validate_certs:
+    if not options.validate_certs:
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE
     return context
 
 
 class _Redirects(urllib.request.HTTPRedirectHandler):
-    """Follows redirects of the kind wanted; the method stays GET, since nothing is ever sent."""
+    """Follows redirects unless `follow` is "none". The other modes are alike here, because every request is a GET."""
 
     def __init__(self, follow: str) -> None:
         if follow not in REDIRECTS:

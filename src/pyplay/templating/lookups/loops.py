@@ -58,10 +58,10 @@ def _lists(terms: Any, lookup: str) -> list[list[Any]]:
     lists = as_terms(terms)
     if not lists:
         raise LookupFailed(f"lookup '{lookup}' requires at least one element: a list")
-    for each in lists:
-        if not isinstance(each, Iterable):
-            raise LookupFailed(f"lookup '{lookup}' needs lists, not {type_name(each)}: {short_repr(each)}")
-    return [list(each) for each in lists]
+    for term in lists:
+        if not isinstance(term, Iterable):
+            raise LookupFailed(f"lookup '{lookup}' needs lists, not {type_name(term)}: {short_repr(term)}")
+    return [list(term) for term in lists]
 
 
 def nested(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]:
@@ -77,10 +77,11 @@ def together(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]
 
 
 def subelements(terms: Any, call: LookupCall, /, **unknown: Any) -> list[tuple[Any, Any]]:
-    """Return pairs: each mapping of the first term, and an item of the list at the dotted path that is the second.
+    """Pair each mapping in the first term with each item of its list at the dotted path in the second term.
 
-    The pairs are tuples, which shows when one is converted to text. The mapping comes without that list. A third term,
-    `{skip_missing: true}`, leaves out mappings without that path. Mappings marked `skipped` are left out.
+    In each pair, the mapping no longer contains that list. The pairs are tuples, which is visible if one is converted
+    to text. A third term, `{skip_missing: true}`, leaves out mappings that lack the path. Results of skipped tasks are
+    always left out.
     """
     warn_unknown(unknown, "subelements", call)
     arguments = as_terms(terms)
@@ -105,29 +106,29 @@ def subelements(terms: Any, call: LookupCall, /, **unknown: Any) -> list[tuple[A
             )
         if _was_skipped(item):
             continue
-        rest, children = _take(item, path.split("."), skip=skip)
+        rest, children = _extract_list(item, path.split("."), skip=skip)
         pairs.extend((rest, child) for child in children)
     return pairs
 
 
 def _was_skipped(item: Mapping[str, Any]) -> bool:
-    """Whether `item` is the result of a skipped task: `skipped` is anything but false. Observed in core."""
+    """Whether `item` is the result of a skipped task. As in ansible-core, any `skipped` other than False counts."""
     return item.get("skipped", False) is not False
 
 
-def _take(item: Mapping[str, Any], path: list[str], *, skip: bool) -> tuple[dict[str, Any], list[Any]]:
+def _extract_list(item: Mapping[str, Any], path: list[str], *, skip: bool) -> tuple[dict[str, Any], list[Any]]:
     """Return a copy of `item` without the value at `path`, and the list found there."""
     copy = dict(item)
-    place = copy
+    current = copy
     for key in path[:-1]:
-        inner = place.get(key)
+        inner = current.get(key)
         if not is_mapping(inner):
-            return copy, _missing(item, path, inner, skip=skip)
-        place[key] = dict(inner)
-        place = place[key]
-    if path[-1] not in place:
-        return copy, _missing(item, path, None, skip=skip)
-    children = place.pop(path[-1])
+            return copy, _handle_missing(item, path, inner, skip=skip)
+        current[key] = dict(inner)
+        current = current[key]
+    if path[-1] not in current:
+        return copy, _handle_missing(item, path, None, skip=skip)
+    children = current.pop(path[-1])
     if not isinstance(children, list):
         raise LookupFailed(
             f"lookup 'subelements': the key {'.'.join(path)} should point to a list, not {short_repr(children)}"
@@ -135,13 +136,13 @@ def _take(item: Mapping[str, Any], path: list[str], *, skip: bool) -> tuple[dict
     return copy, children  # type: ignore[return-value]
 
 
-def _missing(item: Mapping[str, Any], path: list[str], holder: Any, *, skip: bool) -> list[Any]:
+def _handle_missing(item: Mapping[str, Any], path: list[str], non_mapping: Any, *, skip: bool) -> list[Any]:
     if skip:
         return []
     dotted = ".".join(path)
-    if holder is not None:
+    if non_mapping is not None:
         raise LookupFailed(
-            f"lookup 'subelements': the path to {dotted} should point to a dictionary, not {short_repr(holder)}"
+            f"lookup 'subelements': the path to {dotted} should point to a dictionary, not {short_repr(non_mapping)}"
         )
     raise LookupFailed(
         f"lookup 'subelements' could not find '{dotted}' key in {short_repr(item)}",

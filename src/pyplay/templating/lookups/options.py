@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def as_terms(terms: Any) -> list[Any]:
-    """Return `terms` as a list: `with_name:` may have one value there. A mapping or text is one term."""
+    """Return `terms` as a list. `with_name:` may pass a single value, such as a string or mapping; that is one term."""
     if isinstance(terms, list):
         return cast("list[Any]", terms)
     if is_listlike(terms) or is_lazy_sequence(terms):
@@ -71,14 +71,14 @@ def number(value: Any, lookup: str, option: str) -> float:
 
 def boolean(value: Any, lookup: str, option: str) -> bool:
     """Return `value` as a boolean; the words yes, no, on, off, … count. Raises LookupFailed."""
-    meant = read_boolean(value)
-    if meant is None:
+    result = read_boolean(value)
+    if result is None:
         raise LookupFailed(f"lookup '{lookup}': {option} must be true or false, not {short_repr(value)}")
-    return meant
+    return result
 
 
 def items(value: Any, lookup: str, option: str) -> list[Any]:
-    """Return `value` as a list; a text holds items between commas. Raises LookupFailed."""
+    """Return `value` as a list. A string is split at commas. Raises LookupFailed."""
     if isinstance(value, str):
         return [part.strip() for part in value.split(",") if part.strip()]
     if is_listlike(value):
@@ -86,10 +86,10 @@ def items(value: Any, lookup: str, option: str) -> list[Any]:
     raise LookupFailed(f"lookup '{lookup}': {option} must be a list, not {type_name(value)}")
 
 
-def split_term(term: Any, lookup: str, known: Mapping[str, Any]) -> tuple[str, dict[str, Any]]:
-    """Split a term into its search key and its trailing `key=value` options, whose names must be `known`.
+def split_term(term: Any, lookup: str, valid_options: Mapping[str, Any]) -> tuple[str, dict[str, Any]]:
+    """Split a term such as `key file=x.csv` into its search key and its `name=value` options.
 
-    Raises LookupFailed for other names.
+    Raises LookupFailed for an option that is not in `valid_options`.
     """
     line = text(term, lookup)
     if "=" not in line:
@@ -98,21 +98,23 @@ def split_term(term: Any, lookup: str, known: Mapping[str, Any]) -> tuple[str, d
         settings: dict[str, Any] = {str(key): value for key, value in parse_kv(line).items()}
     except ValueError as error:
         raise LookupFailed(f"lookup '{lookup}': {short_repr(line)}: {error}") from error
-    what = str(settings.pop("_raw_params", ""))
-    check_known(settings, lookup, known)
-    return what, {key: str(value) for key, value in settings.items()}
+    search_key = str(settings.pop("_raw_params", ""))
+    check_known(settings, lookup, valid_options)
+    return search_key, {key: str(value) for key, value in settings.items()}
 
 
-def check_known(options: Mapping[str, Any], lookup: str, known: Mapping[str, Any]) -> None:
-    """Raise LookupFailed if `options` has a name outside `known`."""
-    unknown = [name for name in options if name not in known]
+def check_known(options: Mapping[str, Any], lookup: str, valid_options: Mapping[str, Any]) -> None:
+    """Raise LookupFailed if `options` has a name outside `valid_options`."""
+    unknown = [name for name in options if name not in valid_options]
     if unknown:
         message = f"lookup '{lookup}' has no option {short_repr(unknown[0])}"
-        raise LookupFailed(message, help=f"the options are {', '.join(known)}" if known else "it has no options")
+        raise LookupFailed(
+            message, help=f"the options are {', '.join(valid_options)}" if valid_options else "it has no options"
+        )
 
 
 def warn_unknown(unknown: Iterable[str], lookup: str, call: LookupCall) -> None:
-    """Warn about unknown lookup options. They are not errors, because core ignores them."""
+    """Warn about unknown lookup options. They are not errors, because ansible-core ignores them."""
     for name in unknown:
         message = f"lookup '{lookup}' has no option {short_repr(name)}"
         call.on_warning(Diagnostic("unknown-lookup-option", message, severity=Severity.WARNING))

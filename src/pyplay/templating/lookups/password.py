@@ -1,4 +1,4 @@
-"""The lookup that makes passwords and keeps them in files of the controller."""
+"""The `password` lookup, which generates passwords and stores them in files on the controller."""
 
 # ruff: noqa: PTH118, PTH120, PTH100, PTH111  # names as users wrote them
 
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 _DEFAULT_CHARS = ("ascii_letters", "digits", ".,:-_")
 _OPTIONS: dict[str, None] = dict.fromkeys(("length", "chars", "encrypt", "ident", "seed"))
-_NOWHERE = "/dev/null"
+_NULL_PATH = "/dev/null"
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,8 +54,8 @@ class StoredPassword:
     def parse(cls, line: str) -> StoredPassword:
         """Read the line of a password file."""
         line = line.rstrip("\n")
-        line, ident = _cut(line, " ident=")
-        line, salt = _cut(line, " salt=")
+        line, ident = _split_field(line, " ident=")
+        line, salt = _split_field(line, " salt=")
         return cls(line, salt, ident)
 
     def line(self) -> str:
@@ -65,7 +65,7 @@ class StoredPassword:
         return f"{self.password}{salt}{ident}\n"
 
 
-def _cut(line: str, mark: str) -> tuple[str, str | None]:
+def _split_field(line: str, mark: str) -> tuple[str, str | None]:
     """Return the text before the last `mark`, and the word after it."""
     head, separator, tail = line.rpartition(mark)
     return (head, tail) if separator and " " not in tail else (line, None)
@@ -79,36 +79,36 @@ def password(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
     variant) and stores the salt with it. Options may follow the path in the term. Only the file's owner can read it.
     """
     warn_unknown(options.keys() - _OPTIONS.keys(), "password", call)
-    base = _with(PasswordSpec(), {name: value for name, value in options.items() if name in _OPTIONS})
-    return [_one(text(term, "password", "a term"), base, call) for term in as_terms(terms)]
+    base = _apply_options(PasswordSpec(), {name: value for name, value in options.items() if name in _OPTIONS})
+    return [_lookup_term(text(term, "password", "a term"), base, call) for term in as_terms(terms)]
 
 
-def _one(term: str, base: PasswordSpec, call: LookupCall) -> str:
-    name, own = _parse(term)
-    wish = _with(base, own)
+def _lookup_term(term: str, base: PasswordSpec, call: LookupCall) -> str:
+    name, term_options = _parse(term)
+    spec = _apply_options(base, term_options)
     if not name:
         raise LookupFailed("lookup 'password': a term names no file")
     path = os.path.join(call.templar.basedir or os.curdir, os.path.expanduser(name))
     try:
-        return _answer(path, wish)
+        return _get_password(path, spec)
     except OSError as error:
         raise LookupFailed(f"lookup 'password': {path}: {(error.strerror or str(error)).lower()}") from error
     except FilterError as error:
         raise LookupFailed(f"lookup 'password': {error}", help=error.help) from error
 
 
-def _answer(path: str, wish: PasswordSpec) -> str:
-    if path == _NOWHERE:
-        kept = _completed(StoredPassword(make_password(wish)), wish)
+def _get_password(path: str, spec: PasswordSpec) -> str:
+    if path == _NULL_PATH:
+        stored = _add_hash_parameters(StoredPassword(make_password(spec)), spec)
     else:
         os.makedirs(os.path.dirname(os.path.abspath(path)), mode=0o700, exist_ok=True)  # noqa: PTH103
-        with _opened(path) as descriptor:
-            kept = _kept(descriptor, wish)
-    return _hashed(kept, wish) if wish.encrypt else kept.password
+        with _open_locked(path) as descriptor:
+            stored = _load_or_create(descriptor, spec)
+    return _hash_password(stored, spec) if spec.encrypt else stored.password
 
 
 @contextlib.contextmanager
-def _opened(path: str) -> Generator[int]:
+def _open_locked(path: str) -> Generator[int]:
     """Open or create the file and lock it, so that concurrent callers get the same password."""
     outside.refuse_special(path)
     descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NONBLOCK | os.O_CLOEXEC, 0o600)
@@ -121,12 +121,12 @@ def _opened(path: str) -> Generator[int]:
         os.close(descriptor)
 
 
-def _kept(descriptor: int, wish: PasswordSpec) -> StoredPassword:
+def _load_or_create(descriptor: int, spec: PasswordSpec) -> StoredPassword:
     """Return the stored password, first generating and saving any requested part that is missing."""
     with open(descriptor, "r+b", closefd=False) as stream:
         line = outside.read_rest(stream).decode("utf-8", "surrogateescape")
         before = StoredPassword.parse(line) if line.strip("\n") else None
-        after = _completed(before or StoredPassword(make_password(wish)), wish)
+        after = _add_hash_parameters(before or StoredPassword(make_password(spec)), spec)
         if after != before:
             stream.seek(0)
             stream.truncate()
@@ -136,29 +136,29 @@ def _kept(descriptor: int, wish: PasswordSpec) -> StoredPassword:
     return after
 
 
-def _completed(kept: StoredPassword, wish: PasswordSpec) -> StoredPassword:
-    if not wish.encrypt:
-        return kept
-    scheme = passwords.find_scheme(wish.encrypt)
-    ident = kept.ident or wish.ident
-    if wish.ident and kept.ident and wish.ident != kept.ident:
-        raise LookupFailed(f"lookup 'password': ident is {wish.ident}, but the file has {kept.ident}")
+def _add_hash_parameters(stored: StoredPassword, spec: PasswordSpec) -> StoredPassword:
+    if not spec.encrypt:
+        return stored
+    scheme = passwords.find_scheme(spec.encrypt)
+    ident = stored.ident or spec.ident
+    if spec.ident and stored.ident and spec.ident != stored.ident:
+        raise LookupFailed(f"lookup 'password': ident is {spec.ident}, but the file has {stored.ident}")
     if ident is None and len(scheme.idents) > 1:
         ident = scheme.idents[0]
-    return replace(kept, salt=kept.salt or passwords.checked_salt(scheme, None), ident=ident)
+    return replace(stored, salt=stored.salt or passwords.resolve_salt(scheme, None), ident=ident)
 
 
-def _hashed(kept: StoredPassword, wish: PasswordSpec) -> str:
-    scheme = passwords.find_scheme(wish.encrypt or "")
-    salt = passwords.checked_salt(scheme, kept.salt)
-    return passwords.hash_password(kept.password, scheme, salt, scheme.default_rounds, kept.ident)
+def _hash_password(stored: StoredPassword, spec: PasswordSpec) -> str:
+    scheme = passwords.find_scheme(spec.encrypt or "")
+    salt = passwords.resolve_salt(scheme, stored.salt)
+    return passwords.hash_password(stored.password, scheme, salt, scheme.default_rounds, stored.ident)
 
 
-def make_password(wish: PasswordSpec) -> str:
+def make_password(spec: PasswordSpec) -> str:
     """Generate a random password. With a seed, it is the same as ansible-core's."""
-    characters = _characters(wish.chars)
-    source: Random = random.SystemRandom() if wish.seed is None else random.Random(wish.seed)  # noqa: S311
-    return "".join(source.choice(characters) for _ in range(wish.length))
+    characters = _characters(spec.chars)
+    source: Random = random.SystemRandom() if spec.seed is None else random.Random(spec.seed)  # noqa: S311
+    return "".join(source.choice(characters) for _ in range(spec.length))
 
 
 def _characters(chars: tuple[str, ...]) -> str:
@@ -190,7 +190,7 @@ def _parse(term: str) -> tuple[str, dict[str, Any]]:
     return unquote(name), options
 
 
-def _with(base: PasswordSpec, options: Mapping[str, Any]) -> PasswordSpec:
+def _apply_options(base: PasswordSpec, options: Mapping[str, Any]) -> PasswordSpec:
     values: dict[str, Any] = {name: value for name, value in options.items() if value is not None}
     if "length" in values:
         values["length"] = integer(values["length"], "password", "length")

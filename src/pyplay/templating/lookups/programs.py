@@ -1,4 +1,4 @@
-"""Lookups that ask the controller's system: programs and environment."""
+"""Lookups that run commands on the controller, or read its environment."""
 
 from __future__ import annotations
 
@@ -18,13 +18,18 @@ if TYPE_CHECKING:
 
 @lazy
 def env(terms: Any, call: LookupCall, /, *, default: Any = "", **unknown: Any) -> list[Any]:
-    """Return environment variables of the controller; `default` (empty) for those not set, which may be undefined."""
+    """Return environment variables of the controller.
+
+    A variable that is not set gives `default`, which is "" unless given. Pass `default=undef()` to make it undefined
+    instead.
+    """
     warn_unknown(unknown, "env", call)
     values: list[Any] = []
     for term in as_terms(terms):
         name = text(term, "env", "a name").strip()
         value: Any = outside.environ().get(name, default)
-        if type(value) is Undefined and not getattr(value, "_undefined_name", None):  # undef(), no variable
+        # the default is `undef()`, so describe what is missing
+        if type(value) is Undefined and not getattr(value, "_undefined_name", None):
             value = Undefined(f"the environment variable '{name}' is not set")
         values.append("" if value is None else value)
     return values
@@ -49,14 +54,14 @@ def lines(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
 def _output(command: str, call: LookupCall, lookup: str) -> str:
     """Run `command` by the shell in the playbook's directory."""
     try:
-        done = subprocess.run(  # noqa: S602  # that is what these lookups are for
+        process = subprocess.run(  # noqa: S602  # that is what these lookups are for
             command, shell=True, cwd=call.templar.basedir or None, stdin=subprocess.DEVNULL, capture_output=True,
             check=False,
         )  # fmt: skip
     except (OSError, ValueError) as error:
         raise LookupFailed(f"lookup '{lookup}': cannot run {short_repr(command)}: {error}") from error
-    if done.returncode:
-        stderr = done.stderr.decode("utf-8", "replace").strip()
-        message = f"lookup '{lookup}': {short_repr(command)} exited with status {done.returncode}"
+    if process.returncode:
+        stderr = process.stderr.decode("utf-8", "replace").strip()
+        message = f"lookup '{lookup}': {short_repr(command)} exited with status {process.returncode}"
         raise LookupFailed(f"{message}: {stderr}" if stderr else message)
-    return done.stdout.decode("utf-8", "surrogateescape")
+    return process.stdout.decode("utf-8", "surrogateescape")

@@ -37,7 +37,10 @@ LOOKUPS = LateFunctions(
 """Lookup functions; their docstrings are the documentation that `pyplay doc` prints."""
 
 REPEATABLE = frozenset(LOOKUPS) - {"config", "lines", "password", "pipe", "url"}
-"""Lookups that read nothing except through `source.outside`. A plan records the answers of all others."""
+"""Lookups that read their inputs only through `source.outside`, so an apply can simply run them again.
+
+For all other lookups, a plan records the result.
+"""
 
 REARRANGING = frozenset(
     {"dict", "indexed_items", "items", "list", "nested", "random_choice", "subelements", "together", "vars"}

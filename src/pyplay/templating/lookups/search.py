@@ -1,8 +1,8 @@
-"""Where files named in tasks are searched: roles, the task file's directory, the playbook.
+"""Find the files that tasks name by a relative path, in roles and next to task files and the playbook.
 
-Source: https://docs.ansible.com/ansible/latest/playbook_guide/playbook_pathing.html, and observed: in every directory
-of the search path first its `files/` (or `templates/`, `vars/`), then itself; for a `tasks/` directory, its role is
-searched too.
+For each directory of the search path, its subdirectory `files/` (or `templates/`, `vars/`) is tried first, and then the
+directory itself. For a `tasks/` directory, its parent is searched before it.
+Source: https://docs.ansible.com/ansible/latest/playbook_guide/playbook_pathing.html, and observation.
 """
 
 # ruff: noqa: PTH117, PTH118, PTH119, PTH120  # names as users wrote them
@@ -57,15 +57,15 @@ def find_file(search_path: Sequence[str], basedir: str, subdir: str, name: str) 
 
 
 def find_in_role_tasks(search_path: Sequence[str], basedir: str, name: str) -> str | None:
-    """Return the path of `name` in a role's `tasks/` if one of its subdirectories is searched, otherwise None.
+    """Return the path of `name` in a role's `tasks/` directory, if the task file is in a subdirectory of it, or None.
 
-    Lookups of tasks in `tasks/debian/main.yml` see `tasks/` as well, other searches do not. Source: observed with
-    ansible-core 2.21.
+    For a task in `tasks/debian/main.yml`, lookups also search `tasks/`, but modules do not.
+    Source: observed with ansible-core 2.21.
     """
     for place in search_path:
         tasks = os.path.dirname(place)
-        around = os.path.dirname(tasks)
-        if os.path.basename(tasks) == "tasks" and around != basedir and around in search_path:
+        role_directory = os.path.dirname(tasks)
+        if os.path.basename(tasks) == "tasks" and role_directory != basedir and role_directory in search_path:
             path = os.path.normpath(os.path.join(tasks, name))
             if outside.exists(path):
                 return path

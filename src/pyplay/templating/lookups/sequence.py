@@ -19,7 +19,7 @@ _SHORT = re.compile(rf"(?:(?P<start>{_NUMBER})-)?(?P<end>{_NUMBER})(?:/(?P<strid
 _OPTIONS: dict[str, None] = dict.fromkeys(("start", "end", "count", "stride", "format"))
 
 
-_MOST = 1_000_000
+_MAX_LENGTH = 1_000_000
 """The maximum length of a sequence. The count may come from a host, which must not exhaust memory."""
 
 
@@ -41,7 +41,7 @@ def sequence(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
     a short form: `5`, `2-10`, `2-10/4`, `2-10:web%02d`. Numbers may be hexadecimal.
     """
     warn_unknown(options.keys() - _OPTIONS.keys(), "sequence", call)
-    base = _with(SequenceSpec(), {name: value for name, value in options.items() if name in _OPTIONS})
+    base = _apply_options(SequenceSpec(), {name: value for name, value in options.items() if name in _OPTIONS})
     arguments = as_terms(terms)
     if not arguments and not options:
         return []
@@ -54,48 +54,51 @@ def _parse(term: Any, base: SequenceSpec) -> SequenceSpec:
     line = text(str(term) if isinstance(term, int) and not isinstance(term, bool) else term, "sequence")
     short = _SHORT.fullmatch(line)
     if short:
-        return _with(base, {name: value for name, value in short.groupdict().items() if value is not None})
+        return _apply_options(base, {name: value for name, value in short.groupdict().items() if value is not None})
     rest, options = split_term(line, "sequence", _OPTIONS)
     if rest:
         raise LookupFailed(
             f"lookup 'sequence': unrecognized arguments in {rest!r}",
             help="write 5, 2-10/4 or start=2 end=10",
         )
-    return _with(base, options)
+    return _apply_options(base, options)
 
 
-def _with(base: SequenceSpec, options: Mapping[str, Any]) -> SequenceSpec:
+def _apply_options(base: SequenceSpec, options: Mapping[str, Any]) -> SequenceSpec:
     values = {name: value if name == "format" else integer(value, "sequence", name) for name, value in options.items()}
     return replace(base, **values)
 
 
-def _numbers(counting: SequenceSpec) -> list[str]:
-    start, stride, end = counting.start, counting.stride, counting.end
-    if counting.count is not None and end is not None:
+def _numbers(spec: SequenceSpec) -> list[str]:
+    start, stride, end = spec.start, spec.stride, spec.end
+    if spec.count is not None and end is not None:
         raise LookupFailed("lookup 'sequence' takes count or end, not both")
-    if counting.count == 0 or (counting.count is None and end is not None and stride == 0):
+    if spec.count == 0 or (spec.count is None and end is not None and stride == 0):
         return []
-    if counting.count is not None:
-        if counting.count < 0:
+    if spec.count is not None:
+        if spec.count < 0:
             raise LookupFailed("lookup 'sequence': count is negative")
-        end = start + counting.count * stride - 1  # as core counts: one too far downwards, with a stride of -1 two
+        # Same formula as ansible-core. When counting down it yields extra numbers: two with a stride of -1, otherwise
+        # one.
+        end = start + spec.count * stride - 1
     if end is None:
         raise LookupFailed("lookup 'sequence' must specify count or end", help="for example, end=10")
     if stride == 0:
         return []
     if (end < start) is not (stride < 0) and end != start:
-        way = "backwards: make stride negative" if stride > 0 else "forwards: make stride positive"
-        raise LookupFailed(f"lookup 'sequence': {start} to {end} counts {way}")
-    if counting.format.count("%") != 1:
+        advice = "backwards: make stride negative" if stride > 0 else "forwards: make stride positive"
+        raise LookupFailed(f"lookup 'sequence': {start} to {end} counts {advice}")
+    if spec.format.count("%") != 1:
         raise LookupFailed(
-            f"lookup 'sequence': format {counting.format!r} must have exactly one %", help="for example, web%02d"
+            f"lookup 'sequence': format {spec.format!r} must have exactly one %", help="for example, web%02d"
         )
     numbers = range(start, end + (1 if stride > 0 else -1), stride)
-    if abs(end - start) // abs(stride) >= _MOST:
+    if abs(end - start) // abs(stride) >= _MAX_LENGTH:
         raise LookupFailed(
-            f"lookup 'sequence': {start} to {end} produces more than {_MOST:,} numbers", help="correct count or end"
+            f"lookup 'sequence': {start} to {end} produces more than {_MAX_LENGTH:,} numbers",
+            help="correct count or end",
         )
     try:
-        return [counting.format % number for number in numbers]
+        return [spec.format % number for number in numbers]
     except (TypeError, ValueError) as error:
-        raise LookupFailed(f"lookup 'sequence': format {counting.format!r}: {error}") from error
+        raise LookupFailed(f"lookup 'sequence': format {spec.format!r}: {error}") from error

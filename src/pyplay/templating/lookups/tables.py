@@ -28,20 +28,21 @@ _PROPERTIES = "java_properties"
 def csvfile(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
     """Return, for each key, the value in column `col` (1) of the first row that has the key in column `keycol` (0).
 
-    Columns count from 0. `file` (ansible.csv) has columns between `delimiter`s (TAB) and is in `encoding` (utf-8).
-    Without such a row: `default`, or nothing. Options may be written in the term: `'key file=x.csv delimiter=,'`.
+    Columns count from 0. The other options are `file` (ansible.csv), `delimiter` (TAB) and `encoding` (utf-8). If no
+    row matches, the result is `default`, or nothing if that is not given. Options may also be written in the term:
+    `'key file=x.csv delimiter=,'`.
     """
     warn_unknown(options.keys() - _CSV_OPTIONS.keys(), "csvfile", call)
     base = {**_CSV_OPTIONS, **{name: value for name, value in options.items() if name in _CSV_OPTIONS}}
     values: list[Any] = []
-    every = as_terms(terms)
-    if not every:
+    all_terms = as_terms(terms)
+    if not all_terms:
         raise LookupFailed("lookup 'csvfile': there is no key to look for")
-    for term in every:
-        key, own = split_term(term, "csvfile", _CSV_OPTIONS)
+    for term in all_terms:
+        key, term_options = split_term(term, "csvfile", _CSV_OPTIONS)
         if not key:
             raise LookupFailed("lookup 'csvfile': a term has no key to look for")
-        value = _cell(key, {**base, **own}, call)
+        value = _cell(key, {**base, **term_options}, call)
         if value is not None:
             values.extend(value if is_listlike(value) else [value])
     return values
@@ -61,10 +62,12 @@ def _cell(key: str, options: dict[str, Any], call: LookupCall) -> Any:
 
 
 def _column(row: list[str], number: int) -> str:
-    """Return a column of a row. Raises LookupFailed if it has none of that number."""
+    """Return column `number` of `row`. Raises LookupFailed if the row is too short."""
     if not -len(row) <= number < len(row):
-        words = f"lookup 'csvfile': the row {short_repr(row)} has no column {number}, only {len(row)} columns"
-        raise LookupFailed(words, help="columns count from 0; keycol selects the key column, and col the value column")
+        message = f"lookup 'csvfile': the row {short_repr(row)} has no column {number}, only {len(row)} columns"
+        raise LookupFailed(
+            message, help="columns count from 0; keycol selects the key column, and col the value column"
+        )
     return row[number]
 
 
@@ -91,15 +94,15 @@ def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
     base = {**_INI_OPTIONS, **{name: value for name, value in options.items() if name in _INI_OPTIONS}}
     values: list[Any] = []
     for term in as_terms(terms):
-        key, own = split_term(term, "ini", {**_INI_OPTIONS, "allow_none": None})
-        if "allow_none" in own:
-            own["allow_no_value"] = own.pop("allow_none")
-        values.extend(_values(key, {**base, **own}, call))
+        key, term_options = split_term(term, "ini", {**_INI_OPTIONS, "allow_none": None})
+        if "allow_none" in term_options:
+            term_options["allow_no_value"] = term_options.pop("allow_none")
+        values.extend(_values(key, {**base, **term_options}, call))
     return values
 
 
 def _values(key: str, options: dict[str, Any], call: LookupCall) -> list[Any]:
-    parser, section = _parsed(options, call), str(options["section"])
+    parser, section = _parse_ini(options, call), str(options["section"])
     if options["type"] == "properties":
         section = _PROPERTIES
     try:
@@ -107,9 +110,9 @@ def _values(key: str, options: dict[str, Any], call: LookupCall) -> list[Any]:
             pattern = re.compile(key)
             return [value for name, value in parser.items(section) if pattern.match(name)]
         if not parser.has_section(section):
-            known = ", ".join(parser.sections()) or "none"
+            sections = ", ".join(parser.sections()) or "none"
             raise LookupFailed(
-                f"lookup 'ini': {options['file']} has no section [{section}]", help=f"its sections: {known}"
+                f"lookup 'ini': {options['file']} has no section [{section}]", help=f"its sections: {sections}"
             )
         value = parser.get(section, key, fallback=options["default"])
     except configparser.Error as error:
@@ -119,7 +122,7 @@ def _values(key: str, options: dict[str, Any], call: LookupCall) -> list[Any]:
     return [] if value is None else [value]
 
 
-def _parsed(options: dict[str, Any], call: LookupCall) -> configparser.RawConfigParser:
+def _parse_ini(options: dict[str, Any], call: LookupCall) -> configparser.RawConfigParser:
     name = str(options["file"])
     if options["type"] not in ("ini", "properties"):
         raise LookupFailed(f"lookup 'ini': unknown type {short_repr(options['type'])}", help="ini or properties")

@@ -11,7 +11,7 @@ from pyplay.templating.lookups.options import as_terms, boolean, text, warn_unkn
 if TYPE_CHECKING:
     from pyplay.templating.lookups.base import LookupCall
 
-_STRINGS = (
+_DELIMITER_OPTIONS = (
     "variable_start_string",
     "variable_end_string",
     "comment_start_string",
@@ -31,18 +31,18 @@ def template(
     """
     if template_vars is not None and not isinstance(template_vars, dict):
         raise LookupFailed("lookup 'template': template_vars must be a mapping")
-    warn_unknown(options.keys() - {*_STRINGS, "convert_data", "jinja2_native"}, "template", call)
+    warn_unknown(options.keys() - {*_DELIMITER_OPTIONS, "convert_data", "jinja2_native"}, "template", call)
     for option in ("convert_data", "jinja2_native"):
         if option in options:
             call.deprecate("template-lookup-option", option=option)
-    marks = {name: options[name] for name in _STRINGS if options.get(name) is not None}
+    delimiters = {name: options[name] for name in _DELIMITER_OPTIONS if options.get(name) is not None}
     rendered: list[Any] = []
     for term in as_terms(terms):
         name = text(term, "template", "a file name")
         path = call.require_file("templates", name, "template")
-        seen = file_variables(path, name, "", call.templar.scope, call.settings)
-        templar = call.templar.with_vars({**seen, **(template_vars or {})})
+        extra_vars = file_variables(path, name, "", call.templar.scope, call.settings)
+        templar = call.templar.with_vars({**extra_vars, **(template_vars or {})})
         source = call.read_file(path).decode("utf-8", "surrogateescape")
         trim = boolean(trim_blocks, "template", "trim_blocks")
-        rendered.append(templar.resolve(templar.render_native(source, path=path, trim_blocks=trim, **marks)))
+        rendered.append(templar.resolve(templar.render_native(source, path=path, trim_blocks=trim, **delimiters)))
     return rendered

@@ -16,11 +16,11 @@ if TYPE_CHECKING:
     from pyplay.templating.lookups.base import LookupCall
     from pyplay.templating.lookups.http import Request
 
-_PLACES = {"http_agent": "agent", "unredirected_headers": "unredir_headers"}
-"""Options whose names in the environment and in ini files differ from their own."""
+_CONFIG_NAMES = {"http_agent": "agent", "unredirected_headers": "unredir_headers"}
+"""Options that have a different name in variables, the environment and ansible.cfg."""
 
-_NO_PLACES = ("headers", "username", "password", "use_proxy", "validate_certs", "split_lines")
-_KINDS = {
+_CALL_ONLY_OPTIONS = ("headers", "username", "password", "use_proxy", "validate_certs", "split_lines")
+_CONVERTERS = {
     "force": boolean, "force_basic_auth": boolean, "use_proxy": boolean, "use_gssapi": boolean, "use_netrc": boolean,
     "validate_certs": boolean, "timeout": number, "ciphers": items, "unredirected_headers": items,
 }  # fmt: skip
@@ -46,11 +46,11 @@ def url(terms: Any, call: LookupCall, /, *, split_lines: Any = True, **options: 
     return texts
 
 
-_OLD_FOLLOWS = {"yes": "all", "no": "none"}
+_DEPRECATED_REDIRECT_VALUES = {"yes": "all", "no": "none"}
 
 
 def _request(options: dict[str, Any], call: LookupCall) -> Request:
-    from pyplay.templating.lookups.http import Request  # noqa: PLC0415  # as above
+    from pyplay.templating.lookups.http import Request  # noqa: PLC0415  # imported late, like `fetch`
 
     warn_unknown(options.keys() - {field.name for field in fields(Request)}, "url", call)
     section: dict[str, str] | None = None
@@ -58,23 +58,23 @@ def _request(options: dict[str, Any], call: LookupCall) -> Request:
     for field in fields(Request):
         name = field.name
         value = options.get(name)
-        if value is None and name not in _NO_PLACES:
-            place = _PLACES.get(name, name)
-            value = option_variable(call.variables, f"ansible_lookup_url_{place}")
+        if value is None and name not in _CALL_ONLY_OPTIONS:
+            config_name = _CONFIG_NAMES.get(name, name)
+            value = option_variable(call.variables, f"ansible_lookup_url_{config_name}")
             if value is None:
-                value = os.environ.get(f"ANSIBLE_LOOKUP_URL_{place.upper()}")
+                value = os.environ.get(f"ANSIBLE_LOOKUP_URL_{config_name.upper()}")
             if value is None:
                 section = _ini_section(call) if section is None else section
-                value = section.get(place)
+                value = section.get(config_name)
         if value is not None:
-            values[name] = _KINDS[name](value, "url", name) if name in _KINDS else value
+            values[name] = _CONVERTERS[name](value, "url", name) if name in _CONVERTERS else value
     if values.pop("use_gssapi", False):
         raise LookupFailed(
             "lookup 'url': use_gssapi is not supported", help="use username and password, or a netrc file"
         )
-    if str(values.get("follow_redirects")) in _OLD_FOLLOWS:
+    if str(values.get("follow_redirects")) in _DEPRECATED_REDIRECT_VALUES:
         old = str(values["follow_redirects"])
-        call.deprecate("follow-redirects", value=old, instead=_OLD_FOLLOWS[old])
+        call.deprecate("follow-redirects", value=old, instead=_DEPRECATED_REDIRECT_VALUES[old])
     headers = values.get("headers", {})
     if not isinstance(headers, dict):
         raise LookupFailed(f"lookup 'url': headers must be a mapping, not {type_name(headers)}: {short_repr(headers)}")

@@ -18,7 +18,7 @@ _NOTHING = object()
 
 
 def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
-    """Return the names of the variables in which a regular expression is found."""
+    """Return the names of the variables that match a regular expression."""
     warn_unknown(unknown, "varnames", call)
     matching: list[str] = []
     for term in as_terms(terms):
@@ -33,7 +33,10 @@ def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
 
 
 def variables(terms: Any, call: LookupCall, /, *, default: Any = None, **unknown: Any) -> list[Any]:
-    """Return the values of variables by name; for those not defined `default`, if given, else an undefined value."""
+    """Return the values of variables by name.
+
+    A missing variable gives `default`, or is undefined if that is not set.
+    """
     warn_unknown(unknown, "vars", call)
     values: list[Any] = []
     for term in as_terms(terms):
@@ -52,7 +55,7 @@ def variables(terms: Any, call: LookupCall, /, *, default: Any = None, **unknown
 
 
 def _from_hostvars(name: str, call: LookupCall) -> Any:
-    """Return the variable as the host has it: a task may see fewer than its host."""
+    """Look up `name` in the current host's `hostvars`, which may have variables that the task does not see."""
     host = call.variables.get("inventory_hostname")
     hosts = call.variables.get("hostvars")
     try:

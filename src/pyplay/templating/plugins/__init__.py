@@ -1,1 +1,5 @@
-"""Finding and loading the plugins of users and collections, and putting them before ours."""
+"""Finding, loading and running the plugins of users and collections.
+
+`user_plugins.UserPlugins` is the entry point. Filters, tests, lookups and inventory plugins run in the calling process.
+Cache, vars, callback, become and connection plugins each run in a forked process (see `process`).
+"""

@@ -1,4 +1,4 @@
-"""A cache plugin as a store for facts and inventories, with the keys and values that ansible-core gives it."""
+"""Use an Ansible cache plugin to store facts or inventories. Keys and values are the same as in ansible-core."""
 
 from __future__ import annotations
 
@@ -18,9 +18,10 @@ if TYPE_CHECKING:
 
 
 class PluginCache:
-    """Keeps values in the plugin `file`. Its first failure is a warning, after which nothing is cached.
+    """A cache backed by the plugin `file`, which runs in a process of its own.
 
-    `options` go to its constructor; `seconds` is how long one call may take.
+    The plugin's first failure causes a warning, and nothing is cached after that. `options` are passed to the plugin's
+    constructor, and `seconds` is the time limit of each call.
     """
 
     def __init__(
@@ -53,8 +54,8 @@ class PluginCache:
             file, seconds = self._file, self._seconds
             try:
                 if self._process is None or not self._process.alive:
-                    guest = _Guest(self._classes, file, seconds)
-                    self._process = PluginProcess(file, self._classes.plugin_env(), lambda _: guest)
+                    server = _CacheServer(self._classes, file, seconds)
+                    self._process = PluginProcess(file, self._classes.plugin_env(), lambda _: server)
                     self._process.call("its setup", "create", self._options, seconds=seconds)
                     self._process.close_at_exit()
                 return self._process.call(method, "use", method, args, seconds=seconds)
@@ -64,8 +65,8 @@ class PluginCache:
                 return None
 
 
-class _Guest:
-    """The plugin object, in its process."""
+class _CacheServer:
+    """Runs in the plugin's process, where it creates the plugin object and calls its methods."""
 
     def __init__(self, classes: ClassPlugins, file: PluginFile, seconds: float) -> None:
         self._classes, self._file, self._seconds = classes, file, seconds

@@ -1,4 +1,4 @@
-"""Messages between a process of pyplay and a fork of it that runs a plugin."""
+"""Send pickled messages and file descriptors between a pyplay process and the child that it forked for a plugin."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 _LENGTH = struct.Struct("<Q")
 _READ_BYTES = 1 << 16
-_MOST_DESCRIPTORS = 4
+_MAX_DESCRIPTORS = 4
 _NOT_SENT = ("obj", "orig_exc", "undefined")  # attributes of exceptions that may refer to anything
 
 
@@ -31,17 +31,17 @@ class Channel:
         self.descriptors: list[int] = []
 
     def send(self, message: Any, descriptors: Sequence[int] = (), deadline: float | None = None) -> None:
-        """Send `message`. Raises OSError, and what pickling raises."""
+        """Send `message`. Raises OSError, or a pickling error."""
         stream = io.BytesIO()
         _Pickler(stream, pickle.HIGHEST_PROTOCOL).dump(message)
         data = _LENGTH.pack(stream.tell()) + stream.getvalue()
-        self._limit(deadline)
+        self._set_timeout(deadline)
         sent = socket.send_fds(self.socket, [data[:1]], descriptors) if descriptors else 0
         self.socket.sendall(data[sent:])
 
     @property
     def has_data(self) -> bool:
-        """Whether the beginning of a message has been read already."""
+        """Whether part of the next message is already buffered, in which case polling the socket would not show it."""
         return bool(self._received)
 
     def receive(self, deadline: float | None = None) -> Any:
@@ -55,8 +55,8 @@ class Channel:
 
     def _fill(self, size: int, deadline: float | None) -> None:
         while len(self._received) < size:
-            self._limit(deadline)
-            data, descriptors, _, _ = socket.recv_fds(self.socket, _READ_BYTES, _MOST_DESCRIPTORS)
+            self._set_timeout(deadline)
+            data, descriptors, _, _ = socket.recv_fds(self.socket, _READ_BYTES, _MAX_DESCRIPTORS)
             if not data:
                 raise EOFError
             self._received += data
@@ -64,19 +64,21 @@ class Channel:
                 os.set_inheritable(descriptor, False)  # noqa: FBT003
                 self.descriptors.append(descriptor)
 
-    def _limit(self, deadline: float | None) -> None:
+    def _set_timeout(self, deadline: float | None) -> None:
         if deadline is not None or self.socket.gettimeout() is not None:
             self.socket.settimeout(None if deadline is None else max(deadline - time.monotonic(), 1e-3))
 
 
 class _Pickler(pickle.Pickler):
-    """Sends a plugin's own kinds of texts, numbers and containers as plain ones, since the other side lacks them.
+    """A pickler for values that come from plugins.
 
-    Our exceptions go by attribute, bypassing their constructors. A cause is kept if it is ours, too.
+    A plugin's own subclasses of str, int, float, list and Mapping are sent as the plain types, because the other
+    process has not loaded those classes. pyplay's exceptions are rebuilt from their attributes, without calling their
+    constructors. An exception's cause is kept only if it is a pyplay exception, too.
     """
 
     def reducer_override(self, obj: Any) -> Any:
-        if not _is_ours(obj):
+        if not _is_pyplay_type(obj):
             if isinstance(obj, str):
                 return str, (str.__str__(obj),)
             plain: Any = next((kind for kind in (int, float, list, Mapping) if isinstance(obj, kind)), None)
@@ -84,12 +86,12 @@ class _Pickler(pickle.Pickler):
             return (plain, (plain(obj),)) if plain else NotImplemented
         if not isinstance(obj, BaseException):
             return NotImplemented
-        cause = obj.__cause__ if _is_ours(obj.__cause__) else None
+        cause = obj.__cause__ if _is_pyplay_type(obj.__cause__) else None
         state = {name: None if name in _NOT_SENT else value for name, value in obj.__dict__.items()}
         return _new_error, (obj.__class__,), {**state, "args": obj.args, "__cause__": cause}
 
 
-def _is_ours(value: object) -> bool:
+def _is_pyplay_type(value: object) -> bool:
     return type(value).__module__.startswith("pyplay.")
 
 

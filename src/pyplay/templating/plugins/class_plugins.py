@@ -1,7 +1,7 @@
-"""Finding and loading plugins that are one class in one file: action, callback, vars, connection and so on.
+"""Find and load plugins that consist of one class per file: action, become, cache, callback, connection and vars.
 
-Finding runs no plugin code and imports no shims. Source: the Ansible documentation, "Adding modules and plugins
-locally" and "Developing plugins".
+Finding a plugin runs none of its code, and does not import our replacements for Ansible's modules (`shims`).
+Source: the Ansible documentation, "Adding modules and plugins locally" and "Developing plugins".
 """
 
 from __future__ import annotations
@@ -39,7 +39,11 @@ PLUGIN_FAILURES = (Exception, SystemExit)
 
 @dataclass(frozen=True, slots=True)
 class PluginFile:
-    """A plugin that was found. `name` is full for a collection's plugin; `notices` are deprecations on the way."""
+    """The location of a plugin.
+
+    `name` is fully qualified if the plugin is in a collection. `notices` are the deprecation warnings collected while
+    following redirects.
+    """
 
     kind: str
     name: str
@@ -55,7 +59,7 @@ class PluginFile:
         return f"{COLLECTIONS_PACKAGE}.{parts[0]}.plugins.{self.kind}.{parts[1]}"
 
     def origin_of(self, error: BaseException) -> Origin:
-        """Return the last line of this file that `error` passed through."""
+        """Return the innermost line of this file in the traceback of `error`."""
         import traceback  # noqa: PLC0415  # only for plugins that fail
 
         if isinstance(error, SyntaxError) and error.filename == self.path:
@@ -77,7 +81,7 @@ class LoadedPlugin:
     def create(self, *args: Any, **kwargs: Any) -> Any:
         """Return a new instance with its own options. Raises whatever its constructor raises."""
         name, plugin = self.file.name, self.cls.__new__(self.cls)
-        plugin.__dict__.update(  # constructors read these already
+        plugin.__dict__.update(  # set first, because some constructors read them
             _load_name=name,
             _redirected_names=[name],
             _original_path=self.file.path,
@@ -101,7 +105,7 @@ def describe_exception(error: BaseException) -> str:
 
 @contextmanager
 def report_load_errors(file: PluginFile) -> Generator[None]:
-    """Raise PlaybookError (`broken-plugin`), with the failing line, for whatever loading the plugin raises."""
+    """Convert any exception from loading the plugin to a PlaybookError (`broken-plugin`) with the failing line."""
     try:
         yield
     except PLUGIN_FAILURES as error:
@@ -138,11 +142,14 @@ class ClassPlugins:
         for folder in self._folders(kind):
             if outside.is_file(path := f"{folder}/{name}.py"):
                 return PluginFile(kind, name, path)
-        known = full_name(kind, name)
-        return self._in_collection(kind, known) if known else None
+        qualified_name = full_name(kind, name)
+        return self._in_collection(kind, qualified_name) if qualified_name else None
 
     def local(self, kind: str, folders: Sequence[str] | None = None) -> list[PluginFile]:
-        """Return the plugins in `folders` (default: all of users), sorted by name; the first found of each name."""
+        """Return the plugins in `folders` (by default, all the user's plugin directories), sorted by name.
+
+        If a name occurs in several directories, the first one wins.
+        """
         files: dict[str, PluginFile] = {}
         for folder in self._folders(kind) if folders is None else folders:
             for path in Path(folder).glob("*.py"):

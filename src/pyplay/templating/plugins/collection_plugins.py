@@ -1,8 +1,9 @@
-"""Filters, tests and lookups of collections: by full name, and by otherwise unused short names.
+"""Find the filters, tests and lookups of collections, by full name or by a short name that nothing else uses.
 
-A file `plugins/filter/NAME.py` most often holds the filter NAME, so it is loaded first; then the other files of the
-collection, of which each may hold several. The `collections` keyword does not apply: it is for modules, actions and
-roles. Source: the Ansible documentation, "Using collections in playbooks".
+The filter NAME is usually in `plugins/filter/NAME.py`, so that file is loaded first. But a file may define several
+filters, so the collection's other files are tried next. The `collections` keyword has no effect here: it applies only
+to modules, actions and roles.
+Source: the Ansible documentation, "Using collections in playbooks".
 """
 
 from __future__ import annotations
@@ -50,21 +51,22 @@ class CollectionPlugins:
         return self._search(*parts)
 
     def find_short(self, name: str) -> Function | None:
-        """Return the plugin of a short name: from its well-known collection, or from the one collection that has it.
+        """Return the plugin with the short `name`, or None.
 
-        Raises TemplateError if several have it.
+        It is taken from the collection that `collection_homes` lists for it, or else from the only installed collection
+        that has it. Raises TemplateError if several collections have it.
         """
-        known = full_name(self._kind, name)
-        if known is not None and (function := self.find(known)) is not None:
+        qualified_name = full_name(self._kind, name)
+        if qualified_name is not None and (function := self.find(qualified_name)) is not None:
             return function
-        holders = self._collections.full_names_of(self._kind, name)
-        if len(holders) > 1:
+        candidates = self._collections.full_names_of(self._kind, name)
+        if len(candidates) > 1:
             raise TemplateError.of(
                 f"ambiguous-{self._kind}",
                 f"several collections have a {self._kind} '{name}'",
-                help=f"use its full name: {', '.join(holders)}",
+                help=f"use its full name: {', '.join(candidates)}",
             )
-        return self.find(holders[0]) if holders else None
+        return self.find(candidates[0]) if candidates else None
 
     def _search(self, collection_name: str, name: str) -> Function | None:
         collection = self._collections.find(collection_name)
@@ -72,19 +74,19 @@ class CollectionPlugins:
             return None
         files = collection.plugins(self._kind)
         if name in files:
-            offered = self._of_file(collection_name, name, files[name])
-            if not offered:
+            functions = self._functions_in(collection_name, name, files[name])
+            if not functions:
                 raise TemplateError.of(
                     "broken-plugin", f"the {self._kind} '{name}' cannot be loaded from {files[name]}"
                 )
-            if (function := offered.get(name.rpartition(".")[2])) is not None:
+            if (function := functions.get(name.rpartition(".")[2])) is not None:
                 return function
         for stem, path in files.items() if self._kind != "lookup" else ():
-            if (function := self._of_file(collection_name, stem, path).get(name)) is not None:
+            if (function := self._functions_in(collection_name, stem, path).get(name)) is not None:
                 return function
         return None
 
-    def _of_file(self, collection: str, stem: str, path: str) -> Mapping[str, Function]:
+    def _functions_in(self, collection: str, stem: str, path: str) -> Mapping[str, Function]:
         if path not in self._files:
             self._files[path] = self._load_file(path, f"{COLLECTIONS_PACKAGE}.{collection}.plugins.{self._kind}.{stem}")
         return self._files[path]

@@ -1,4 +1,8 @@
-"""Inside a plugin's process: turns what goes wrong in one step of the plugin into an error with its file and line."""
+"""Convert a plugin's exceptions, exits and timeouts into errors that name its file and line.
+
+This code runs inside the plugin's process. A *step* is one call into the plugin, such as "its setup"; its name appears
+in the error message.
+"""
 
 from __future__ import annotations
 
@@ -30,14 +34,15 @@ class PluginLostError(PluginError):
 
 
 class _Expired(BaseException):
-    """Interrupts a plugin; its own `except Exception` does not catch this."""
+    """Raised to interrupt a plugin at its time limit. It is a BaseException, so `except Exception` misses it."""
 
 
 @contextmanager
 def contain_errors(file: PluginFile, step: str, seconds: float) -> Generator[None]:
     """Run one `step` of a plugin. Raises AuthorError if it fails, exits, or takes more than `seconds` (0: no limit).
 
-    Directory and umask are restored for the next step, and a forked child that returns ends here.
+    The working directory and umask are restored afterwards. If the plugin has forked and the child process also
+    returns, the child exits here.
     """
     process, directory, umask = os.getpid(), os.getcwd(), os.umask(0o077)  # noqa: PTH109  # called for every event
     os.umask(umask)
@@ -69,20 +74,20 @@ def timeout_error(file: PluginFile, step: str, seconds: float, origin: Origin) -
 
 def as_warning(error: AuthorError, consequence: str = "") -> Diagnostic:
     """Return a plugin's failure as a warning that ends with its `consequence`."""
-    fault = error.diagnostics[0]
-    message = f"{fault.message.rstrip('.')}; {consequence}" if consequence else fault.message
-    return replace(fault, message=message, severity=Severity.WARNING)
+    diagnostic = error.diagnostics[0]
+    message = f"{diagnostic.message.rstrip('.')}; {consequence}" if consequence else diagnostic.message
+    return replace(diagnostic, message=message, severity=Severity.WARNING)
 
 
 @contextmanager
 def _time_limit(seconds: float) -> Generator[None]:
-    before = signal.signal(signal.SIGALRM, _expire)
-    outer = signal.setitimer(signal.ITIMER_REAL, seconds)
+    previous_handler = signal.signal(signal.SIGALRM, _expire)
+    previous_timer = signal.setitimer(signal.ITIMER_REAL, seconds)
     try:
         yield
     finally:
-        signal.setitimer(signal.ITIMER_REAL, *outer)
-        signal.signal(signal.SIGALRM, before)
+        signal.setitimer(signal.ITIMER_REAL, *previous_timer)
+        signal.signal(signal.SIGALRM, previous_handler)
 
 
 def _expire(*_: object) -> None:

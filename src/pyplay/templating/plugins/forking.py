@@ -1,4 +1,9 @@
-"""Forks a process for plugin code. The child can call methods of an object that stays in the parent."""
+"""Fork a process for plugin code, and let the child call back into the parent.
+
+`fork` returns a `Child` object in the parent, and a `Parent` object in the child. While the parent waits for the
+child's answer in `Child.outcome`, it runs the child's calls on an object of its choice, the *served* object. An
+*outcome* is the pair (return value, exception).
+"""
 
 from __future__ import annotations
 
@@ -32,7 +37,7 @@ _LOCKING_PACKAGES = ("pyplay.", "jinja2.", "functools")
 _LOCK_NAMES = frozenset({"lock", "_lock", "_wlock"})
 _RETRY_SECONDS, _LONGEST_WAIT = 0.005, 10
 _PIPE_BYTES = 1 << 16
-_ASK, _TELL, _DONE = range(3)
+_CALL, _NOTIFY, _DONE = range(3)
 
 
 class ChildEndedError(Exception):
@@ -40,33 +45,34 @@ class ChildEndedError(Exception):
 
 
 class Parent:
-    """The parent as the child sees it."""
+    """The child's handle on its parent process."""
 
     def __init__(self, channel: Channel) -> None:
         self._channel, self._process = channel, os.getpid()
         self._sending, self._receiving = threading.RLock(), threading.Lock()
-        self._courier = ThreadPoolExecutor(1)  # a signal handler that raises cannot part a call from its answer there
+        # Calls run in a separate thread, where a signal handler cannot raise between a request and its reply.
+        self._call_thread = ThreadPoolExecutor(1)
 
     def call(self, method: str, /, *args: Any, **kwargs: Any) -> Any:
-        """Return what the method of the served object returns, or raise what it raises."""
+        """Call `method` of the parent's served object. Return its result, or raise its exception."""
         if os.getpid() != self._process:
             raise AnsibleError("a process forked by a plugin cannot reach the host")
-        return unwrap_outcome(self._courier.submit(self._exchange, (_ASK, method, args, kwargs)).result())
+        return unwrap_outcome(self._call_thread.submit(self._exchange, (_CALL, method, args, kwargs)).result())
 
     def tell(self, method: str, /, *args: Any) -> None:
-        """Ask the parent to call a method of the served object when it next listens."""
+        """Have the parent call `method` of its served object, without waiting for the result."""
         if os.getpid() == self._process:
-            self._send((_TELL, method, args, {}))
+            self._send((_NOTIFY, method, args, {}))
 
     def next_request(self) -> Any:
-        """Wait for what the parent sends on its channel. Raises EOFError once it has no more."""
+        """Wait for the parent's next message. Raises EOFError when the parent has closed the channel."""
         with self._receiving:
             return self._channel.receive()
 
     def answer(self, outcome: Outcome, descriptors: Sequence[int] = ()) -> None:
-        """Send a value or an error. A process that the plugin has forked ends here."""
+        """Send the final `outcome` to the parent. If this is a process that the plugin has forked, exit instead."""
         self.end_if_forked(outcome[1])
-        with self._receiving:  # a call that the plugin has given up still gets its answer first
+        with self._receiving:  # wait for the reply to any call that the plugin has abandoned
             self._send((_DONE, outcome), descriptors)
 
     def end_if_forked(self, error: BaseException | None) -> None:
@@ -85,19 +91,22 @@ class Parent:
 
 
 class Child:
-    """The child as the parent sees it. It is killed when this object is dropped.
+    """The parent's handle on a child process. The child is killed when this object is garbage collected.
 
-    `printed` is the beginning of its output, if that is collected.
+    `printed` holds the beginning of the child's output, if `fork` was asked to collect it.
     """
 
     def __init__(self, process: int, channel: Channel, output: int | None) -> None:
         self.channel, self._process, self._output = channel, process, output
         self.printed = bytearray()
         self._reap = weakref.finalize(self, _reap, os.getpid(), process, channel, output)
-        self._reap.atexit = False  # it then exits on its own
+        self._reap.atexit = False  # the child exits by itself when the parent does
 
     def outcome(self, served: Any, deadline: float | None = None) -> Outcome:
-        """Run the child's calls on `served` until it answers. Raises ChildEndedError, TimeoutError."""
+        """Wait for the child's outcome, running its calls on `served` meanwhile.
+
+        Raises ChildEndedError, TimeoutError.
+        """
         try:
             while True:
                 self._collect_output()
@@ -105,7 +114,7 @@ class Child:
                 if kind == _DONE:
                     return message[0]
                 method, args, kwargs = message
-                if kind == _ASK:
+                if kind == _CALL:
                     self.channel.send(attempt(getattr(served, method), *args, **kwargs))
                 else:
                     getattr(served, method)(*args)
@@ -113,7 +122,10 @@ class Child:
             raise self.ended() from None
 
     def ended(self) -> ChildEndedError:
-        """End the child, which has closed its channel, and its programs. Return the error that says how it ended."""
+        """Clean up after a child that has closed its channel, and return an error that describes how it ended.
+
+        The child and the programs that it started are killed.
+        """
         self.kill()
         code = self.close()
         return ChildEndedError(f"was killed: {signal.strsignal(-code)}" if code < 0 else f"exited with status {code}")
@@ -125,7 +137,7 @@ class Child:
                 os.kill(target, signal.SIGKILL)
 
     def close(self) -> int:
-        """End the child, but not its programs. Return its status, or minus the number of the signal."""
+        """Kill the child, but not the programs that it started. Return its exit status, or minus the signal number."""
         return self._reap() or 0
 
     def _collect_output(self) -> None:
@@ -160,45 +172,46 @@ def _reap(owner: int, process: int, channel: Channel, output: int | None) -> int
 
 
 def fork(*, session: bool, collect_output: bool = False) -> Child | Parent:
-    """Fork, and return the other side in each process. The child ends when its parent does. Raises OSError.
+    """Fork. Return a `Child` in the parent process, and a `Parent` in the child. Raises OSError.
 
-    With `session` the child has no terminal and no input, and is killed together with the programs that it starts.
+    The child exits when its parent does. With `session`, it runs in a new session, without a terminal or standard
+    input, and is killed together with the programs that it starts.
     """
     with suppress(OSError):
         sys.stdout.flush()
-    ours, theirs = socket.socketpair()
+    parent_socket, child_socket = socket.socketpair()
     reading, writing = os.pipe() if collect_output else (None, None)
     process = _fork_between_locks()
     if process == 0:
         try:
-            _detach(theirs, writing, session=session)
+            _detach(child_socket, writing, session=session)
         except BaseException:  # noqa: BLE001  # the child must not continue in its parent's code
             os._exit(1)
-        return Parent(Channel(theirs))
-    theirs.close()
+        return Parent(Channel(child_socket))
+    child_socket.close()
     if writing is not None:
         os.close(writing)
-    return Child(process, Channel(ours), reading)
+    return Child(process, Channel(parent_socket), reading)
 
 
 def _fork_between_locks() -> int:
-    """Fork at a moment when no other thread holds a lock that the child may need: it would never be released there."""
-    ours = {frame.f_globals.get("__name__") for frame, _ in traceback.walk_stack(None) if _may_lock(frame)}
+    """Fork when no other thread holds a lock that the child may need. Such a lock would stay locked in the child."""
+    own_modules = {frame.f_globals.get("__name__") for frame, _ in traceback.walk_stack(None) if _may_lock(frame)}
     end = time.monotonic() + _LONGEST_WAIT
     while time.monotonic() < end:
-        places = _places_of_other_threads()
-        frames = (frame for top, _ in places for frame, _ in traceback.walk_stack(top))
-        is_free = all(not _may_lock(frame) or frame.f_globals.get("__name__") in ours for frame in frames)
-        if is_free and places == _places_of_other_threads():
+        positions = _positions_of_other_threads()
+        frames = (frame for top, _ in positions for frame, _ in traceback.walk_stack(top))
+        is_free = all(not _may_lock(frame) or frame.f_globals.get("__name__") in own_modules for frame in frames)
+        if is_free and positions == _positions_of_other_threads():
             break
         time.sleep(_RETRY_SECONDS)
     return os.fork()
 
 
-def _places_of_other_threads() -> list[tuple[FrameType, int]]:
-    tops = sys._current_frames()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # documented
-    del tops[threading.get_ident()]
-    return [(top, top.f_lasti) for top in tops.values()]
+def _positions_of_other_threads() -> list[tuple[FrameType, int]]:
+    top_frames = sys._current_frames()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # documented
+    del top_frames[threading.get_ident()]
+    return [(top, top.f_lasti) for top in top_frames.values()]
 
 
 def _may_lock(frame: FrameType) -> bool:
@@ -210,14 +223,17 @@ def _may_lock(frame: FrameType) -> bool:
 
 
 def _detach(channel: socket.socket, output: int | None, *, session: bool) -> None:
-    """Release the parent's signals and streams: its connections must close when it closes them."""
+    """In the child, drop the parent's exit handlers, sockets and pipes, and set up its own streams and signals.
+
+    If the child kept the parent's sockets open, the parent's connections would not close when it closes them.
+    """
     gc.freeze()
     atexit._clear()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # the handlers are the parent's
     signal.set_wakeup_fd(-1)
-    nothing = os.open(os.devnull, os.O_RDWR)
+    devnull = os.open(os.devnull, os.O_RDWR)
     if session:
         os.setsid()
-        os.dup2(nothing, 0)
+        os.dup2(devnull, 0)
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGCHLD):
             signal.signal(number, signal.SIG_DFL)
     if output is not None:
@@ -225,11 +241,11 @@ def _detach(channel: socket.socket, output: int | None, *, session: bool) -> Non
         os.dup2(output, 2)
         stream = io.TextIOWrapper(io.FileIO(1, "w", closefd=False), "utf-8", "replace", write_through=True)
         sys.stdout = sys.stderr = stream
-    for descriptor in set(map(int, os.listdir("/dev/fd"))) - {0, 1, 2, nothing, channel.fileno()}:  # noqa: PTH208
+    for descriptor in set(map(int, os.listdir("/dev/fd"))) - {0, 1, 2, devnull, channel.fileno()}:  # noqa: PTH208
         with suppress(OSError):  # the listing's own descriptor is closed by now
-            is_given = not session and os.get_inheritable(descriptor)  # by the program that started pyplay
-            if not (is_given or stat.S_ISREG(os.fstat(descriptor).st_mode)):
-                os.dup2(nothing, descriptor, inheritable=False)
+            is_inherited = not session and os.get_inheritable(descriptor)  # from the program that started pyplay
+            if not (is_inherited or stat.S_ISREG(os.fstat(descriptor).st_mode)):
+                os.dup2(devnull, descriptor, inheritable=False)
     os.register_at_fork(after_in_child=channel.close)
     threading.Thread(target=_end_with_parent, args=(channel.fileno(), session), daemon=True).start()
 
@@ -242,7 +258,7 @@ def _end_with_parent(channel: int, session: bool) -> None:  # noqa: FBT001
 
 
 def attempt(function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Outcome:
-    """Return the function's value, or what it raised."""
+    """Call `function` and return its outcome: (value, None), or (None, exception) if it raises."""
     try:
         return function(*args, **kwargs), None
     except BaseException as error:  # noqa: BLE001  # raised again in the other process

@@ -1,4 +1,4 @@
-"""Inventory plugins of collections, and users' own: loaded like other plugins, run as parsers of inventory sources."""
+"""Load the inventory plugins of users and collections, and adapt them to our `SourceParser` protocol."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 
 class PluginLoader(DataLoader):
-    """The `loader` of inventory plugins: reads files once per load, decrypted."""
+    """The `loader` that inventory plugins receive. It decrypts files, and reads each only once per inventory load."""
 
     def __init__(self, context: ParseContext) -> None:
         super().__init__()
@@ -48,9 +48,9 @@ class PluginLoader(DataLoader):
 
 @dataclass(frozen=True)
 class PluginParser:
-    """A loaded inventory plugin as a parser.
+    """A loaded inventory plugin, adapted to `SourceParser`.
 
-    `make` returns a new object of its class, and `definitions` are its options.
+    `make` creates an instance of the plugin's class, and `definitions` are its documented options.
     """
 
     name: str
@@ -83,7 +83,7 @@ class PluginParser:
 
     def _plugin(self, source: str, context: ParseContext, fragment: Fragment) -> Any:
         plugin = self.make()
-        plugin._load_name = self.name  # noqa: SLF001  # the names that plugins know
+        plugin._load_name = self.name  # noqa: SLF001  # attributes of Ansible's plugin API
         plugin._display = plugin.display = display_class(context.on_warning)()  # noqa: SLF001
         plugin._context, plugin._fragment, plugin._source = context, fragment, source  # noqa: SLF001
         plugin._find_cache = self.find_cache  # noqa: SLF001
@@ -103,9 +103,9 @@ def _with_settings(definitions: Mapping[str, Any], settings: Settings) -> dict[s
 
 
 class InventoryPlugins:
-    """Finds inventory plugins: in `directories`, then in collections by full or well known short name.
+    """Finds inventory plugins, first in `directories`, then in collections by full name or well-known short name.
 
-    `plugin_env` loads their files.
+    `plugin_env` returns the environment into which their files are loaded.
     """
 
     def __init__(

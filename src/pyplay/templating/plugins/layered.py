@@ -17,8 +17,8 @@ if TYPE_CHECKING:
     Functions = Mapping[str, Callable[..., Any]]
 
 
-class _Elsewhere(Mapping[str, "Callable[..., Any]"]):
-    """Functions that are found when their names are asked for; it lists none."""
+class _ShortNameFallback(Mapping[str, "Callable[..., Any]"]):
+    """A mapping that looks up short names with `find`. It cannot list them, so it appears empty."""
 
     def __init__(self, find: Callable[[str], Callable[..., Any] | None]) -> None:
         self._find = find
@@ -37,17 +37,26 @@ class _Elsewhere(Mapping[str, "Callable[..., Any]"]):
 
 
 def layer_functions(
-    own: Functions | None, ours: LateFunctions, elsewhere: Callable[[str], Callable[..., Any] | None] | None = None
+    user_functions: Functions | None,
+    builtins: LateFunctions,
+    find_short_name: Callable[[str], Callable[..., Any] | None] | None = None,
 ) -> Functions:
-    """Return users' plugins before ours, looked up when asked for; `ansible.builtin.X` is always ours."""
-    layers: list[Functions] = [ours.prefixed(BUILTIN_PREFIX), {} if own is None else own, ours]
-    if elsewhere is not None:
-        layers.append(_Elsewhere(elsewhere))
+    """Return one mapping in which `user_functions` override `builtins`, except under `ansible.builtin.` names.
+
+    A short name that is in neither is passed to `find_short_name`.
+    """
+    layers: list[Functions] = [
+        builtins.with_prefix(BUILTIN_PREFIX),
+        {} if user_functions is None else user_functions,
+        builtins,
+    ]
+    if find_short_name is not None:
+        layers.append(_ShortNameFallback(find_short_name))
     return ChainMap(*(cast("MutableMapping[str, Callable[..., Any]]", layer) for layer in layers))  # only ever read
 
 
 def all_lookups(
-    own: Functions | None = None, elsewhere: Callable[[str], Callable[..., Any] | None] | None = None
+    user_functions: Functions | None = None, find_short_name: Callable[[str], Callable[..., Any] | None] | None = None
 ) -> Functions:
-    """Return every lookup, with the user's `own` first; `elsewhere` resolves the remaining short names."""
-    return layer_functions(own, LOOKUPS, elsewhere)
+    """Return the mapping of all lookups: the user's over the built-in ones. See `layer_functions`."""
+    return layer_functions(user_functions, LOOKUPS, find_short_name)

@@ -1,4 +1,8 @@
-"""A plugin in its own process, which lives from call to call. Nothing that the plugin does reaches the caller."""
+"""Run a plugin in a long-lived child process, and call its methods from the parent.
+
+The plugin keeps its state between calls. If it crashes, hangs or changes global state, the calling process is not
+affected.
+"""
 
 from __future__ import annotations
 
@@ -28,8 +32,8 @@ if TYPE_CHECKING:
     from pyplay.templating.shims.environment import PluginEnvironment
 
 EXIT_SECONDS = 2
-"""How long the threads and exit handlers of a plugin usually get."""
-_GRACE_SECONDS = 1  # for the plugin's process to notice the time limit itself, and to say where it was
+"""The default time that a plugin's threads and exit handlers get to finish."""
+_GRACE_SECONDS = 1  # extra time for the plugin's process to notice the timeout itself and report the line
 
 
 class WithDescriptors(NamedTuple):
@@ -40,10 +44,13 @@ class WithDescriptors(NamedTuple):
 
 
 class PluginProcess:
-    """Forks a process in which `make(parent)` returns the object whose methods `call` runs. Raises PluginLostError.
+    """A forked process that runs one plugin. Raises PluginLostError if the process cannot be started.
 
-    `parent.call` and `parent.tell` reach `served`, which must have `warning`. `session` is as for `fork`.
-    Printed text goes to standard error unless the plugin `may_print`. Calls must not overlap.
+    In the child, `make(parent)` creates the object whose methods `call` invokes. That object can use `parent.call` and
+    `parent.tell` to call methods of `served` in the parent; `served` must have a `warning` method.
+
+    `session` is passed to `forking.fork`. The plugin's standard output is redirected to standard error, unless
+    `may_print` is true. Calls must not overlap.
     """
 
     def __init__(
@@ -55,34 +62,35 @@ class PluginProcess:
         try:
             side = fork(session=session)
         except OSError as error:
-            raise self._lost(f"cannot be started: {error.strerror}") from error
+            raise self._lost_error(f"cannot be started: {error.strerror}") from error
         if isinstance(side, Parent):
             redirect(plugin_env.display, lambda diagnostic: side.tell("warning", diagnostic))
-            _live(side, make, file, session=session, may_print=may_print)
+            _run_child(side, make, file, session=session, may_print=may_print)
         self._child, self._alive = side, True
 
     @property
     def alive(self) -> bool:
-        """Whether it takes calls. A process that was forked from the caller needs its own plugin process."""
+        """Whether the process accepts calls. It is false in a fork of the owner, which must start its own."""
         return self._alive and os.getpid() == self._owner
 
     def call(self, step: str, method: str, *args: Any, seconds: float = 0) -> Any:
-        """Return what the method returns, or raise what it raises. Raises PluginLostError, which names `step`.
+        """Call `method` in the plugin's process. Return its result, or raise its exception.
 
-        The process is killed shortly after `seconds` (0: no limit).
+        The process is killed shortly after `seconds` (0: no limit). Raises PluginLostError if it ends or times out;
+        `step` describes the call in that message.
         """
         child, deadline = self._child, time.monotonic() + seconds + _GRACE_SECONDS if seconds > 0 else None
-        if not self._caught_up():
-            raise self._lost(f"exited before {step}")
+        if not self._finish_interrupted_call():
+            raise self._lost_error(f"exited before {step}")
         try:
             self._is_busy = True
-            with suppress(ConnectionError):  # the end of its channel is read next
+            with suppress(ConnectionError):  # a dead child is detected by the read below
                 child.channel.send((method, args), deadline=deadline)
             (value, records), error = child.outcome(self.served, deadline)
             self._is_busy = False
         except ChildEndedError as ending:
             self._alive = False
-            raise self._lost(f"{ending} in {step}") from None
+            raise self._lost_error(f"{ending} in {step}") from None
         except TimeoutError:
             self.kill()
             raise timeout_error(self._file, step, seconds, Origin(self._file.path)) from None
@@ -97,7 +105,7 @@ class PluginProcess:
 
     def close(self, seconds: float) -> None:
         """Give the plugin's threads and exit handlers up to `seconds` (0: no limit), and end the process."""
-        if self.alive and self._caught_up():
+        if self.alive and self._finish_interrupted_call():
             self._alive = False
             deadline = time.monotonic() + seconds if seconds > 0 else None
             with suppress(ChildEndedError, OSError):
@@ -109,8 +117,8 @@ class PluginProcess:
         """Let the plugin clean up when pyplay exits."""
         atexit.register(self.close, EXIT_SECONDS)
 
-    def _caught_up(self) -> bool:
-        """Whether it takes calls. If Ctrl-C has interrupted the last one, that gets a moment to end."""
+    def _finish_interrupted_call(self) -> bool:
+        """Wait briefly for a call that Ctrl-C has interrupted, if any. Return whether the process is still alive."""
         if self._alive and self._is_busy:
             self._is_busy = False
             try:
@@ -119,26 +127,26 @@ class PluginProcess:
                 self.kill()
         return self._alive
 
-    def _lost(self, what: str) -> PluginLostError:
+    def _lost_error(self, what: str) -> PluginLostError:
         file = self._file
         return PluginLostError.of("plugin-failed", f"the {file.kind} plugin '{file.name}' {what}", Origin(file.path))
 
 
-def _live(
+def _run_child(
     parent: Parent, make: Callable[[Parent], Any], file: PluginFile, *, session: bool, may_print: bool
 ) -> NoReturn:
-    """Be the plugin's process."""
+    """The main function of the plugin's process: serve calls until the parent closes the channel, then exit."""
     status = 1
     try:
         if not may_print:
             os.dup2(2, 1)
             sys.stdout = sys.stderr
-        if not session:  # the caller gets these too, and then reports the end of the run
+        if not session:  # the parent also receives these signals, and still calls the plugin afterwards
             for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
                 signal.signal(number, _ignore)
         outside.view().take_records()
-        guest = make(parent)  # never released: ansible-core runs no destructors of plugins at its exit either
-        _serve(parent, guest, file)
+        target = make(parent)  # kept alive: ansible-core does not run plugins' destructors either
+        _serve(parent, target, file)
         _finish()
         status = 0
     finally:
@@ -146,24 +154,23 @@ def _live(
 
 
 def _ignore(*_: object) -> None:
-    """Ignore a signal. Unlike SIG_IGN, this does not pass on to programs."""
+    """Ignore a signal. Unlike SIG_IGN, a handler is not inherited by the programs that the plugin starts."""
 
 
-def _serve(parent: Parent, guest: Any, file: PluginFile) -> None:
+def _serve(parent: Parent, target: Any, file: PluginFile) -> None:
     while True:
         try:
             method, args = parent.next_request()
         except EOFError:
             return
-        value, error = attempt(getattr(guest, method), *args)
+        value, error = attempt(getattr(target, method), *args)
         value, descriptors = value if isinstance(value, WithDescriptors) else (value, ())
         for stream in (sys.stdout, sys.stderr):
             with suppress(Exception):  # the plugin may have closed or replaced it
                 stream.flush()
-        if fault := attempt(parent.answer, ((value, outside.view().take_records()), error), descriptors)[1]:
-            message = (
-                f"the {file.kind} plugin '{file.name}' returned something that is not data: {describe_exception(fault)}"
-            )
+        if send_error := attempt(parent.answer, ((value, outside.view().take_records()), error), descriptors)[1]:
+            reason = describe_exception(send_error)
+            message = f"the {file.kind} plugin '{file.name}' returned something that is not data: {reason}"
             parent.answer(((None, None), PluginError.of("plugin-failed", message, Origin(file.path))))
         for descriptor in descriptors:
             os.close(descriptor)
@@ -173,6 +180,7 @@ def _finish() -> None:
     """Do what Python does at its exit: wait for threads, run exit handlers, and flush files."""
     threading._shutdown()  # noqa: SLF001  # pyright: ignore[reportAttributeAccessIssue, reportUnknownMemberType]
     atexit._run_exitfuncs()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
-    files = [each for each in gc.get_objects() if issubclass(type(each), io.IOBase)]  # the parent's are frozen
+    # gc.freeze() has hidden the parent's files
+    files = [candidate for candidate in gc.get_objects() if issubclass(type(candidate), io.IOBase)]
     for file in (*files, sys.stdout):
         attempt(file.flush)

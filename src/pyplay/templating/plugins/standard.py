@@ -1,4 +1,4 @@
-"""The environment with everything pyplay brings: its filters, tests and lookups over Jinja's own."""
+"""Create a template environment that has all of pyplay's built-in filters, tests and lookups."""
 
 from __future__ import annotations
 

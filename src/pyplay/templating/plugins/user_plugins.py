@@ -1,9 +1,12 @@
-"""Users' own filter, test and lookup plugins: found beside playbooks, in roles and in the directories of the settings.
+"""The entry point for all plugins of users and collections, and the loading of filter, test and lookup plugins.
 
-A plugin file is loaded when its kind is first asked for something, a lookup when it is first called. Earlier
-directories win, and all of them win over the built-ins. Collection plugins go by their full names; by short ones where
-nothing else has the name (see `collection_plugins`). Source: the Ansible documentation, "Adding modules and plugins
-locally" and "Developing plugins".
+A user's plugins are found next to playbooks, in roles, and in the directories that the settings name. Earlier
+directories win, and all of them override the built-ins. Filter and test files are loaded when the first filter or test
+is needed, and a lookup file when that lookup is first called.
+
+Plugins of collections are found by their full name, or by a short name that nothing else uses (see
+`collection_plugins`).
+Source: the Ansible documentation, "Adding modules and plugins locally" and "Developing plugins".
 """
 
 # ruff: noqa: PTH118  # names as users wrote them
@@ -41,7 +44,7 @@ KINDS = ("filter", "test", "lookup")
 
 
 class PluginTable(Mapping[str, Callable[..., Any]]):
-    """The plugins of one kind by name. Directories may be added; files are loaded when names are asked for."""
+    """The filter, test or lookup plugins by name. Directories can be added at any time, and are loaded on demand."""
 
     def __init__(
         self,
@@ -51,7 +54,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         collections: Collections | None = None,
     ) -> None:
         self.kind = kind
-        self.of_collections = CollectionPlugins(kind, collections or Collections(), self.load_file, on_warning)
+        self.collection_plugins = CollectionPlugins(kind, collections or Collections(), self.load_file, on_warning)
         self._plugin_env = plugin_env
         self._on_warning = on_warning
         self._directories: list[str] = []
@@ -61,39 +64,36 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         self._lock = threading.RLock()
 
     def add_directory(self, directory: str, *, last: bool = False) -> None:
-        """Search `directory`, after those added before; with `last` after those added later as well."""
+        """Search `directory` after those added so far. With `last`, it also comes after those added later."""
         with self._lock:
             if directory not in self._directories and outside.is_dir(directory):
                 self._directories.append(directory)
                 (self._last if last else self._pending).append(directory)
 
     def __getitem__(self, name: str) -> Callable[..., Any]:
-        function = self._loaded().get(name)
+        function = self._load_pending().get(name)
         if function is None and "." in name:
             with self._lock:
-                function = self.of_collections.find(name)
+                function = self.collection_plugins.find(name)
         if function is None:
             raise KeyError(name)
         return function
 
     def __contains__(self, name: object) -> bool:
-        return name in self._loaded() or (isinstance(name, str) and "." in name and self.get(name) is not None)
+        return name in self._load_pending() or (isinstance(name, str) and "." in name and self.get(name) is not None)
 
     def find_short(self, name: str) -> Callable[..., Any] | None:
-        """Return the plugin that some collection has under this short name, or None if none has.
-
-        Raises TemplateError.
-        """
+        """Return a collection's plugin with this short name, or None. Raises TemplateError if the name is ambiguous."""
         with self._lock:
-            return self.of_collections.find_short(name)
+            return self.collection_plugins.find_short(name)
 
     def __iter__(self) -> Iterator[str]:
-        return iter(self._loaded())
+        return iter(self._load_pending())
 
     def __len__(self) -> int:
-        return len(self._loaded())
+        return len(self._load_pending())
 
-    def _loaded(self) -> dict[str, Callable[..., Any]]:
+    def _load_pending(self) -> dict[str, Callable[..., Any]]:
         if self._pending or self._last:
             with self._lock:
                 while self._pending or self._last:
@@ -106,18 +106,18 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
             stem, extension = os.path.splitext(name)  # noqa: PTH122
             if extension != ".py" or stem.startswith((".", "__")) or not outside.is_file(path):
                 continue
-            for each, function in self.load_file(path, f"ansible.plugins.{self.kind}.{stem}").items():
-                self._functions.setdefault(str(each), function)
+            for function_name, function in self.load_file(path, f"ansible.plugins.{self.kind}.{stem}").items():
+                self._functions.setdefault(str(function_name), function)
 
     def load_file(self, path: str, name: str) -> Mapping[str, Callable[..., Any]]:
-        """Return the plugins in the file at `path`, a module of this full name; a broken file has none."""
+        """Load the file at `path` as the module `name`, and return its plugins. A broken file has none."""
         if self.kind == "lookup":
             stem = name.rpartition(".")[2]
             return {stem: self._late_lookup(name, path)}
-        return self._offered(name, path)
+        return self._load_functions(name, path)
 
-    def _offered(self, name: str, path: str) -> Mapping[str, Callable[..., Any]]:
-        """Return the filters or tests of the file at `path`; a broken file has none and is warned about."""
+    def _load_functions(self, name: str, path: str) -> Mapping[str, Callable[..., Any]]:
+        """Return the filters or tests defined in the file at `path`. If the file is broken, warn and return none."""
         try:
             module = self._plugin_env().load(path, name, name.rpartition(".")[0])
             cls: Any = getattr(module, f"{self.kind.title()}Module", None)
@@ -126,7 +126,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
                 return {}
             return getattr(cls(), f"{self.kind}s")()
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
-            self._warn(path, f"{type(error).__name__}: {error}", _line(error, path))
+            self._warn(path, f"{type(error).__name__}: {error}", _error_line(error, path))
             return {}
 
     def _late_lookup(self, name: str, path: str) -> LateLookup:
@@ -139,7 +139,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
             plugin_env = self._plugin_env()
             with self._lock:
                 module = plugin_env.load(path, name, package)
-                return as_lookup(module, stem, name, plugin_env.options("lookup", _asked_name(name), module, path))
+                return as_lookup(module, stem, name, plugin_env.options("lookup", _plugin_name(name), module, path))
 
         return LateLookup(stem, path, load)
 
@@ -149,7 +149,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
 
 
 class LateLookup:
-    """A lookup of a file that is loaded when it is first called, or asked how it is called."""
+    """A lookup plugin whose file is loaded only when it is first called or inspected."""
 
     def __init__(self, name: str, path: str, load: Callable[[], Callable[..., list[Any]]]) -> None:
         self.__name__ = name
@@ -159,36 +159,36 @@ class LateLookup:
 
     def __call__(self, terms: Any, call: Any, /, **options: Any) -> list[Any]:
         """Run the lookup. Errors from loading or running it propagate."""
-        return self._loaded(terms, call, **options)
+        return self._lookup(terms, call, **options)
 
     @cached_property
-    def _loaded(self) -> Callable[..., list[Any]]:
+    def _lookup(self) -> Callable[..., list[Any]]:
         return self._load()
 
     @property
     def plugin_class(self) -> Any:
-        """The class that the file has."""
-        return getattr(self._loaded, "plugin_class", None)
+        """The plugin's `LookupModule` class."""
+        return getattr(self._lookup, "plugin_class", None)
 
     @property
     def definitions(self) -> Mapping[str, Any]:
-        """The options that it documents."""
-        return getattr(self._loaded, "definitions", {})
+        """The option definitions from the plugin's DOCUMENTATION."""
+        return getattr(self._lookup, "definitions", {})
 
     @property
     def pyplay_lazy(self) -> bool:
-        """Whether it takes undefined values. See `marks.lazy`."""
-        return is_lazy(self._loaded)
+        """Whether the plugin accepts undefined arguments. See `marks.lazy`."""
+        return is_lazy(self._lookup)
 
 
-def _asked_name(module: str) -> str:
-    """Return the name by which a plugin goes whose `module` is `ansible_collections.ns.coll.plugins.kind.name`."""
+def _plugin_name(module: str) -> str:
+    """Return the name that playbooks use for a module: `ns.coll.x` for `ansible_collections.ns.coll.plugins.kind.x`."""
     words = module.split(".")
     return ".".join([*words[1:3], *words[5:]]) if words[0] == COLLECTIONS_PACKAGE else words[-1]
 
 
-def _line(error: BaseException, path: str) -> int:
-    """Return the line of `path` where `error` came up, 0 if it is not known."""
+def _error_line(error: BaseException, path: str) -> int:
+    """Return the line of `path` at which `error` was raised, or 0 if it is unknown."""
     import traceback  # noqa: PLC0415  # only for plugins that are broken
 
     if isinstance(error, SyntaxError) and error.filename == path:
@@ -197,43 +197,47 @@ def _line(error: BaseException, path: str) -> int:
     return lines[-1] or 0 if lines else 0
 
 
-def _silent(_: Diagnostic) -> None:
+def _discard_warning(_: Diagnostic) -> None:
     """Discard a warning."""
 
 
 class UserPlugins:
-    """The user's own plugins of one run: `filters`, `tests` and `lookups` by name, which override pyplay's."""
+    """The plugins of users and collections in one run.
+
+    `filters`, `tests` and `lookups` map names to functions. Other kinds of plugin are found through `classes`, `cache`
+    and `inventory_plugin`.
+    """
 
     def __init__(
         self,
         settings: Any = None,
         *,
-        on_warning: OnWarning = _silent,
+        on_warning: OnWarning = _discard_warning,
         verbosity: int = 0,
         collections: Collections | None = None,
         owns_process: bool = False,
         options: RunOptions | None = None,
     ) -> None:
-        """With `owns_process`, libraries that plugins use get our `ansible` package, too."""
+        """With `owns_process`, `import ansible` gives our shims in the whole process, not only in plugin files."""
         self._settings, self._owns_process, self._options = settings, owns_process, options
         self._lock = threading.RLock()
-        known = getattr(settings, "collections_path", None) is not None
-        self._collections = Collections.of(settings) if collections is None and known else collections
+        has_collections_path = getattr(settings, "collections_path", None) is not None
+        self._collections = Collections.of(settings) if collections is None and has_collections_path else collections
         self._on_warning = on_warning
         self._verbosity = verbosity
-        self._made: PluginEnvironment | None = None
+        self._cached_env: PluginEnvironment | None = None
         self._inventory: InventoryPlugins | None = None
         self._module_utils: list[str] = []
-        self._searched: dict[str, None] = {}
+        self._base_directories: dict[str, None] = {}
         self.filters, self.tests, self.lookups = (
             PluginTable(kind, self.plugin_env, on_warning, self._collections) for kind in KINDS
         )
 
     def add_base_directory(self, directory: str) -> None:
         """Search `filter_plugins/`, `test_plugins/`, `lookup_plugins/` and `module_utils/` of a playbook or role."""
-        if directory in self._searched:
+        if directory in self._base_directories:
             return
-        self._searched[directory] = None
+        self._base_directories[directory] = None
         for table in self._tables():
             table.add_directory(os.path.join(directory, f"{table.kind}_plugins"))
         utils = os.path.join(directory, "module_utils")
@@ -241,7 +245,7 @@ class UserPlugins:
             self._add_utils([utils])
 
     def add_configured(self) -> None:
-        """Search the directories that the settings name, after those beside playbooks and in roles."""
+        """Also search the directories that the settings name, after those of playbooks and roles."""
         for table in self._tables():
             for directory in getattr(self._settings, f"{table.kind}_plugins", None) or ():
                 table.add_directory(str(directory), last=True)
@@ -250,7 +254,7 @@ class UserPlugins:
     @property
     def may_have_run(self) -> bool:
         """Whether code of users or collections may have run in this process."""
-        return self._made is not None
+        return self._cached_env is not None
 
     @property
     def short_name_finders(self) -> dict[str, Callable[[str], Callable[..., Any] | None]]:
@@ -263,7 +267,7 @@ class UserPlugins:
             from pyplay.templating.plugins.inventory_plugins import InventoryPlugins  # noqa: PLC0415  # only where it is needed
 
             configured: Sequence[str] = getattr(self._settings, "inventory_plugins", None) or ()
-            directories = [*(os.path.join(path, "inventory_plugins") for path in self._searched), *configured]
+            directories = [*(os.path.join(path, "inventory_plugins") for path in self._base_directories), *configured]
             self._inventory = InventoryPlugins(
                 self._collections or Collections(), self.plugin_env, directories, self.cache
             )
@@ -273,14 +277,14 @@ class UserPlugins:
         return self.filters, self.tests, self.lookups
 
     def _add_utils(self, directories: Sequence[str]) -> None:
-        target = self._made.importer.module_utils if self._made else self._module_utils
+        target = self._cached_env.importer.module_utils if self._cached_env else self._module_utils
         target.extend(path for path in directories if path not in target)
 
     def folders(self, kind: str) -> list[str]:
         """Return the existing directories with users' plugins of `kind`, in the order in which they are searched."""
         configured: Sequence[str] = getattr(self._settings, f"{kind}_plugins", None) or ()
-        beside = [os.path.join(path, f"{kind}_plugins") for path in list(self._searched)]
-        return [folder for folder in (*beside, *configured) if outside.is_dir(folder)]
+        local = [os.path.join(path, f"{kind}_plugins") for path in list(self._base_directories)]
+        return [folder for folder in (*local, *configured) if outside.is_dir(folder)]
 
     @cached_property
     def classes(self) -> ClassPlugins:
@@ -302,14 +306,14 @@ class UserPlugins:
     def plugin_env(self) -> PluginEnvironment:
         """Return the environment that plugins are loaded into; the first call imports the shims."""
         with self._lock:
-            return self._plugin_env()
+            return self._get_or_create_env()
 
-    def _plugin_env(self) -> PluginEnvironment:
-        if self._made is None:
+    def _get_or_create_env(self) -> PluginEnvironment:
+        if self._cached_env is None:
             from pyplay.templating.shims.environment import PluginEnvironment  # noqa: PLC0415  # only if there are plugins
             from pyplay.templating.shims.libraries import serve_libraries  # noqa: PLC0415  # only if there are plugins
 
-            self._made = PluginEnvironment(
+            self._cached_env = PluginEnvironment(
                 self._settings,
                 self._on_warning,
                 verbosity=self._verbosity,
@@ -319,10 +323,10 @@ class UserPlugins:
                 options=self._options,
             )
             if self._owns_process:
-                serve_libraries(self._made.importer)
-        return self._made
+                serve_libraries(self._cached_env.importer)
+        return self._cached_env
 
-    # for plugins that ask for others: see `shims.loaders`
+    # The rest implements `shims.loaders.PluginFinder`, through which plugins load other plugins.
 
     @property
     def collections(self) -> Collections | None:
@@ -332,25 +336,28 @@ class UserPlugins:
     def function(self, kind: str, name: str) -> Callable[..., Any] | None:
         """Return the filter, test or lookup `name`, or None if there is none."""
         table = next(table for table in self._tables() if table.kind == kind)
-        every = layer_functions(table, _ours(kind), table.find_short)
-        return every.get(name) or every.get(short_name(name))
+        all_functions = layer_functions(table, _builtin_functions(kind), table.find_short)
+        return all_functions.get(name) or all_functions.get(short_name(name))
 
     def names(self, kind: str) -> Iterator[str]:
-        """Return the names of the plugins of `kind` that are ours or users'."""
+        """Yield the names of the built-in and the user's plugins of `kind`."""
         for table in self._tables():
             if table.kind == kind:
-                yield from dict.fromkeys([*table, *_ours(kind)])
+                yield from dict.fromkeys([*table, *_builtin_functions(kind)])
 
     def builtin_path(self, kind: str, name: str) -> str | None:
         """Return the file of the built-in plugin of `kind` with this short name, or None."""
-        ours = name in _ours(kind) if kind in KINDS else kind == "module" and is_builtin(name)
-        if kind == "module" and not ours:
-            folders = [*(f"{home}/library" for home in list(self._searched)), *getattr(self._settings, "library", ())]
+        is_built_in = name in _builtin_functions(kind) if kind in KINDS else kind == "module" and is_builtin(name)
+        if kind == "module" and not is_built_in:
+            folders = [
+                *(f"{home}/library" for home in list(self._base_directories)),
+                *getattr(self._settings, "library", ()),
+            ]
             return next(filter(outside.is_file, (f"{folder}/{name}.py" for folder in folders)), None)
-        return f"{kind}/{name}.py" if ours else None
+        return f"{kind}/{name}.py" if is_built_in else None
 
 
-def _ours(kind: str) -> LateFunctions:
+def _builtin_functions(kind: str) -> LateFunctions:
     from pyplay.templating.filters.registry import FILTERS  # noqa: PLC0415  # only for plugins that ask
     from pyplay.templating.lookups.registry import LOOKUPS  # noqa: PLC0415
     from pyplay.templating.tests.registry import TESTS  # noqa: PLC0415

@@ -1,5 +1,7 @@
-"""Vars plugins: which of them run at which stage, and their variables as layers beside `group_vars` and `host_vars`.
+"""Run vars plugins, which supply variables for hosts and groups, as `group_vars/` and `host_vars/` do.
 
+Each plugin has a *stage*. At stage `inventory` it runs once, after the inventory is read, and its variables become part
+of the inventory. At stage `task` it runs when a host's variables are needed. Stage `all` does both.
 Source: the Ansible documentation, "Vars plugins"; the order was observed with ansible-core 2.21.
 """
 
@@ -40,29 +42,30 @@ _DECRYPTING = frozenset({"community.sops.sops"})
 
 
 class _Plugin:
-    """One plugin in its own process, which is started again if it has ended. Raises AuthorError."""
+    """One vars plugin, running in a process that is restarted if it has ended. Its methods raise AuthorError."""
 
     def __init__(self, classes: ClassPlugins, file: PluginFile, settings: Settings, vault: VaultSecrets | None) -> None:
         self.file, self._seconds = file, settings.plugin_timeout
-        self._guest, self._plugin_env = _Guest(classes, file, settings, vault), classes.plugin_env()
+        self._server, self._plugin_env = _VarsServer(classes, file, settings, vault), classes.plugin_env()
         self._process: PluginProcess | None = None
         self._version: tuple[int, int, int] | None = None
         self.must_be_enabled: bool = self._call("its setup", "must_be_enabled")
         self.stage = ""
 
     def create(self) -> _Plugin:
-        """Read its `stage`, and return it."""
+        """Instantiate the plugin in its process and read its `stage`. Return `self`."""
         self.stage = self._call("its setup", "stage")
         return self
 
     def ask(self, directory: str, entity: Host | Group, inventory: Inventory) -> Any:
         """Return the variables of a host or group. The process gets a copy of `inventory` whenever that changes."""
         version, step = (id(inventory), id(inventory.sources), inventory.version), f"get_vars for '{entity}'"
-        self._guest.inventory = inventory
+        self._server.inventory = inventory
         if version != self._version and self._process is not None and self._process.alive:
             try:
                 self._call(step, "follow", inventory)
-            except Exception:  # noqa: BLE001  # variables may hold anything; a new process inherits them
+            # the inventory may not be picklable; a newly forked process inherits it instead
+            except Exception:  # noqa: BLE001
                 self.close()
         self._version = version
         return self._call(step, "get_vars", directory, type(entity), entity.name)
@@ -73,13 +76,13 @@ class _Plugin:
 
     def _call(self, step: str, method: str, *args: Any) -> Any:
         if self._process is None or not self._process.alive:
-            self._process = PluginProcess(self.file, self._plugin_env, lambda _: self._guest)
+            self._process = PluginProcess(self.file, self._plugin_env, lambda _: self._server)
             self._process.close_at_exit()
         return self._process.call(step, method, *args, seconds=self._seconds)
 
 
-class _Guest:
-    """The plugin object, in its process."""
+class _VarsServer:
+    """Runs in the plugin's process, where it creates the plugin object and calls its methods."""
 
     def __init__(self, classes: ClassPlugins, file: PluginFile, settings: Settings, vault: VaultSecrets | None) -> None:
         self._classes, self._file, self._settings, self._loader = classes, file, settings, VarsLoader(vault)
@@ -111,7 +114,7 @@ class _Guest:
             return values if is_map(values) else dict(values or {})
 
 
-class _Answers:
+class _PluginVars:
     """The variables that one plugin returns for one directory, cached per group and host."""
 
     def __init__(self, ask: Callable[[Host | Group], SourceMap], inventory: Inventory, lock: threading.RLock) -> None:
@@ -119,12 +122,12 @@ class _Answers:
         self._values: dict[Host | Group, SourceMap] = {}
 
     def group(self, name: str) -> SourceMap:
-        return self._of(Group(name, inventory=self._inventory))
+        return self._get(Group(name, inventory=self._inventory))
 
     def host(self, name: str) -> SourceMap:
-        return self._of(Host(name, inventory=self._inventory))
+        return self._get(Host(name, inventory=self._inventory))
 
-    def _of(self, entity: Host | Group) -> SourceMap:
+    def _get(self, entity: Host | Group) -> SourceMap:
         if entity not in self._values:
             with self._lock:
                 if entity not in self._values:
@@ -141,71 +144,79 @@ class VarsPlugins:
     ) -> None:  # fmt: skip
         self._classes, self._display, self._settings = plugins.classes, plugins.plugin_env().display, settings
         self._vault, self._lock = vault, threading.RLock()
-        self._order = list(self._chosen(folders, on_warning))  # None means host_group_vars
-        self._answers: dict[tuple[str, str], _Answers] = {}
+        self._order = list(self._select_plugins(folders, on_warning))  # None means host_group_vars
+        self._vars_cache: dict[tuple[str, str], _PluginVars] = {}
         self._sources: list[str] | None = None
         self._directories: list[str] = []
 
     def add_folder(self, folder: str) -> None:
-        """Take the plugins of a role that is included during the run. They are the weakest. Raises AuthorError."""
-        known = {plugin.file.name for plugin in self._order if plugin is not None}
+        """Add the plugins of a role that is included during the run, with the lowest precedence. Raises AuthorError."""
+        loaded_names = {plugin.file.name for plugin in self._order if plugin is not None}
         enabled = set(map(short_name, self._settings.vars_plugins_enabled))
-        files = [file for file in self._classes.local("vars", [folder]) if file.name not in known]
+        files = [file for file in self._classes.local("vars", [folder]) if file.name not in loaded_names]
         self._order[:0] = [plugin for file in files if (plugin := self._start(file, enabled=file.name in enabled))]
 
     def send_warnings_to(self, on_warning: Callable[[Diagnostic], None]) -> None:
-        """Report through `on_warning` from now on: a worker has inherited the plugins."""
+        """Send the plugins' warnings to `on_warning` from now on. A worker calls this after it is forked."""
         redirect(self._display, on_warning)
 
     def add_to(self, inventory: Inventory) -> None:
-        """Set the variables of the stage `inventory` on all groups and hosts. Raises AuthorError."""
-        self._follow(inventory)
-        early = [plugin for plugin in self._order if plugin is not None and plugin.stage != "task"]
-        for answers in (self._answers_of(plugin, path, inventory) for path in self._directories for plugin in early):
+        """Run the plugins of stage `inventory`, and add their variables to all groups and hosts. Raises AuthorError."""
+        self._sync_inventory(inventory)
+        inventory_plugins = [plugin for plugin in self._order if plugin is not None and plugin.stage != "task"]
+        for plugin_vars in (
+            self._vars_of(plugin, path, inventory) for path in self._directories for plugin in inventory_plugins
+        ):
             for group in inventory.groups.values():
-                add_vars(group.vars, answers.group(group.name), merging=inventory.merging)
+                add_vars(group.vars, plugin_vars.group(group.name), merging=inventory.merging)
             for host in inventory.hosts.values():
-                if values := answers.host(host.name):
+                if values := plugin_vars.host(host.name):
                     add_vars(host.own_vars(), values, merging=inventory.merging)
 
     def sources_for_inventory(self, inventory: Inventory) -> list[VarsSource]:
-        """Return the sources of variables beside the inventory's sources, weakest first."""
-        self._follow(inventory)
+        """Return the sources of variables for the inventory's own directories, lowest precedence first."""
+        self._sync_inventory(inventory)
         return self.sources_for(inventory, self._directories, inventory.vars_files)
 
     def sources_for(
         self, inventory: Inventory, directories: Sequence[str], files: Sequence[VarsFiles]
     ) -> list[VarsSource]:
-        """Return the plugins of the stage `task` for `directories`, with `files` in their places, weakest first."""
-        self._follow(inventory)
+        """Return the sources of variables for `directories`, lowest precedence first.
+
+        They are the plugins of stage `task`, and the `group_vars` and `host_vars` in `files`. The latter take the
+        position of the `host_group_vars` plugin.
+        """
+        self._sync_inventory(inventory)
         sources: list[VarsSource] = []
         for directory in directories:
             for plugin in self._order:
                 if plugin is None:
-                    sources += [each for each in files if each.basedir == directory]
+                    sources += [vars_files for vars_files in files if vars_files.basedir == directory]
                 elif plugin.stage != "inventory":
-                    sources.append(self._answers_of(plugin, directory, inventory))
+                    sources.append(self._vars_of(plugin, directory, inventory))
         return sources
 
-    def _follow(self, inventory: Inventory) -> None:
-        """Forget all answers if the inventory was read again, which gives it a new list of sources."""
+    def _sync_inventory(self, inventory: Inventory) -> None:
+        """Clear the cached variables if the inventory was reloaded, which shows in a new `sources` list."""
         if inventory.sources is not self._sources:
             paths = [Path(source) for source in inventory.sources if source.startswith("/")]
             self._directories = list(
                 dict.fromkeys(str(path if outside.is_dir(str(path)) else path.parent) for path in paths)
             )
-            self._sources, self._answers = inventory.sources, {}
+            self._sources, self._vars_cache = inventory.sources, {}
 
-    def _answers_of(self, plugin: _Plugin, directory: str, inventory: Inventory) -> _Answers:
-        answers = _Answers(lambda entity: self._ask(plugin, directory, entity, inventory), inventory, self._lock)
-        return self._answers.setdefault((plugin.file.name, directory), answers)
+    def _vars_of(self, plugin: _Plugin, directory: str, inventory: Inventory) -> _PluginVars:
+        plugin_vars = _PluginVars(lambda entity: self._ask(plugin, directory, entity, inventory), inventory, self._lock)
+        return self._vars_cache.setdefault((plugin.file.name, directory), plugin_vars)
 
     def _ask(self, plugin: _Plugin, directory: str, entity: Host | Group, inventory: Inventory) -> SourceMap:
         key = ("vars plugin", plugin.file.name, directory, type(entity).__name__, entity.name)
         values = outside.constant(key, lambda: plugin.ask(directory, entity, inventory))
-        return SourceMap(_secret(values) if plugin.file.name in _DECRYPTING else values, Origin(plugin.file.path))
+        return SourceMap(_mark_secret(values) if plugin.file.name in _DECRYPTING else values, Origin(plugin.file.path))
 
-    def _chosen(self, folders: Sequence[str], on_warning: Callable[[Diagnostic], None]) -> Iterator[_Plugin | None]:
+    def _select_plugins(
+        self, folders: Sequence[str], on_warning: Callable[[Diagnostic], None]
+    ) -> Iterator[_Plugin | None]:
         local = {file.name: file for file in self._classes.local("vars", folders)}
         enabled = dict.fromkeys(map(short_name, self._settings.vars_plugins_enabled))
         for name, file in local.items():
@@ -222,7 +233,7 @@ class VarsPlugins:
                 on_warning(Diagnostic("vars-plugin", message, help=hint, severity=Severity.WARNING))
 
     def _start(self, file: PluginFile, *, enabled: bool) -> _Plugin | None:
-        """Return the plugin, unless it must be enabled and is not."""
+        """Start the plugin and return it, or return None if it requires enabling and is not `enabled`."""
         plugin = _Plugin(self._classes, file, self._settings, self._vault)
         if enabled or not plugin.must_be_enabled:
             return plugin.create()
@@ -230,9 +241,9 @@ class VarsPlugins:
         return None
 
 
-def _secret(value: Any) -> Any:
+def _mark_secret(value: Any) -> Any:
     if is_map(value):
-        return {key: _secret(member) for key, member in value.items()}
+        return {key: _mark_secret(member) for key, member in value.items()}
     if is_list(value):
-        return [_secret(member) for member in value]
+        return [_mark_secret(member) for member in value]
     return Secret(value) if isinstance(value, str) else value

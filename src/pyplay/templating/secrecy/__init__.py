@@ -1,1 +1,1 @@
-"""The parts of `templating.secrets`: spellings, an index for many secrets, and values too short to search for."""
+"""Helpers of `templating.secrets`: the encoded forms of a secret, an index for many secrets, and short secrets."""

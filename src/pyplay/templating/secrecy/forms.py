@@ -1,4 +1,4 @@
-"""The spellings under which a secret is recognized, and the patterns that find them."""
+"""The *forms* in which a secret may appear in output (quoted, JSON-escaped, base64 …), and patterns to find them."""
 
 from __future__ import annotations
 
@@ -10,13 +10,14 @@ if TYPE_CHECKING:
 
 MIN_LENGTH = 4
 """Shorter secrets are not searched for in texts: replacing every `1` would reveal more than it hides."""
-_INDENT = 250  # characters that a line break within a secret may add
+_MAX_FOLD_WIDTH = 250  # the white space that YAML may insert where it folds a line
 
 
 def alternation_pattern(forms: Iterable[str], depth: int = MIN_LENGTH - 1) -> str:
-    """Return a pattern for the longest match among `forms`, branching on their first characters.
+    """Return a regular expression that matches any of `forms`, preferring the longest.
 
-    Without that, all forms of all secrets would be tried at each character of a text.
+    The alternatives are grouped by their first `depth` characters, like a trie. Otherwise every form of every secret
+    would be tried at each position of a text.
     """
     groups: dict[str, list[str]] = {}
     for form in sorted(forms, key=len, reverse=True):
@@ -24,32 +25,35 @@ def alternation_pattern(forms: Iterable[str], depth: int = MIN_LENGTH - 1) -> st
     return "|".join(
         f"{re.escape(first)}(?:{alternation_pattern([form[1:] for form in group], depth - 1)})"
         if depth and first != " "
-        else "|".join(map(_folded, group))
+        else "|".join(map(_foldable_pattern, group))
         for first, group in groups.items()
     )
 
 
-def _folded(form: str) -> str:
-    """Return the pattern of `form`; YAML breaks lines at blanks, and may put backslashes there. It never backtracks."""
+def _foldable_pattern(form: str) -> str:
+    """Return a pattern that matches `form` even if YAML has folded it over several lines.
+
+    YAML breaks lines at spaces, and may add backslashes there. The pattern never backtracks.
+    """
     parts = re.split(r"([\s\\]+)", form)
-    return "".join(rf"[\s\\]{{1,{len(part) + _INDENT}}}+" if " " in part else re.escape(part) for part in parts)
+    return "".join(rf"[\s\\]{{1,{len(part) + _MAX_FOLD_WIDTH}}}+" if " " in part else re.escape(part) for part in parts)
 
 
 def word_pattern(word: str) -> str:
-    """Return a pattern for `word` when it is not adjacent to a letter or digit, or part of a longer number."""
+    """Return a pattern that matches `word` only if it is not part of a longer word or number."""
     return rf"(?<![\w.-]){re.escape(word)}(?!\w|[.]\d)"
 
 
-_YAML = str.maketrans({
+_YAML_ESCAPES = str.maketrans({
     "\0": "\\0", "\a": "\\a", "\b": "\\b", "\t": "\\t", "\n": "\\n", "\v": "\\v", "\f": "\\f", "\r": "\\r",
     "\x1b": "\\e", '"': '\\"', "\\": "\\\\", "\x85": "\\N", "\xa0": "\\_",
 })  # fmt: skip
-"""The escapes of a double quoted text in YAML."""
+"""The escapes used in a double-quoted YAML string."""
 
 
 def _yaml_quoted(text: str) -> str:
-    """Return `text` as a double quoted one in YAML that is all ASCII."""
-    escaped = text.translate(_YAML)
+    """Return `text` as YAML writes it inside double quotes when the output is limited to ASCII."""
+    escaped = text.translate(_YAML_ESCAPES)
     return "".join(
         char
         if char.isascii()
@@ -62,14 +66,17 @@ def _yaml_quoted(text: str) -> str:
     )
 
 
-def _within_base64(raw: bytes) -> set[str]:
-    """Return the base64 forms that `raw` takes inside a longer text, without its boundary bits."""
+def _embedded_base64_forms(raw: bytes) -> set[str]:
+    """Return how `raw` appears in the base64 of a longer text, for each of the three possible alignments.
+
+    The characters at both ends are left out, because they also depend on the neighbouring bytes.
+    """
     import base64  # noqa: PLC0415  # few runs have secrets
 
     forms: set[str] = set()
-    for before in range(3):
-        whole = base64.b64encode(bytes(before) + raw).decode().rstrip("=")
-        inner = whole[-(-before * 8 // 6) : (before + len(raw)) * 8 // 6]
+    for offset in range(3):
+        whole = base64.b64encode(bytes(offset) + raw).decode().rstrip("=")
+        inner = whole[-(-offset * 8 // 6) : (offset + len(raw)) * 8 // 6]
         forms |= {inner, inner.replace("+", "-").replace("/", "_")} if len(inner) >= 2 * MIN_LENGTH else set()
     return forms
 
@@ -83,7 +90,7 @@ def forms_of(secret: str) -> set[str]:
     raw = secret.encode("utf-8", "surrogatepass")
     forms = {secret, secret.replace("'", "'\"'\"'"), base64.b64encode(raw).decode()}
     forms |= {quote(raw), quote(raw, safe=""), quote_plus(raw), secret.replace("'", "''"), _yaml_quoted(secret)}
-    forms |= {secret.translate(_YAML)} | _within_base64(raw)
-    for _ in range(2):  # a text with JSON in it is itself shown as JSON
+    forms |= {secret.translate(_YAML_ESCAPES)} | _embedded_base64_forms(raw)
+    for _ in range(2):  # twice, because output that contains JSON is itself printed as JSON
         forms |= {json.dumps(form, ensure_ascii=ascii_only)[1:-1] for form in forms for ascii_only in (True, False)}
     return forms | {repr(form)[1:-1] for form in forms}

@@ -1,6 +1,7 @@
 """Find any number of secrets in a text, in time that depends only on the length of the text.
 
-This is slower than a regular expression for each character, but adding a secret compiles nothing.
+Per character of text this is slower than a regular expression. But it scales to many secrets, and adding one does not
+require compiling a pattern.
 """
 
 from __future__ import annotations
@@ -14,23 +15,23 @@ from pyplay.templating.secrecy.forms import MIN_LENGTH, forms_of
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-_PIECE = 32  # characters; longer secrets are found piece by piece
-_LONG = 4096  # characters; longer secrets have larger pieces, and no encoded forms
-_LARGE_PIECE = 256
+_PIECE_LENGTH = 32  # characters; longer secrets are found piece by piece
+_LONG_SECRET_LENGTH = 4096  # characters; longer secrets have larger pieces, and no encoded forms
+_LARGE_PIECE_LENGTH = 256
 
 
 class SecretIndex:
     """Secrets, cut into pieces and indexed by their first characters."""
 
     def __init__(self) -> None:
-        self._pieces: dict[str, bool] = {}  # whether each counts only where it stands alone
-        self._sizes: dict[str, tuple[int, ...]] = {}  # of the pieces that start with the key, largest first
+        self._pieces: dict[str, bool] = {}  # piece -> whether it must be a whole word
+        self._sizes: dict[str, tuple[int, ...]] = {}  # first characters -> piece lengths, longest first
 
     def add(self, text: str, *, is_word: bool) -> None:
-        """Remember `text`; with `is_word`, only where it stands alone."""
-        is_long = len(text) > _LONG
+        """Add the secret `text`. With `is_word`, it matches only as a whole word."""
+        is_long = len(text) > _LONG_SECRET_LENGTH
         for form in (text,) if is_word or is_long else forms_of(text):
-            size = min(len(form), _LARGE_PIECE if is_long else _PIECE)
+            size = min(len(form), _LARGE_PIECE_LENGTH if is_long else _PIECE_LENGTH)
             for start in (*range(0, len(form) - size, size), len(form) - size):
                 piece = form[start : start + size]
                 self._pieces[piece] = is_word and size == len(form) and self._pieces.get(piece, True)
@@ -47,22 +48,22 @@ class SecretIndex:
         for start in range(len(text) - MIN_LENGTH + 1 if pieces else 0):
             for size in sizes.get(text[start : start + MIN_LENGTH], ()):
                 piece = text[start : start + size]
-                if piece in pieces and (not pieces[piece] or _stands_alone(text, start, start + len(piece))):
+                if piece in pieces and (not pieces[piece] or _is_whole_word(text, start, start + len(piece))):
                     yield start, start + len(piece)
                     break
 
 
 def mask_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
-    """Return `text` with one mask for each run of the sorted `spans`."""
+    """Replace the sorted `spans` in `text` with masks. Spans that touch or overlap share one mask."""
     parts: list[str] = []
-    done = 0
+    position = 0
     for start, end in spans:
-        if start > done or not parts:
-            parts += (text[done:start], MASK)
-        done = max(done, end)
-    return "".join(parts) + text[done:] if parts else text
+        if start > position or not parts:
+            parts += (text[position:start], MASK)
+        position = max(position, end)
+    return "".join(parts) + text[position:] if parts else text
 
 
-def _stands_alone(text: str, start: int, end: int) -> bool:
-    """Apply the rule of `forms.alone`."""
+def _is_whole_word(text: str, start: int, end: int) -> bool:
+    """Whether `text[start:end]` is not part of a longer word or number; the same rule as `forms.word_pattern`."""
     return not re.match(r"[\w.-]", text[max(start - 1, 0) : start]) and not re.match(r"\w|[.]\d", text[end : end + 2])

@@ -1,6 +1,7 @@
-"""Secrets that are too short to search for: booleans, small numbers, texts of up to three characters.
+"""Secrets that are too short to search for: booleans, small numbers, and strings of up to three characters.
 
-Such a value is masked where it is shown under its name. The pair of name and value is the secret.
+Masking every `True` in the output would be useless. So a short secret is masked only where it appears next to its name:
+for a vaulted `tls: true`, the secret is the text `'tls': True`.
 """
 
 from __future__ import annotations
@@ -16,14 +17,14 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
 
 MESSAGE = "msg"
-"""The one name whose value is masked at any length, if a short secret is written into it."""
+"""The key `msg` is special: if its template outputs a short secret, the whole message is masked, however long."""
 
-_MEMBERS = 100
-_STATUS = frozenset({"changed", "failed", "skipped", "unreachable", "rc"})  # reporters decide by these
+_MAX_LIST_LENGTH = 100
+_STATUS_KEYS = frozenset({"changed", "failed", "skipped", "unreachable", "rc"})  # never masked: reporters need them
 
 
 class SecretPair(str):
-    """A name and its secret value, spelled as a mapping shows them: `'tls': True`."""
+    """A name and its short secret value, in the form in which Python prints a dict item: `'tls': True`."""
 
     __slots__ = ()
 
@@ -31,7 +32,9 @@ class SecretPair(str):
 def is_short(value: Any) -> bool:
     """Whether `value` is too short to search for, or a list of such values."""
     if isinstance(value, list):
-        members = list[Any].copy(cast("Any", value)) if list[Any].__len__(cast("Any", value)) <= _MEMBERS else []
+        members = (
+            list[Any].copy(cast("Any", value)) if list[Any].__len__(cast("Any", value)) <= _MAX_LIST_LENGTH else []
+        )
         return bool(members) and all(not isinstance(member, list) and is_short(member) for member in members)
     if isinstance(value, str):
         return 0 < len(value) < MIN_LENGTH
@@ -41,15 +44,15 @@ def is_short(value: Any) -> bool:
 
 
 def pair_of(name: Any, value: Any) -> SecretPair | None:
-    """Return the pair of a variable, key or path and its value, or None if that cannot be a short secret."""
+    """Return the `SecretPair` for `name` (a variable, key or path) and `value`, or None if it cannot be masked so."""
     if not isinstance(name, str) or not (is_short(value) or (name == MESSAGE and isinstance(value, str))):
         return None
     last = last_name(name)
-    return None if last in _STATUS or last.startswith("_ansible") else SecretPair(f"{last!r}: {_plain(value)!r}")
+    return None if last in _STATUS_KEYS or last.startswith("_ansible") else SecretPair(f"{last!r}: {_plain(value)!r}")
 
 
 def last_name(path: str) -> str:
-    """Return `tls` for `tls`, `db.tls` and `db['tls']`."""
+    """Return the last component of a variable path: `tls` for each of `tls`, `db.tls` and `db['tls']`."""
     return str(path) if path.isidentifier() else (re.findall(r"[\w-]+", path[-200:]) or [""])[-1]
 
 
@@ -60,10 +63,10 @@ def _plain(value: Any) -> Any:
 
 
 def is_from_vault(raw: Any, origin: Origin | None) -> bool:
-    """Whether the unrendered value `raw`, whose key stands at `origin`, was encrypted."""
+    """Whether the unrendered value `raw` was encrypted, inline or as part of a file. `origin` is that of its key."""
     return isinstance(raw, VaultText) or (origin is not None and isinstance(origin.path, VaultPath))
 
 
 def output_names(template: str) -> list[str]:
-    """Return the last names of the variables that `template` writes out, alone or before a filter."""
+    """Return the last name of each variable that `template` outputs: `["tls"]` for `{{ db.tls | lower }}`."""
     return [last_name(path) for path in re.findall(r"""\{\{[-+\s]{0,20}([\w.\[\]'"]{1,200})\s{0,20}[|}-]""", template)]

@@ -1,4 +1,7 @@
-"""`ansible.plugins.callback`: the base class, which some fact-comparing filters also derive from."""
+"""A minimal `ansible.plugins.callback`, for action and filter plugins that borrow its method for formatting diffs.
+
+Real callback plugins get the full class from `report.callbacks`.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ class CallbackBase(AnsiblePlugin):
         del options
 
     def _get_diff(self, difflist: Any) -> str:
-        """Return one diff without colours, for action plugins; callbacks get the reporters' version."""
+        """Return one unified diff, without colours."""
         sides = (difflist["before"], difflist["after"])
         before, after = (side if isinstance(side, str) else self._serialize_diff(side) for side in sides)
         lines = difflib.unified_diff(

@@ -15,7 +15,7 @@ _SAME_NAME = (
 
 
 def command_line(options: RunOptions, settings: Settings) -> dict[str, Any]:
-    """Return the arguments that every process of a run knows."""
+    """Return the contents of `CLIARGS`, built from `options` and `settings` so that it is the same in every process."""
     return {
         **{name: getattr(options, name) for name in _SAME_NAME},
         **dict.fromkeys(("listhosts", "listtasks", "listtags", "syntax"), False),

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class PluginConfig:
-    """The settings, and the options of plugins that were loaded, by type and name."""
+    """Gives access to the settings, and to the options of every loaded plugin by its type and name."""
 
     def __init__(self, settings: Any) -> None:
         self._settings = settings
@@ -56,9 +56,9 @@ class PluginConfig:
         options = self._options(plugin_type, name, variables, direct)
         return {option: options.get(option)[0] for option in options.definitions}
 
-    def get_config_value(self, config: str, *words: Any, **named: Any) -> Any:
+    def get_config_value(self, config: str, *args: Any, **kwargs: Any) -> Any:
         """Return the value of a setting, or of an option of a plugin. Raises AnsibleUndefinedConfigEntry."""
-        return self.get_config_value_and_origin(config, *words, **named)[0]
+        return self.get_config_value_and_origin(config, *args, **kwargs)[0]
 
     def get_config_value_and_origin(  # noqa: PLR0917  # Ansible's signature
         self, config: str, cfile: Any = None, plugin_type: str | None = None, plugin_name: str | None = None,
@@ -74,7 +74,7 @@ class PluginConfig:
         return options.get(config)
 
     def new_options(self, definitions: Mapping[str, Any]) -> PluginOptions:
-        """Return options for one plugin object, which read the environment and the configuration file."""
+        """Return the options of a new plugin instance. They fall back to the environment and the configuration file."""
         return PluginOptions(definitions, lambda: self._ini)
 
     @cached_property

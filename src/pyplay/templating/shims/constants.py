@@ -21,7 +21,7 @@ def with_core_prefixes(names: Iterable[str]) -> list[str]:
 
 
 def constants(config: PluginConfig) -> Mapping[str, Any]:
-    """Return the contents of the module: `C.DEFAULT_FORKS` and the like are looked up when asked for."""
+    """Return the members of the module. Settings such as `C.DEFAULT_FORKS` are looked up on first access."""
 
     @cache
     def lookup(name: str) -> Any:

@@ -1,7 +1,8 @@
-"""`ansible.utils.display`: where plugins write messages.
+"""Our `ansible.utils.display`, through which plugins print messages.
 
-Messages become diagnostics, which workers send to the controller. Once callback plugins run, text goes to their
-console instead. Parameter names matter: wrappers such as ansible-runner bind them by name.
+Normally a message becomes a diagnostic, which a worker sends to the controller. In the process of a callback plugin,
+text is written to that plugin's console instead. Parameter names must match Ansible's, because wrappers such as
+ansible-runner pass arguments by name.
 """
 
 from __future__ import annotations
@@ -55,7 +56,7 @@ class Display:
             self._report(text, Severity.WARNING, PLUGIN_MESSAGE)
 
     def banner(self, msg: Any, color: str | None = None, cows: Any = None) -> None:
-        """Write a heading that is filled up with stars."""
+        """Write a heading that is padded with stars."""
         del cows
         title = str(msg).strip()
         self.display(f"\n{title} {'*' * max(3, self.columns - text_width(title))}", color=color)
@@ -81,7 +82,7 @@ class Display:
         self.warning(f"{msg}: {exception}" if msg else exception)
 
     def error(self, msg: Any, *_: Any, **__: Any) -> None:
-        """Report an error, without ending anything."""
+        """Report an error as a warning. The run continues."""
         self._report(msg, Severity.WARNING, "plugin-error")
 
     def deprecated(self, msg: Any, *_: Any, **__: Any) -> None:
@@ -89,7 +90,7 @@ class Display:
         self._report(msg, Severity.DEPRECATION, "plugin-deprecation")
 
     def verbose(self, msg: Any, host: Any = None, caplevel: int = 2) -> None:
-        """Write a message if the run has more than `caplevel` times -v."""
+        """Write a message if the verbosity (the number of `-v` options) is greater than `caplevel`."""
         if self.verbosity > caplevel:
             self.display(f"<{host}> {msg}" if host else msg, color="blue")
 
@@ -97,12 +98,12 @@ class Display:
     debug = vvvvvv
 
     def _report(self, message: Any, severity: Severity, code: str) -> None:
-        ready = isinstance(message, Diagnostic)
-        self._on_warning(message if ready else Diagnostic(code, str(message), severity=severity))
+        is_diagnostic = isinstance(message, Diagnostic)
+        self._on_warning(message if is_diagnostic else Diagnostic(code, str(message), severity=severity))
 
 
 def display_class(on_warning: Callable[[Diagnostic], None], verbosity: int = 0) -> type:
-    """Return a `Display` class that reports to `on_warning`. Patching it affects no other such class."""
+    """Return a new `Display` subclass that reports to `on_warning`, so that a plugin can patch it in isolation."""
     members: dict[str, Any] = {"_on_warning": staticmethod(on_warning), "_instances": [], "_lock": threading.RLock()}
     return type("Display", (Display,), {**members, "verbosity": verbosity})
 

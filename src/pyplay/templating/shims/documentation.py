@@ -26,7 +26,7 @@ _CACHE: dict[str, Any] = {
     "cache_connection": {},
     "cache_prefix": {"default": "ansible_inventory_"},
 }
-"""Options that the settings `inventory_NAME` decide where the source does not."""
+"""The options of the `inventory_cache` fragment. Unless the source sets one, the setting `inventory_<name>` does."""
 CACHE_OPTIONS = frozenset(_CACHE)
 _CONSTRUCTED: dict[str, Any] = {
     "strict": {"type": "bool", "default": False},
@@ -40,14 +40,14 @@ _FRAGMENTS: dict[str, dict[str, Any]] = {"constructed": _CONSTRUCTED, "inventory
 
 
 class PluginDocumentation:
-    """Reads DOCUMENTATION; `importer` loads the files of fragments in `collections`."""
+    """Reads the options in plugins' DOCUMENTATION. `importer` loads the fragments that `collections` provide."""
 
     def __init__(self, importer: Importer, collections: Collections | None) -> None:
         self._importer, self._collections = importer, collections
         self._fragments: dict[str, Mapping[str, Any]] = dict(_FRAGMENTS)
 
     def options(self, module: Any, path: str) -> dict[str, Any]:
-        """Return the options of the plugin that is the loaded `module` of the file at `path`, by name."""
+        """Return the option definitions of a plugin, by name. `module` is the plugin's module, loaded from `path`."""
         return self._definitions(_documentation(module, path))
 
     def offer_fragment(self, name: str, options: Mapping[str, Any]) -> None:
@@ -58,8 +58,8 @@ class PluginDocumentation:
         options: dict[str, Any] = {}
         extended: Any = documentation.get("extends_documentation_fragment") or ()
         for fragment in extended if is_list(extended) else str(extended).split(","):
-            _add(options, self._fragment(str(fragment).strip()))
-        _add(options, documentation.get("options"))
+            _merge_options(options, self._fragment(str(fragment).strip()))
+        _merge_options(options, documentation.get("options"))
         return options
 
     def _fragment(self, name: str) -> Mapping[str, Any]:
@@ -81,30 +81,30 @@ class PluginDocumentation:
         try:
             module = self._importer.load(path, f"{COLLECTIONS_PACKAGE}.{parts[0]}.plugins.doc_fragments.{stem}")
             text: Any = getattr(module.ModuleDocFragment, (variable or "documentation").upper(), "")
-            return self._definitions(_loaded(text))
+            return self._definitions(_parse_yaml(text))
         except Exception:  # noqa: BLE001  # a fragment only adds options; the plugin reports any missing one
             return {}
 
 
-def _add(options: dict[str, Any], more: Any) -> None:
-    """Merge `more` into `options`, overriding each option's earlier attributes."""
-    for name, option in more.items() if is_map(more) else ():
+def _merge_options(options: dict[str, Any], new_options: Any) -> None:
+    """Merge `new_options` into `options`, overriding each option's earlier attributes."""
+    for name, option in new_options.items() if is_map(new_options) else ():
         options[str(name)] = {**options.get(str(name), {}), **(option if is_map(option) else {})}
 
 
 def _documentation(module: Any, path: str) -> Mapping[str, Any]:
-    """Return a plugin's DOCUMENTATION, which may be in a file beside it."""
+    """Return a plugin's DOCUMENTATION, from its module or from a YAML file with the same name."""
     text: Any = getattr(module, "DOCUMENTATION", "")
     for extension in (".yml", ".yaml") if not text else ():
-        beside = path.removesuffix(".py") + extension
-        if outside.is_file(beside):
-            with outside.open_text(beside, encoding="utf-8") as stream:
-                documentation = _loaded(stream.read()).get("DOCUMENTATION")
+        sidecar_path = path.removesuffix(".py") + extension
+        if outside.is_file(sidecar_path):
+            with outside.open_text(sidecar_path, encoding="utf-8") as stream:
+                documentation = _parse_yaml(stream.read()).get("DOCUMENTATION")
                 return documentation if is_map(documentation) else {}
-    return _loaded(text)
+    return _parse_yaml(text)
 
 
-def _loaded(text: Any) -> dict[str, Any]:
+def _parse_yaml(text: Any) -> dict[str, Any]:
     try:
         data: Any = yaml.load(text, _LOADER) if isinstance(text, str) else text  # noqa: S506  # a safe loader
     except yaml.YAMLError:

@@ -1,4 +1,4 @@
-"""The environment of one run's plugins: their importer, their documented options, and the plugin finder."""
+"""The environment into which plugin files are loaded. A process creates it when it needs its first plugin."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 class PluginEnvironment:
-    """Loads plugin files and stores their documented options."""
+    """Loads plugin files with our `ansible.*` modules available to them, and stores their documented options."""
 
     def __init__(
         self,
@@ -47,11 +47,11 @@ class PluginEnvironment:
         return self.importer.import_module("ansible.utils.display").Display()
 
     def offer(self, modules: Mapping[str, Callable[[], Mapping[str, Any]]]) -> None:
-        """Let plugins import further `ansible.*` modules: by name, a function that returns the module's members."""
+        """Make more `ansible.*` modules importable. `modules` maps each name to a function that returns its members."""
         self.importer.offer(modules)
 
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
-        """Run the plugin file at `path` as a module called `name`. Raises whatever its code raises."""
+        """Run the plugin file at `path` as a module called `name`. Exceptions from its code propagate."""
         return self.importer.load(path, name, package)
 
     def options(self, kind: str, name: str, module: ModuleType, path: str) -> dict[str, Any]:

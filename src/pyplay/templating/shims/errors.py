@@ -1,4 +1,4 @@
-"""`ansible.errors`: the exceptions that plugins raise and catch. The engine handles them like its own errors.
+"""`ansible.errors`: the exceptions that plugins raise and catch. pyplay treats them like its own errors.
 
 FilterError
 └── AnsibleError
@@ -115,7 +115,7 @@ class AnsiblePluginRemovedError(AnsiblePluginError):
 
 
 class AnsiblePluginCircularRedirect(AnsiblePluginError):  # noqa: N818
-    """Redirects of plugins go in a circle."""
+    """The redirects of a plugin form a loop."""
 
 
 class AnsibleCollectionUnsupportedVersionError(AnsiblePluginError):
@@ -171,7 +171,7 @@ class AnsibleVariableTypeError(AnsibleRuntimeError):
 
 
 class AnsibleAction(AnsibleRuntimeError):  # noqa: N818
-    """An action ends."""
+    """Ends an action early. `result` is added to the task's result."""
 
     def __init__(self, message: Any = "", *args: Any, result: dict[str, Any] | None = None, **kwargs: Any) -> None:
         super().__init__(message, *args, **kwargs)

@@ -1,8 +1,9 @@
-"""Loads plugin files, answering their imports of `ansible.*` from the shims.
+"""Load plugin files so that their imports of `ansible.*` get our replacement modules (the *shims*).
 
-A plugin's module gets its own builtins, whose `__import__` is ours. Python looks `import` up there, in the module's
-top level and in its functions alike, so the shims are seen by plugins and by nothing else, whether or not ansible is
-installed beside us. Source: the language reference, "The import statement" and `__builtins__` of a code's globals.
+Each plugin module gets its own `__builtins__` with our `__import__` in it. Python looks up `__import__` there for every
+import statement in that module, including those inside functions. So only plugins see the shims, whether or not the
+real ansible is installed.
+Source: the Python language reference, "The import statement".
 """
 
 # ruff: noqa: PTH118, PTH119  # names as users wrote them
@@ -28,16 +29,17 @@ if TYPE_CHECKING:
     from pyplay.source.collections import Collections
 
 ROOTS = ("ansible", COLLECTIONS_PACKAGE)
-_SHIPPED = str(Path(__file__).parents[2] / "remote" / "ansible" / "module_utils")
-_MEMBERS = ("__version__", "__author__")
+_SHIPPED_MODULE_UTILS = str(Path(__file__).parents[2] / "remote" / "ansible" / "module_utils")
+_EXPORTED_DUNDERS = ("__version__", "__author__")
 _UTILS = "ansible.module_utils."
 
 
 class Importer:
-    """An isolated set of plugin modules.
+    """An import system for plugins, with its own modules, separate from `sys.modules`.
 
-    `provided` maps a module name to a function that creates its contents. `module_utils` are directories with
-    the user's own `ansible.module_utils`, before those that we ship to hosts; `collections` are the installed ones.
+    `provided` maps the name of each shim to a function that returns its members. `module_utils` lists the user's
+    directories for `ansible.module_utils`, which are searched before the ones that we ship to hosts. `collections`
+    supplies the `ansible_collections` package.
     """
 
     def __init__(
@@ -53,13 +55,13 @@ class Importer:
         self._modules: dict[str, ModuleType] = {}
         self._lock = threading.RLock()
         self._packages: set[str] = set()
-        self._importlib = ModuleType("importlib")  # the one that plugins see
-        self._importlib.__dict__.update(import_module=self.import_module, __getattr__=_of_importlib)
+        self._importlib = ModuleType("importlib")  # what `import importlib` gives a plugin
+        self._importlib.__dict__.update(import_module=self.import_module, __getattr__=_importlib_member)
         self._builtins = {**vars(builtins), "__import__": self._import}
         self.offer(provided)
 
     def offer(self, provided: Mapping[str, Callable[[], Mapping[str, Any]]]) -> None:
-        """Provide further modules. A name that is provided already keeps its contents."""
+        """Add more shims. A module that is already provided is not replaced."""
         with self._lock:
             for name in provided.keys() - self.provided.keys():
                 self.provided[name] = provided[name]
@@ -73,7 +75,7 @@ class Importer:
         vars(self.import_module(name)).update(members)
 
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
-        """Run the plugin file at `path` as a module called `name`. Raises whatever its code raises."""
+        """Run the plugin file at `path` as a module called `name`. Exceptions from its code propagate."""
         module = ModuleType(name)
         module.__file__ = path
         module.__package__ = package
@@ -83,7 +85,7 @@ class Importer:
         return module
 
     def load_code(self, code: CodeType, name: str, package: str, names: Mapping[str, Any]) -> ModuleType:
-        """Run a compiled plugin file as a new module called `name` with the global `names`. Raises what it raises."""
+        """Like `load`, but for compiled `code`. `names` are added to the module's globals first."""
         module = ModuleType(name)
         vars(module).update(names)
         module.__file__, module.__package__ = code.co_filename, package
@@ -92,8 +94,8 @@ class Importer:
 
     def _run(self, module: ModuleType, code: Any) -> None:
         module.__dict__["__builtins__"] = self._builtins
-        with self._lock, _listed(module):
-            exec(code, module.__dict__)  # noqa: S102  # that is what loading a plugin is
+        with self._lock, _in_sys_modules(module):
+            exec(code, module.__dict__)  # noqa: S102  # loading a plugin means running it
 
     def _import(
         self,
@@ -114,9 +116,9 @@ class Importer:
             module = self.module(full)
             if not fromlist:
                 return self.module(root)
-            for wanted in fromlist:
-                if wanted != "*" and not hasattr(module, wanted):
-                    self._submodule(full, wanted)
+            for member in fromlist:
+                if member != "*" and not hasattr(module, member):
+                    self._submodule(full, member)
         return module
 
     def import_module(self, name: str, package: str | None = None) -> ModuleType:
@@ -128,7 +130,7 @@ class Importer:
             return self.module(full)
 
     def module(self, name: str) -> ModuleType:
-        """Return the module called `name`, `ansible.` or `ansible_collections.` first. Raises ImportError."""
+        """Import the module `name`, which is in `ansible` or `ansible_collections`. Raises ImportError."""
         imported = self._modules.get(name)
         if imported is not None:
             return imported
@@ -146,7 +148,7 @@ class Importer:
         return module
 
     def _submodule(self, package: str, name: str) -> None:
-        """Load `package.name` if there is one; else the import statement itself says what is missing."""
+        """Import `package.name` if it exists. If it does not, the import statement reports the missing name."""
         try:
             self.module(f"{package}.{name}")
         except ModuleNotFoundError as error:
@@ -164,7 +166,11 @@ class Importer:
         contents = self.provided.get(name)
         if contents is not None:
             module.__dict__.update(
-                {key: value for key, value in contents().items() if key in _MEMBERS or not key.startswith("__")}
+                {
+                    key: value
+                    for key, value in contents().items()
+                    if key in _EXPORTED_DUNDERS or not key.startswith("__")
+                }
             )
             hook = contents().get("__getattr__") or self._shipped_members(name)
             if hook is not None:
@@ -184,21 +190,34 @@ class Importer:
             module.__file__ = os.path.join(directory, "__synthetic__")
         if name in self._packages or name in ROOTS or directory is not None:
             return
-        known = ", ".join(sorted(each for each in self.provided if each.startswith(name.rpartition(".")[0] + ".")))
+        available = ", ".join(
+            sorted(candidate for candidate in self.provided if candidate.startswith(name.rpartition(".")[0] + "."))
+        )
         message = f"the module {name} is not available to plugins in pyplay"
-        raise ModuleNotFoundError(f"{message}; available: {known}" if known else message, name=name)
+        raise ModuleNotFoundError(f"{message}; available: {available}" if available else message, name=name)
 
     def _shipped_members(self, name: str) -> Callable[[str], Any] | None:
-        """Return a function that finds further members of an `ansible.module_utils` module in our host-side code."""
-        stem = os.path.join(_SHIPPED, name.removeprefix(_UTILS).replace(".", os.sep))
-        path = next((each for each in (f"{stem}.py", os.path.join(stem, "__init__.py")) if outside.is_file(each)), None)
+        """Return a module `__getattr__` that takes missing members from our host-side module of the same name.
+
+        Return None unless `name` is an `ansible.module_utils` module that we ship.
+        """
+        stem = os.path.join(_SHIPPED_MODULE_UTILS, name.removeprefix(_UTILS).replace(".", os.sep))
+        path = next(
+            (
+                candidate
+                for candidate in (f"{stem}.py", os.path.join(stem, "__init__.py"))
+                if outside.is_file(candidate)
+            ),
+            None,
+        )
         if path is None or not name.startswith(_UTILS):
             return None
         loaded: list[ModuleType] = []
         loading: list[str] = []
 
         def find(member: str) -> Any:
-            if member.startswith("__") or (loading and not loaded):  # a loading module imports parts of itself
+            # while the module loads, it may import its own submodules
+            if member.startswith("__") or (loading and not loaded):
                 raise AttributeError(member)
             if not loaded:
                 is_package = path.endswith("__init__.py")
@@ -212,20 +231,20 @@ class Importer:
         return find
 
     def _file(self, name: str) -> str | None:
-        """Return the user's own file for a module, or None if there is none."""
-        for base in self._bases(name):
+        """Return the source file of the module `name`, in `module_utils` or a collection, or None."""
+        for base in self._candidate_paths(name):
             for path in (f"{base}.py", os.path.join(base, "__init__.py")):
                 if outside.is_file(path):
                     return path
         return None
 
     def _directory(self, name: str) -> str | None:
-        return next((base for base in self._bases(name) if outside.is_dir(base)), None)
+        return next((base for base in self._candidate_paths(name) if outside.is_dir(base)), None)
 
-    def _bases(self, name: str) -> list[str]:
+    def _candidate_paths(self, name: str) -> list[str]:
         if name.startswith(_UTILS):
             rest = name.removeprefix(_UTILS).replace(".", os.sep)
-            return [os.path.join(directory, rest) for directory in (*self.module_utils, _SHIPPED)]
+            return [os.path.join(directory, rest) for directory in (*self.module_utils, _SHIPPED_MODULE_UTILS)]
         words = name.split(".")
         if words[0] != COLLECTIONS_PACKAGE or self.collections is None:
             return []
@@ -235,13 +254,13 @@ class Importer:
         return [os.path.join(collection.path, *words[3:])] if collection is not None else []
 
 
-def _of_importlib(member: str) -> Any:
+def _importlib_member(member: str) -> Any:
     """Return a member of Python's own `importlib`."""
     return getattr(importlib, member)
 
 
 @contextmanager
-def _listed(module: ModuleType) -> Generator[None]:
+def _in_sys_modules(module: ModuleType) -> Generator[None]:
     """Register `module` in `sys.modules` while its code runs, because `dataclass` resolves annotations there."""
     before = sys.modules.get(module.__name__)
     sys.modules[module.__name__] = module

@@ -1,9 +1,11 @@
-"""`ansible.plugins.inventory`: the base classes of inventory plugins, which write into a fragment of our inventory.
+"""Our `ansible.plugins.inventory`: the base classes of inventory plugins.
 
+A plugin does not change the inventory directly. Its hosts, groups and variables go into a `Fragment`, which is merged
+into the inventory after the source has been parsed.
 Source: the Ansible documentation, "Developing dynamic inventory".
 """
 
-# the names and paths that plugins know
+# The class, method and parameter names in this file are fixed by Ansible's plugin API.
 
 from __future__ import annotations
 
@@ -38,7 +40,7 @@ class PluginHost:
         self.vars = variables
 
     def get_vars(self) -> dict[str, Any]:
-        """Return the host's own variables and its names."""
+        """Return the host's variables, with `inventory_hostname` and `inventory_hostname_short`."""
         short = short_hostname(self.name)
         return {**self.vars, "inventory_hostname": self.name, "inventory_hostname_short": short}
 
@@ -56,7 +58,7 @@ class PluginHost:
 
 
 class EarlierVars(dict[str, Any]):
-    """Variables of a host of an earlier source; a plugin's changes go to its own `fragment`, too."""
+    """The variables of a host that an earlier inventory source defined. Changes are also written to `fragment`."""
 
     def __init__(self, values: Mapping[str, Any], host: str, fragment: Fragment) -> None:
         super().__init__(values)
@@ -83,7 +85,7 @@ class EarlierVars(dict[str, Any]):
 
 
 class PluginHosts(Mapping[str, PluginHost]):
-    """The hosts that a plugin sees, by name: of earlier sources, and its own. Each is made when it is asked for."""
+    """The hosts of earlier sources and of this plugin, by name. Each `PluginHost` is created on access."""
 
     def __init__(self, data: InventoryData, earlier: Mapping[str, Any], own: Mapping[str, Any]) -> None:
         self._data, self._earlier, self._own = data, earlier, own
@@ -121,7 +123,7 @@ class InventoryData:
         return {**self._context.inventory.groups, **self._fragment.groups}
 
     def add_group(self, group: str) -> str:
-        """Add a group; returns the name by which it goes."""
+        """Add a group, and return its name, which may have been sanitized."""
         name = self._context.inventory.group_name(str(group))
         self._fragment.group(name)
         return name
@@ -179,7 +181,7 @@ class InventoryData:
             part.hosts.pop(name, None)
 
     def reconcile_inventory(self) -> None:
-        """Nothing to do: the fragment is joined as a whole."""
+        """Do nothing: the inventory is made consistent when the fragment is merged into it."""
 
 
 class InventoryTemplar:
@@ -238,23 +240,23 @@ class BaseInventoryPlugin(AnsiblePlugin):
         return outside.is_file(path) and outside.access(path, os.R_OK)
 
     def _read_config_data(self, path: str) -> Any:
-        """Return the configuration in the file at `path`, and take its options. Raises AnsibleParserError."""
+        """Read the YAML file at `path`, set the options from it, and return its content. Raises AnsibleParserError."""
         data = self.loader.document(path)
         if not data:
             raise AnsibleParserError(f"{path} is empty")
         if not isinstance(data, dict):
             raise AnsibleParserError(f"the configuration in {path} is not a mapping")
-        if not self._names_me(str(data.get("plugin", ""))):  # pyright: ignore[reportUnknownMemberType, reportUnknownArgumentType]  # YAML
+        if not self._is_own_name(str(data.get("plugin", ""))):  # pyright: ignore[reportUnknownMemberType, reportUnknownArgumentType]  # YAML
             raise AnsibleParserError(f"{path} is not a configuration for {self.NAME}")
         self.set_options(direct=data, var_options=self._context.extra_vars)  # pyright: ignore[reportUnknownArgumentType]  # YAML
         return data  # pyright: ignore[reportUnknownVariableType]  # YAML
 
-    def _names_me(self, plugin: str) -> bool:
+    def _is_own_name(self, plugin: str) -> bool:
         names = {self.NAME, self._load_name, *getattr(self, "_redirected_names", ())}
         return plugin in names or plugin.rpartition(".")[2] == self.NAME.rpartition(".")[2]
 
     def _consume_options(self, data: Mapping[str, Any]) -> None:
-        """Take options that are in `data`."""
+        """Set each documented option that appears in `data`."""
         for name in self._table().definitions:
             if name in data:
                 self.set_option(name, data[name])
@@ -269,7 +271,7 @@ class BaseInventoryPlugin(AnsiblePlugin):
                 self.inventory.set_variable(host, name, value)
 
     def _expand_hostpattern(self, hostpattern: str) -> tuple[list[str], int | None]:
-        """Return the hosts of `web[1:3]:22`, and the port."""
+        """Return the host names and port of a pattern: `web[1:2]:22` gives `(["web1", "web2"], 22)`."""
         return expand_host(hostpattern)
 
 
@@ -280,7 +282,7 @@ class BaseFileInventoryPlugin(BaseInventoryPlugin):
 
 
 class Cacheable:
-    """Plugins that cache their results: in files between runs, or in memory (`cache_plugin: memory`)."""
+    """A mixin for plugins that cache their results, in memory, in JSON files or in a cache plugin."""
 
     _cached: InventoryCache | None = None
     _find_cache: Any = None
@@ -289,7 +291,7 @@ class Cacheable:
     def cache(self) -> InventoryCache:
         """The cached results by key."""
         if self._cached is None:
-            self._cached = InventoryCache(self._files())
+            self._cached = InventoryCache(self._create_backend())
         return self._cached
 
     @property
@@ -304,8 +306,11 @@ class Cacheable:
         """Reload the cache from its files."""
         self._cached = None
 
-    def _files(self) -> CacheBackend | None:
-        """Return the files to keep answers in, None for none. Raises AnsibleError for jsonfile without a directory."""
+    def _create_backend(self) -> CacheBackend | None:
+        """Return the storage for the cache, or None if it is kept only in memory.
+
+        Raises AnsibleError if `jsonfile` is selected without a directory.
+        """
         options: Any = getattr(self, "_options", None)
 
         def get(name: str) -> Any:
@@ -327,7 +332,7 @@ class Cacheable:
             message = f"the inventory plugin's results are not cached: unknown cache_plugin '{kind}'"
             help_ = "set cache_plugin to jsonfile, and cache_connection to a directory"
             warning = Diagnostic("inventory-cache", message, help=help_, severity=Severity.WARNING)
-            getattr(self, "_context").on_warning(warning)  # noqa: B009  # of BaseInventoryPlugin, the other base
+            getattr(self, "_context").on_warning(warning)  # noqa: B009  # defined by BaseInventoryPlugin
             return None
         directory = get("cache_connection")
         if not directory:
@@ -356,7 +361,7 @@ class Cacheable:
 
 
 class Constructable:
-    """Plugins that make variables and groups from expressions."""
+    """A mixin for plugins that build variables and groups from expressions: `compose`, `groups`, `keyed_groups`."""
 
     _context: Any
     _fragment: Any
@@ -376,7 +381,7 @@ class Constructable:
     def _fragment_source(self) -> str:
         return str(getattr(self, "_source", "<inventory plugin>"))
 
-    def _seen(self, host: str, variables: Mapping[str, Any] | None, fetch_hostvars: bool) -> dict[str, Any]:  # noqa: FBT001
+    def _variables_for(self, host: str, variables: Mapping[str, Any] | None, fetch_hostvars: bool) -> dict[str, Any]:  # noqa: FBT001
         known_host = self.inventory.get_host(host) if fetch_hostvars else None
         return {**(variables or {}), **(known_host.get_vars() if known_host is not None else {})}
 
@@ -393,13 +398,13 @@ class Constructable:
     def _add_host_to_composed_groups(
         self, groups: Any, variables: Any, host: str, strict: bool = False, fetch_hostvars: bool = True  # noqa: FBT001, FBT002
     ) -> None:  # fmt: skip
-        seen = self._seen(host, variables, fetch_hostvars)
+        seen = self._variables_for(host, variables, fetch_hostvars)
         self._constructor(strict, groups=groups or {}).conditional_groups(host, seen)
 
     def _add_host_to_keyed_groups(
         self, keys: Any, variables: Any, host: str, strict: bool = False, fetch_hostvars: bool = True  # noqa: FBT001, FBT002
     ) -> None:  # fmt: skip
-        seen = self._seen(host, variables, fetch_hostvars)
+        seen = self._variables_for(host, variables, fetch_hostvars)
         constructor = self._constructor(strict, keyed_groups=list(keys or ()))
         for entry in constructor.entries():
             constructor.keyed_group(host, entry, seen)

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class CacheBackend(Protocol):
-    """Where answers are kept between runs: JSON files, or a cache plugin."""
+    """Storage that keeps an inventory plugin's results between runs: JSON files, or a cache plugin."""
 
     def load(self, key: str, /) -> Any:
         """Return the value of `key`, or None."""
@@ -29,17 +29,20 @@ class CacheBackend(Protocol):
 
 
 class InventoryCache(MutableMapping[str, Any]):
-    """A mapping backed by `files`, or by memory if None. `write` saves new entries; stale ones count as missing."""
+    """The `cache` of an inventory plugin. Entries are loaded from `backend` on demand, and saved by `write`.
 
-    def __init__(self, files: CacheBackend | None) -> None:
-        self._files = files
+    Expired entries count as missing. If `backend` is None, entries are kept only in memory.
+    """
+
+    def __init__(self, backend: CacheBackend | None) -> None:
+        self._backend = backend
         self._values: dict[str, Any] = {}
-        self._new: set[str] = set()
+        self._unsaved_keys: set[str] = set()
 
     def __getitem__(self, key: str) -> Any:
-        """Return the answer for `key`. Raises KeyError."""
+        """Return the cached result for `key`. Raises KeyError."""
         if key not in self._values:
-            cached = self._files.load(key) if self._files is not None else None
+            cached = self._backend.load(key) if self._backend is not None else None
             if cached is None or (is_map(cached) and CHECKED in cached):  # the facts of a host named like the key
                 raise KeyError(key)
             self._values[key] = cached
@@ -47,14 +50,14 @@ class InventoryCache(MutableMapping[str, Any]):
 
     def __setitem__(self, key: str, value: Any) -> None:
         self._values[key] = value
-        self._new.add(key)
+        self._unsaved_keys.add(key)
 
     def __delitem__(self, key: str) -> None:
         self[key]
         del self._values[key]
-        self._new.discard(key)
-        if self._files is not None:
-            self._files.remove(key)
+        self._unsaved_keys.discard(key)
+        if self._backend is not None:
+            self._backend.remove(key)
 
     def __iter__(self) -> Iterator[str]:
         return iter(list(self._values))
@@ -63,19 +66,19 @@ class InventoryCache(MutableMapping[str, Any]):
         return len(self._values)
 
     def replace(self, values: Mapping[str, Any]) -> None:
-        """Keep `values` and nothing else."""
+        """Replace all entries with `values`."""
         self.clear()
         self.update(values)
 
     def write(self) -> None:
-        """Write new entries to the cache files. Raises AnsibleError."""
-        for key in sorted(self._new):
-            if self._files is not None:
+        """Save the new entries to the backend. Raises AnsibleError."""
+        for key in sorted(self._unsaved_keys):
+            if self._backend is not None:
                 try:
-                    self._files.save(key, self._values[key])
+                    self._backend.save(key, self._values[key])
                 except OSError as error:
                     raise AnsibleError(
                         f"cannot cache the results in {error.filename or 'the cache'}: {error.strerror}",
                         help_text="set cache_connection to a writable directory",
                     ) from error
-        self._new.clear()
+        self._unsaved_keys.clear()

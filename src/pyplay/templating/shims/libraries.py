@@ -1,6 +1,6 @@
-"""Answers the `import ansible` of libraries that plugins use, so that an installed ansible-core is never loaded.
+"""Give our `ansible` modules to the libraries that plugins import, so that an installed ansible-core is never loaded.
 
-Plugin files need none of this: they have their own `__import__` (see `importer`).
+Plugin files themselves do not need this, because they have their own `__import__` (see `importer`).
 """
 
 from __future__ import annotations
@@ -34,7 +34,10 @@ class _ShimFinder(MetaPathFinder, Loader):
 
 
 def serve_libraries(importer: Importer) -> None:
-    """Make `importer` answer every import of `ansible` and `ansible_collections` in this process."""
-    sys.meta_path[:] = [_ShimFinder(importer), *(each for each in sys.meta_path if not isinstance(each, _ShimFinder))]
+    """Make `importer` handle every import of `ansible` and `ansible_collections` in this process."""
+    sys.meta_path[:] = [
+        _ShimFinder(importer),
+        *(finder for finder in sys.meta_path if not isinstance(finder, _ShimFinder)),
+    ]
     for name in [name for name in sys.modules if name.partition(".")[0] in ROOTS]:
         del sys.modules[name]

@@ -37,7 +37,7 @@ class PluginFinder(Protocol):
         ...
 
     def names(self, kind: str) -> Iterator[str]:
-        """Return the names of the plugins of `kind` that are ours or users'."""
+        """Yield the names of the built-in and the user's plugins of `kind`."""
         ...
 
     def builtin_path(self, kind: str, name: str) -> str | None:
@@ -46,7 +46,7 @@ class PluginFinder(Protocol):
 
 
 class PluginContext(SimpleNamespace):
-    """Where a search for a plugin led: `resolved`, `plugin_resolved_name`, `plugin_resolved_path`."""
+    """The result of a plugin search, with attributes such as `resolved` and `plugin_resolved_path`."""
 
 
 class PluginLoader:
@@ -58,7 +58,7 @@ class PluginLoader:
         self._finder = finder
 
     def find_plugin_with_context(self, name: str, *_: Any, **__: Any) -> PluginContext:
-        """Return where the plugin `name` is. Raises AnsiblePluginRemovedError."""
+        """Search for the plugin `name`, and return a `PluginContext`. Raises AnsiblePluginRemovedError."""
         for prefix in CORE_PREFIXES:
             if name.startswith(prefix):
                 return self._context(name, name, self._finder.builtin_path(self.type, name.removeprefix(prefix)))
@@ -76,16 +76,16 @@ class PluginLoader:
         return self._context(name, resolved.name, path or None)
 
     @staticmethod
-    def _context(asked: str, name: str, path: str | None) -> PluginContext:
-        there = path is not None
+    def _context(requested_name: str, name: str, path: str | None) -> PluginContext:
+        is_found = path is not None
         return PluginContext(
-            resolved=there,
-            original_name=asked,
-            plugin_resolved_name=name if there else None,
-            resolved_fqcn=name if there else None,
+            resolved=is_found,
+            original_name=requested_name,
+            plugin_resolved_name=name if is_found else None,
+            resolved_fqcn=name if is_found else None,
             plugin_resolved_path=path,
-            plugin_resolved_collection=".".join(name.split(".")[:2]) if there else None,
-            redirect_list=[asked] if asked == name else [asked, name],
+            plugin_resolved_collection=".".join(name.split(".")[:2]) if is_found else None,
+            redirect_list=[requested_name] if requested_name == name else [requested_name, name],
             removal_date=None,
             removal_version=None,
             deprecated=False,
@@ -108,14 +108,14 @@ class PluginLoader:
 
     __contains__ = has_plugin
 
-    def get(self, name: str, *words: Any, class_only: bool = False, **named: Any) -> Any:
+    def get(self, name: str, *args: Any, class_only: bool = False, **kwargs: Any) -> Any:
         """Return a plugin object, or None if there is none. Lookups need the caller's loader or templar."""
         if self.type == "action":
-            return self._action(name, words, named, class_only=class_only)
+            return self._action(name, args, kwargs, class_only=class_only)
         if self.type == "connection" and short_name(name) == "local":
             from pyplay.templating.task_bases.connection_programs import Local  # noqa: PLC0415  # few plugins ask
 
-            return Local if class_only else Local(*words, **named)
+            return Local if class_only else Local(*args, **kwargs)
         function = self._function(name)
         if function is None:
             return None
@@ -125,32 +125,32 @@ class PluginLoader:
         if class_only:
             return plugin_class or LookupObject
         call = next(
-            (candidate for word in (*words, *named.values()) if (candidate := _call_of(word)) is not None), None
+            (candidate for argument in (*args, *kwargs.values()) if (candidate := _call_of(argument)) is not None), None
         )
         if call is None:
             raise AnsibleError(f"the lookup {name} needs the loader of the plugin that calls it")
         return LookupObject(function, call)
 
-    def _action(self, name: str, words: Any, named: dict[str, Any], *, class_only: bool) -> Any:
-        classes, collections = getattr(self._finder, "classes", None), named.pop("collection_list", None) or ()
+    def _action(self, name: str, args: Any, kwargs: dict[str, Any], *, class_only: bool) -> Any:
+        classes, collections = getattr(self._finder, "classes", None), kwargs.pop("collection_list", None) or ()
         row = traits_of(name)
         file = classes.find("action", name, collections) if classes and name != row.full_name else None
         if classes and file and not unsupported_reason("action", file.name):
             loaded = classes.load(file)
-            return loaded.cls if class_only else loaded.create(*words, **named)
+            return loaded.cls if class_only else loaded.create(*args, **kwargs)
         if not row.file and short_name(name) not in MODULE_ACTIONS:
             return None
         cls = builtin_class(row.full_name if row.name else "normal")
-        return cls if class_only else cls(*words, **named)
+        return cls if class_only else cls(*args, **kwargs)
 
-    def get_with_context(self, name: str, *words: Any, **named: Any) -> Any:
-        """Return a plugin object as `get` does, and where it is."""
+    def get_with_context(self, name: str, *args: Any, **kwargs: Any) -> Any:
+        """Return the plugin object that `get` returns, together with its `PluginContext`."""
         return SimpleNamespace(
-            object=self.get(name, *words, **named), plugin_load_context=self.find_plugin_with_context(name)
+            object=self.get(name, *args, **kwargs), plugin_load_context=self.find_plugin_with_context(name)
         )
 
     def all(self, *_: Any, **__: Any) -> Iterator[Any]:
-        """Return the plugins that are ours or users'."""
+        """Return the built-in and the user's filters or tests. For other kinds of plugin, return nothing."""
         return (self.get(name) for name in self._finder.names(self.type) if self.type in FUNCTIONS)
 
     def add_directory(self, *_: Any, **__: Any) -> None:
@@ -160,19 +160,19 @@ class PluginLoader:
         return self._finder.function(self.type, name) if self.type in (*FUNCTIONS, "lookup") else None
 
 
-def _call_of(word: Any) -> Any:
-    """Return the lookup call that the loader or templar `word` belongs to, or None."""
-    return getattr(word, "_call", None) or getattr(getattr(word, "_loader", None), "_call", None)
+def _call_of(argument: Any) -> Any:
+    """Return the lookup call that the loader or templar `argument` belongs to, or None."""
+    return getattr(argument, "_call", None) or getattr(getattr(argument, "_loader", None), "_call", None)
 
 
 class LookupObject:
-    """A lookup as an object with `run`."""
+    """Wraps a lookup function as an object with a `run` method, which is what plugins expect."""
 
     def __init__(self, function: Callable[..., list[Any]], call: Any) -> None:
         self._function, self._call = function, call
 
     def run(self, terms: Any, variables: Any = None, **options: Any) -> list[Any]:
-        """Return its results. It sees `variables` before those of the plugin that calls it."""
+        """Run the lookup and return its results. `variables` take precedence over those of the calling plugin."""
         call = self._call
         if variables is not None and variables is not call.variables:
             templar = with_plugin_variables(call.templar, variables)
@@ -184,8 +184,8 @@ LOADERS = ("action", "become", "cache", "callback", "connection", "filter", "inv
            "module_utils", "shell", "strategy", "terminal", "test", "vars")  # fmt: skip
 
 
-def _nothing(*_: Any) -> None:
-    """Do nothing: plugins are found already."""
+def _init_plugin_loader(*_: Any) -> None:
+    """Do nothing: our loaders need no initialization."""
 
 
 def contents(finder: PluginFinder) -> Mapping[str, Any]:
@@ -194,5 +194,5 @@ def contents(finder: PluginFinder) -> Mapping[str, Any]:
         **{f"{kind}_loader": PluginLoader(kind, finder) for kind in LOADERS},
         "PluginLoader": PluginLoader,
         "AnsiblePluginRemovedError": AnsiblePluginRemovedError,
-        "init_plugin_loader": _nothing,
+        "init_plugin_loader": _init_plugin_loader,
     }

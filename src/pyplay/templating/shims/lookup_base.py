@@ -1,4 +1,8 @@
-"""`ansible.plugins.lookup`: the base class of user lookups, and an adapter to our calling convention."""
+"""The classes that lookup plugins need, and the adapter that runs such a plugin as one of our lookup functions.
+
+`DataLoader`, `PluginTemplar` and `AnsiblePlugin`, the base of all plugin classes, are used by other kinds of plugin,
+too.
+"""
 
 # ruff: noqa: PTH118  # names as users wrote them
 
@@ -36,7 +40,7 @@ if TYPE_CHECKING:
 
 
 class DataLoader:
-    """`ansible.parsing.dataloader.DataLoader`, as far as lookups use it: reading files beside the playbook."""
+    """The part of `ansible.parsing.dataloader.DataLoader` that plugins use to read files."""
 
     def __init__(self, call: LookupCall | None = None) -> None:
         self._call = call
@@ -51,7 +55,7 @@ class DataLoader:
         self._basedir = basedir
 
     def path_dwim(self, given: str) -> str:
-        """Return the absolute path of a name."""
+        """Return the absolute form of a path. A relative path starts at the playbook's directory."""
         return outside.abspath(os.path.join(self.get_basedir(), outside.expanduser(str(given))))
 
     def path_dwim_relative(self, path: str, dirname: str, source: str, is_role: bool = False) -> str:  # noqa: FBT001, FBT002
@@ -88,20 +92,20 @@ class DataLoader:
         return self._read(file_name).decode(encoding or "utf-8", "surrogateescape")
 
     def _get_file_contents(self, file_name: str) -> tuple[bytes, bool]:
-        """Return the bytes of a file, and whether they may be shown: the pair that plugins take apart."""
+        """Return the decrypted bytes of a file, and whether they may be shown, which is false for a vault file."""
         path = self.path_dwim(file_name)
         try:
             with outside.open_bytes(path) as stream:
-                sealed = stream.read(14) == b"$ANSIBLE_VAULT"
+                is_encrypted = stream.read(14) == b"$ANSIBLE_VAULT"
         except OSError as error:
             raise AnsibleFileNotFound(f"{path}: {error.strerror}") from error
-        return self._read(file_name), not sealed
+        return self._read(file_name), not is_encrypted
 
-    def load_from_file(self, file_name: str, cache: Any = None, unsafe: bool = False, *_: Any, **how: Any) -> Any:  # noqa: FBT001, FBT002
+    def load_from_file(self, file_name: str, cache: Any = None, unsafe: bool = False, *_: Any, **options: Any) -> Any:  # noqa: FBT001, FBT002
         """Return the data of a YAML or JSON file."""
         del cache, unsafe
         text = self.get_text_file_contents(file_name)
-        return self.load(Trusted(text) if how.get("trusted_as_template") else text)
+        return self.load(Trusted(text) if options.get("trusted_as_template") else text)
 
     def load(self, data: str, *_: Any, **__: Any) -> Any:
         """Return the data of a YAML or JSON text. Raises AnsibleParserError."""
@@ -122,8 +126,8 @@ class DataLoader:
     def get_real_file(self, file_path: str, decrypt: bool = True) -> str:  # noqa: FBT001, FBT002
         """Return the path of a file that can be read without decrypting it. Raises AnsibleError for a vault file."""
         path = self.path_dwim(file_path)
-        _, shown = self._get_file_contents(path)
-        if decrypt and not shown:
+        _, may_be_shown = self._get_file_contents(path)
+        if decrypt and not may_be_shown:
             raise AnsibleError(
                 f"{path} is encrypted, and pyplay does not write secrets to disk",
                 help_text="read it with the unvault lookup",
@@ -154,7 +158,7 @@ class PluginTemplar:
     """`ansible.template.Templar`, as lookups use it, wrapping a pyplay templar."""
 
     def __new__(cls, *args: Any, **kwargs: Any) -> Any:
-        """Return a templar of the kind that goes with its loader."""
+        """Create an instance of the loader's `templar_class` if it has one, as the loader of action plugins does."""
         loader = args[0] if args else kwargs.get("loader")
         return object.__new__(getattr(loader, "templar_class", cls))
 
@@ -165,7 +169,8 @@ class PluginTemplar:
         self._variables = variables
         self._base = templar
         self._templar = templar
-        if templar is None and (call := getattr(loader, "_call", None)) is not None:  # a plugin makes its own
+        # a lookup plugin is creating its own templar
+        if templar is None and (call := getattr(loader, "_call", None)) is not None:
             self._base = call.templar
             self.available_variables = variables or {}
         elif templar is None:
@@ -174,7 +179,7 @@ class PluginTemplar:
 
     @property
     def available_variables(self) -> Any:
-        """The variables set, an empty mapping if none were."""
+        """The variables that were assigned to this templar, or an empty mapping."""
         return self._variables if self._variables is not None else {}
 
     @available_variables.setter
@@ -212,7 +217,10 @@ class PluginTemplar:
         return copy
 
     def template(self, variable: Any, *_: Any, fail_on_undefined: bool = True, **__: Any) -> Any:
-        """Render a value deeply; trusted text is a template. Without `fail_on_undefined` it may stay unrendered."""
+        """Render a value and all its members. Only trusted strings are templates.
+
+        If rendering fails and `fail_on_undefined` is false, the value is returned unchanged.
+        """
         if self._templar is None:
             return variable
         try:
@@ -317,7 +325,10 @@ class LookupBase(AnsiblePlugin):
         needle: Any,
         ignore_missing: Any = False,  # noqa: FBT002
     ) -> str | None:
-        """Return the path of a file, searched as tasks do. A missing one is warned about, unless `ignore_missing`."""
+        """Return the path of the file `needle` on the task's search path, or None.
+
+        A missing file causes a warning, unless `ignore_missing` is true.
+        """
         name = str(needle) if needle is None else os.fsdecode(needle)
         if self._call is not None:
             path = self._call.find_file(subdir, name)
@@ -348,7 +359,7 @@ class LookupBase(AnsiblePlugin):
 class PluginLookup:
     """Adapts a plugin class to our calling convention: `lookup(terms, call, **options)`.
 
-    `path` is its file, `module` the full name of its module; `definitions` say which options it has.
+    `path` is the plugin's file, `module` the full name of its module, and `definitions` its documented options.
     """
 
     def __init__(self, plugin_class: Any, name: str, module: str, path: str, definitions: Mapping[str, Any]) -> None:
@@ -363,7 +374,7 @@ class PluginLookup:
         loader = DataLoader(call)
         config: Any = getattr(call.settings, "config_file", None)
         plugin = self.plugin_class.__new__(self.plugin_class)
-        plugin.__dict__.update(  # before its constructor runs, which may ask: the names that plugins know
+        plugin.__dict__.update(  # set first, because some constructors read them
             _load_name=self.__module__,
             _original_path=self._path,
             ansible_name=self.__name__,
@@ -379,7 +390,10 @@ class PluginLookup:
 
 
 def as_lookup(module: Any, name: str, full_name: str, definitions: Mapping[str, Any]) -> PluginLookup:
-    """Return the lookup of a plugin module. Raises AnsibleError if it has none. See `PluginLookup`."""
+    """Return the `LookupModule` class of a plugin's `module` as a `PluginLookup`.
+
+    Raises AnsibleError if it is missing.
+    """
     cls = getattr(module, "LookupModule", None)
     if cls is None:
         raise AnsibleError(f"{module.__file__} has no class LookupModule")

@@ -20,20 +20,20 @@ if TYPE_CHECKING:
 
 def _list(value: Any) -> list[Any]:
     if isinstance(value, str):
-        return [unquoted(part.strip()) for part in value.split(",")]
+        return [unquote(part.strip()) for part in value.split(",")]
     return list(value) if is_listlike(value) else [value]
 
 
-def unquoted(text: str) -> str:
+def unquote(text: str) -> str:
     """Return `text` without the quotes around it."""
     return text[1:-1] if len(text) > 1 and text[0] == text[-1] and text[0] in "'\"" else text
 
 
-_TEXTS = ("", "raw", "str", "string")
+_STRING_TYPES = ("", "raw", "str", "string")
 
 
 def _bool(value: Any) -> bool:
-    return boolean(value, strict=False)  # other words are false: observed in core
+    return boolean(value, strict=False)  # unrecognized words are false, as in ansible-core
 
 
 def _path(value: Any) -> str:
@@ -61,7 +61,11 @@ def ensure_type(value: Any, value_type: str | None, *_: Any, **__: Any) -> Any:
 
 
 class PluginOptions:
-    """The options of one call. `direct` are those given in the template; they go before all else."""
+    """The option values of one plugin instance. `definitions` come from the plugin's DOCUMENTATION.
+
+    A value is taken from the first of these that has one: `direct` (the arguments of the call), `variables`, task
+    `keywords`, the environment, the `ini` file, the default.
+    """
 
     def __init__(
         self,
@@ -83,16 +87,19 @@ class PluginOptions:
         return dict.fromkeys([*(name for name in self.definitions if not name.startswith("_")), *self.direct])
 
     def use(self, direct: Mapping[str, Any], variables: Any, keywords: Mapping[str, Any] | None = None) -> None:
-        """Set the options given in the template, and the variables and task keywords to consult."""
+        """Set the direct options, variables and task keywords.
+
+        Raises AnsibleError if an option is missing or invalid.
+        """
         if keywords is not None:
             self.keywords = keywords
-        self.direct = self._by_name(direct)
+        self.direct = self._resolve_aliases(direct)
         self.variables = variables
         for name, definition in self.definitions.items():
             try:
                 value, _ = self.get(name)
             except (UndefinedError, UndefinedUse):
-                continue  # it fails if the plugin asks for it
+                continue  # an error only if the plugin reads this option
             if value is None and definition.get("required") and not name.startswith("_"):
                 raise AnsibleRequiredOptionError(f"the option {name} is required")
 
@@ -106,14 +113,14 @@ class PluginOptions:
                 why = f": {details['why']}" if details.get("why") else ""
                 yield f"the option {name} is deprecated{why}" + (f" (instead: {instead})" if instead else "")
 
-    def _by_name(self, direct: Mapping[str, Any]) -> dict[str, Any]:
+    def _resolve_aliases(self, direct: Mapping[str, Any]) -> dict[str, Any]:
         aliases = {alias: name for name, option in self.definitions.items() for alias in option.get("aliases") or ()}
         return {aliases.get(name, name): value for name, value in direct.items()}
 
     def get(self, name: str, hostvars: Any = None) -> tuple[Any, str]:
         """Return an option's value and where it came from.
 
-        Raises KeyError if unknown, AnsibleError for wrong values.
+        Raises KeyError for an unknown option, and AnsibleError for an invalid value.
         """
         definition: Mapping[str, Any] | None = self.definitions.get(name)
         if definition is None:
@@ -121,7 +128,7 @@ class PluginOptions:
         value, origin = self._value_and_origin(name, definition, self.variables if hostvars is None else hostvars)
         if value is None:
             return None, origin
-        value = _converted(name, value, definition)
+        value = _convert(name, value, definition)
         choices: Any = definition.get("choices")
         members = list(value) if is_listlike(value) else [value]
         if choices and not all(item in choices for item in members):
@@ -134,26 +141,26 @@ class PluginOptions:
     def _value_and_origin(self, name: str, definition: Mapping[str, Any], variables: Any) -> tuple[Any, str]:
         if self.direct.get(name) is not None:
             return self.direct[name], "Direct"
-        for place in reversed(definition.get("vars") or ()):  # the last name wins
-            value = option_variable(variables, place["name"])
+        for source in reversed(definition.get("vars") or ()):  # the last name wins
+            value = option_variable(variables, source["name"])
             if isinstance(value, Undefined):
                 value.fail()
             if value is not None:
-                return value, f"var: {place['name']}"
-        for keyword in (*(place["name"] for place in reversed(definition.get("keyword") or ())), name):
+                return value, f"var: {source['name']}"
+        for keyword in (*(source["name"] for source in reversed(definition.get("keyword") or ())), name):
             if self.keywords.get(keyword) is not None:
                 return self.keywords[keyword], f"keyword: {keyword}"
-        return self._configured(definition)
+        return self._from_configuration(definition)
 
-    def _configured(self, definition: Mapping[str, Any]) -> tuple[Any, str]:
-        for place in reversed(definition.get("env") or ()):
-            if place["name"] in os.environ:
-                return os.environ[place["name"]], f"env: {place['name']}"
-        for place in reversed(definition.get("ini") or ()):
-            value = self._from_ini(str(place["section"]), str(place["key"]))
+    def _from_configuration(self, definition: Mapping[str, Any]) -> tuple[Any, str]:
+        for source in reversed(definition.get("env") or ()):
+            if source["name"] in os.environ:
+                return os.environ[source["name"]], f"env: {source['name']}"
+        for source in reversed(definition.get("ini") or ()):
+            value = self._from_ini(str(source["section"]), str(source["key"]))
             if value is not None:
-                value = unquoted(value) if str(definition.get("type", "")).lower() in _TEXTS else value
-                return value, f"ini: [{place['section']}] {place['key']}"
+                value = unquote(value) if str(definition.get("type", "")).lower() in _STRING_TYPES else value
+                return value, f"ini: [{source['section']}] {source['key']}"
         return definition.get("default"), "default"
 
     def _from_ini(self, section: str, key: str) -> str | None:
@@ -174,7 +181,7 @@ def read_ini(path: str | None) -> configparser.ConfigParser | None:
     return parser
 
 
-def _converted(name: str, value: Any, definition: Mapping[str, Any]) -> Any:
+def _convert(name: str, value: Any, definition: Mapping[str, Any]) -> Any:
     kind = str(definition.get("type", "raw")).lower()
     convert = _CONVERSIONS.get(kind)
     try:

@@ -13,12 +13,16 @@ if TYPE_CHECKING:
 
 
 def with_plugin_variables(templar: Any, variables: Mapping[str, Any], *, only: bool = False) -> Any:
-    """Return a templar that sees `variables` first; with `only`, no others."""
+    """Return a templar in which `variables` take precedence. With `only`, all other variables are hidden."""
     return templar.with_scope(_PluginScope(variables, templar.scope, only=only))
 
 
 class _PluginScope:
-    """Plugins pass on copies of `task_vars`. A fact among them still counts as a fact, so it sets no option."""
+    """A scope over the variables that a plugin passes on, usually a copy of its `task_vars`.
+
+    `is_fact` is delegated to the original scope. So a copied fact is still recognized as a fact, and cannot set a
+    plugin option.
+    """
 
     def __init__(self, variables: Mapping[str, Any], base: Scope, *, only: bool) -> None:
         self._variables, self._base, self._only = variables, base, only

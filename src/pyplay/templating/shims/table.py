@@ -47,7 +47,7 @@ def _pick(module: Any, *names: str) -> Mapping[str, Any]:
 
 
 class FilterModule:
-    """All built-in filters, as the filter plugins of core offer them."""
+    """All built-in filters, in the form of ansible-core's filter plugins."""
 
     def filters(self) -> dict[str, Any]:
         """Return the filters by name."""
@@ -55,7 +55,7 @@ class FilterModule:
 
 
 class TestModule:
-    """All built-in tests, as the test plugins of core offer them."""
+    """All built-in tests, in the form of ansible-core's test plugins."""
 
     __test__ = False
 
@@ -100,7 +100,7 @@ _BY_KIND: Mapping[str, Mapping[str, Any]] = {"filter": FILTERS, "test": TESTS, "
 
 
 class _TextDumper(Dumper):
-    """`AnsibleDumper`."""
+    """The class that plugins import as `AnsibleDumper`."""
 
 
 def _template_vars(settings: Any, path: str, fullpath: str | None = None, dest_path: str | None = None) -> Any:
@@ -116,10 +116,10 @@ def contents_table(
     config: PluginConfig | None = None,
     finder: loaders.PluginFinder | None = None,
 ) -> dict[str, Contents]:
-    """Return, by name of module, the functions that make its contents."""
+    """Return a table that maps each `ansible.*` module name to a function that returns the module's members."""
     Display = display_class(on_warning or (lambda _: None), verbosity)  # noqa: N806  # a class
 
-    def just(**contents: Any) -> Contents:
+    def members(**contents: Any) -> Contents:
         return lambda: contents
 
     tasks = task_modules()
@@ -127,12 +127,12 @@ def contents_table(
     booleans = partial(_pick, values, "boolean", "BOOLEANS", "BOOLEANS_TRUE", "BOOLEANS_FALSE")
     digests = partial(_pick, values, "secure_hash", "secure_hash_s", "md5", "md5s")
     converters = partial(_public, text)
-    unsafe = just(
+    unsafe = members(
         wrap_var=values.wrap_var, AnsibleUnsafe=str, AnsibleUnsafeText=str, AnsibleUnsafeBytes=bytes,
         to_unsafe_text=_unsafe_text,
     )  # fmt: skip
-    dumper = just(AnsibleDumper=_TextDumper)
-    templates = just(
+    dumper = members(AnsibleDumper=_TextDumper)
+    templates = members(
         Templar=lookup_base.PluginTemplar,
         generate_ansible_template_vars=partial(_template_vars, settings),
         trust_as_template=values.trust_as_template,
@@ -148,7 +148,7 @@ def contents_table(
     return {
         **BASE_MODULES,
         "ansible": release,
-        "ansible.context": just(CLIARGS={"verbosity": verbosity}),
+        "ansible.context": members(CLIARGS={"verbosity": verbosity}),
         "ansible.constants": partial(constants, config or PluginConfig(settings)),
         **tasks,
         "ansible.plugins.action": lambda: {
@@ -156,7 +156,7 @@ def contents_table(
             **_public(errors),
             "display": Display(),
         },
-        "ansible.config.manager": just(ensure_type=ensure_type),
+        "ansible.config.manager": members(ensure_type=ensure_type),
         "ansible.errors": partial(_public, errors),
         "ansible.module_utils._text": converters,
         "ansible.module_utils.ansible_release": release,
@@ -173,50 +173,50 @@ def contents_table(
         "ansible.module_utils.common.json": lambda: {"json_dump": FILTERS["to_json"], **json_members()},
         "ansible.module_utils.common.process": partial(_pick, values, "get_bin_path"),
         "ansible.module_utils.common.text.converters": converters,
-        "ansible.module_utils.common.text.formatters": just(
+        "ansible.module_utils.common.text.formatters": members(
             bytes_to_human=FILTERS["human_readable"], human_to_bytes=FILTERS["human_to_bytes"]
         ),
-        "ansible.module_utils.common.yaml": just(
+        "ansible.module_utils.common.yaml": members(
             HAS_YAML=True,
             yaml_load=yaml.safe_load,
             yaml_load_all=yaml.safe_load_all,
             yaml_dump=yaml.safe_dump,
         ),
-        "ansible.module_utils.compat.version": just(LooseVersion=LooseVersion, StrictVersion=StrictVersion),
+        "ansible.module_utils.compat.version": members(LooseVersion=LooseVersion, StrictVersion=StrictVersion),
         "ansible.module_utils.datatag": partial(_pick, values, "native_type_name"),
         "ansible.module_utils.parsing.convert_bool": booleans,
         "ansible.module_utils.six": partial(_public, six),
         "ansible.module_utils.six.moves": six.moves,
-        "ansible.module_utils.six.moves.urllib": just(),
+        "ansible.module_utils.six.moves.urllib": members(),
         "ansible.module_utils.six.moves.urllib.error": lambda: _public(__import__("urllib.error").error),
         "ansible.module_utils.six.moves.urllib.parse": lambda: _public(__import__("urllib.parse").parse),
         "ansible.module_utils.six.moves.urllib.request": lambda: _public(__import__("urllib.request").request),
         "ansible.module_utils.urls": partial(_public, urls),
-        "ansible.parsing.dataloader": just(DataLoader=lookup_base.DataLoader),
+        "ansible.parsing.dataloader": members(DataLoader=lookup_base.DataLoader),
         "ansible.parsing.splitter": _splitter,
         "ansible.parsing.utils.addresses": lambda: {"parse_address": inventory_base.parse_address},
         "ansible.parsing.vault": vaults.contents,
         "ansible.parsing.yaml.dumper": dumper,
-        "ansible.parsing.yaml.loader": just(AnsibleLoader=yaml.SafeLoader),
-        "ansible.parsing.yaml.objects": just(
+        "ansible.parsing.yaml.loader": members(AnsibleLoader=yaml.SafeLoader),
+        "ansible.parsing.yaml.objects": members(
             AnsibleUnicode=str, AnsibleSequence=list, AnsibleMapping=dict, AnsibleVaultEncryptedUnicode=VaultText
         ),
-        "ansible.plugins": just(AnsiblePlugin=lookup_base.AnsiblePlugin),
-        "ansible.plugins.callback": just(CallbackBase=CallbackBase),
-        "ansible.plugins.filter": just(),
+        "ansible.plugins": members(AnsiblePlugin=lookup_base.AnsiblePlugin),
+        "ansible.plugins.callback": members(CallbackBase=CallbackBase),
+        "ansible.plugins.filter": members(),
         "ansible.plugins.filter.core": _filters,
         "ansible.plugins.filter.encryption": _filters,
         "ansible.plugins.filter.mathstuff": _filters,
         "ansible.plugins.filter.urls": _filters,
         "ansible.plugins.filter.urlsplit": _filters,
-        "ansible.inventory": just(),
+        "ansible.inventory": members(),
         "ansible.inventory.data": lambda: {"InventoryData": inventory_base.InventoryData},
         "ansible.inventory.group": lambda: {"to_safe_group_name": inventory_base.to_safe_group_name, "Group": Group},
-        "ansible.inventory.helpers": just(),
+        "ansible.inventory.helpers": members(),
         "ansible.inventory.manager": lambda: {"InventoryData": inventory_base.InventoryData},
         "ansible.plugins.inventory": inventory_base.contents,
         "ansible.plugins.loader": partial(loaders.contents, finder or _BuiltinFinder()),
-        "ansible.plugins.lookup": just(
+        "ansible.plugins.lookup": members(
             LookupBase=lookup_base.LookupBase,
             AnsiblePlugin=lookup_base.AnsiblePlugin,
             AnsibleFileNotFound=errors.AnsibleFileNotFound,
@@ -224,22 +224,22 @@ def contents_table(
             display=Display(),
         ),
         **{f"ansible.plugins.lookup.{name}": partial(_builtin_lookup, name) for name in LOOKUPS},
-        "ansible.plugins.test": just(),
+        "ansible.plugins.test": members(),
         "ansible.plugins.test.core": _tests,
         "ansible.plugins.test.files": _tests,
         "ansible.plugins.test.mathstuff": _tests,
         "ansible.plugins.test.uri": _tests,
         "ansible.release": release,
         "ansible.template": templates,
-        "ansible.utils.cmd_functions": just(run_cmd=values.run_cmd),
-        "ansible.utils.collection_loader": just(),
-        "ansible.utils.display": just(Display=Display, get_text_width=text_width),
-        "ansible.utils.encrypt": just(
+        "ansible.utils.cmd_functions": members(run_cmd=values.run_cmd),
+        "ansible.utils.collection_loader": members(),
+        "ansible.utils.display": members(Display=Display, get_text_width=text_width),
+        "ansible.utils.encrypt": members(
             random_salt=lambda length=8: passwords.new_salt(length),
             do_encrypt=_do_encrypt,
             random_password=_random_password,
         ),
-        "ansible.utils.fqcn": just(add_internal_fqcns=with_core_prefixes),
+        "ansible.utils.fqcn": members(add_internal_fqcns=with_core_prefixes),
         "ansible.utils.hashing": lambda: {
             **digests(),
             "checksum": values.secure_hash,
@@ -251,8 +251,8 @@ def contents_table(
             "basedir": os.path.dirname,
             "is_subpath": is_subpath,
         },
-        "ansible.utils.version": just(SemanticVersion=SemanticVersion),
-        "ansible.vars.hostvars": just(HostVars=NameView, HostVarsVars=VarsView),
+        "ansible.utils.version": members(SemanticVersion=SemanticVersion),
+        "ansible.vars.hostvars": members(HostVars=NameView, HostVarsVars=VarsView),
         "ansible.utils.unsafe_proxy": unsafe,
         "ansible.utils.vars": lambda: {
             **_pick(values, "merge_hash", "combine_vars", "isidentifier", "validate_variable_name", "get_unique_id"),

@@ -1,4 +1,4 @@
-"""`ansible.module_utils.urls`: fetching, for lookups that ask a service."""
+"""Our `ansible.module_utils.urls`, for plugins that make HTTP requests from the controller."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ ParseResultDottedDict = dict
 
 
 class ConnectionError(Exception):  # noqa: A001  # Ansible's name
-    """No connection."""
+    """The connection failed."""
 
 
 class SSLValidationError(ConnectionError):
@@ -23,7 +23,7 @@ class SSLValidationError(ConnectionError):
 
 
 class NoSSLError(SSLValidationError):
-    """There is no TLS."""
+    """TLS is not available."""
 
 
 def open_url(  # noqa: PLR0917  # Ansible's signature
@@ -50,18 +50,20 @@ def open_url(  # noqa: PLR0917  # Ansible's signature
     **options: Any,
 ) -> Any:  # fmt: skip
     """Return the open response of a URL. Raises HTTPError, URLError; ValueError for options not available here."""
-    wanted = {
+    unsupported_options = {
         "follow_redirects": follow_redirects not in {"urllib2", "all", "safe", "yes"},
         "use_gssapi": use_gssapi,
         "unix_socket": unix_socket,
     }
-    refused = [
-        name for name, value in {**wanted, **options}.items() if value and name not in {"use_netrc", "decompress"}
+    rejected_names = [
+        name
+        for name, value in {**unsupported_options, **options}.items()
+        if value and name not in {"use_netrc", "decompress"}
     ]
-    if refused:
-        raise ValueError(f"open_url: {refused[0]} is not available to plugins in pyplay")
+    if rejected_names:
+        raise ValueError(f"open_url: {rejected_names[0]} is not available to plugins in pyplay")
     body = data.encode() if isinstance(data, str) else data
-    request = urllib.request.Request(url, body, headers or {}, method=method)  # noqa: S310  # any scheme, as there
+    request = urllib.request.Request(url, body, headers or {}, method=method)  # noqa: S310  # any scheme, as in Ansible
     if http_agent:
         request.add_header("User-agent", http_agent)
     if force:

@@ -67,32 +67,32 @@ class ImmutableDict(dict[Any, Any]):
         return hash(frozenset(self.items()))
 
     def union(self, overriding: Mapping[Any, Any]) -> ImmutableDict:
-        """Return this overlaid with another mapping."""
+        """Return a copy updated with `overriding`."""
         return ImmutableDict({**self, **overriding})
 
     def difference(self, subtractive: Iterable[Any]) -> ImmutableDict:
-        """Return this without some keys."""
-        gone = frozenset(subtractive)
-        return ImmutableDict({key: value for key, value in self.items() if key not in gone})
+        """Return a copy without the keys in `subtractive`."""
+        removed_keys = frozenset(subtractive)
+        return ImmutableDict({key: value for key, value in self.items() if key not in removed_keys})
 
 
 def merge_hash(x: Any, y: Any, recursive: bool = True, list_merge: str = "replace") -> dict[str, Any]:  # noqa: FBT001, FBT002
-    """Return one mapping overlaid with another."""
+    """Return the mapping `x` merged with `y`, whose values win."""
     return merge(x, y, recursive=recursive, list_merge=list_merge)
 
 
 def combine_vars(a: Any, b: Any, merge: bool | None = None) -> dict[str, Any]:  # noqa: FBT001
-    """Return variables overlaid with others."""
+    """Return the variables `a` updated with `b`. With `merge`, nested mappings are merged."""
     return merge_hash(a, b, recursive=bool(merge))
 
 
 def isidentifier(ident: object) -> bool:
-    """Whether a text may name a variable."""
+    """Whether `ident` is a valid variable name."""
     return isinstance(ident, str) and ident.isascii() and ident.isidentifier() and not keyword.iskeyword(ident)
 
 
 def dict_merge(base: Mapping[str, Any], other: Mapping[str, Any]) -> dict[str, Any]:
-    """Return one mapping overlaid with another, mappings inside too."""
+    """Return `base` merged recursively with `other`, whose values win."""
     return merge(base, other, recursive=True)
 
 
@@ -135,7 +135,7 @@ def md5(filename: Any) -> str | None:
 
 
 def unfrackpath(path: Any, follow: bool = True, basedir: Any = None) -> str:  # noqa: FBT001, FBT002
-    """Return a path absolute, with ~ and variables replaced, links followed."""
+    """Return the absolute form of `path`, with `~` and environment variables expanded. `follow` resolves links."""
     text = os.path.expanduser(os.path.expandvars(os.fsdecode(path)))  # noqa: PTH111
     if not os.path.isabs(text):  # noqa: PTH117
         text = os.path.join(str(basedir or os.getcwd()), text)  # noqa: PTH109, PTH118
@@ -196,17 +196,17 @@ def transform_to_native_types(value: Any, redact: bool = True) -> Any:  # noqa: 
 
 
 def trust_as_template(value: Any) -> Any:
-    """Mark a text as a template."""
+    """Mark a string as trusted, so that templates in it are rendered."""
     return Trusted(value) if isinstance(value, str) else value
 
 
 def is_trusted_as_template(value: Any) -> bool:
-    """Whether a text may be a template."""
+    """Whether `value` is a trusted string."""
     return may_be_evaluated(value)
 
 
 def wrap_var(value: Any) -> Any:
-    """Return `value` with its strings marked as not being templates."""
+    """Return `value` with all its strings made untrusted, so that they are never rendered."""
     if isinstance(value, str):
         return str(value)
     if isinstance(value, MutableMapping):
@@ -223,7 +223,7 @@ def listify_lookup_plugin_terms(terms: Any, templar: Any = None, *_: Any, **__: 
 
 
 def run_cmd(cmd: str | Sequence[str], live: bool = False, readsize: int = 10) -> tuple[int, bytes, bytes]:  # noqa: FBT001, FBT002
-    """Run a command here; returns its status, output and errors."""
+    """Run a command on the controller, and return its exit status, stdout and stderr."""
     del live, readsize
-    done = subprocess.run(shlex.split(cmd) if isinstance(cmd, str) else list(cmd), capture_output=True, check=False)
-    return done.returncode, done.stdout, done.stderr
+    process = subprocess.run(shlex.split(cmd) if isinstance(cmd, str) else list(cmd), capture_output=True, check=False)
+    return process.returncode, process.stdout, process.stderr

@@ -22,7 +22,7 @@ class AnsibleVaultError(AnsibleError):
 
 
 class VaultHelper:
-    """Asks values for their ciphertext."""
+    """Gives access to the ciphertext of vault values."""
 
     @staticmethod
     def get_ciphertext(value: Any, *, with_tags: bool = False) -> str | None:
@@ -48,22 +48,25 @@ class VaultLib:
         self._on_secret = on_secret
 
     @classmethod
-    def of(cls, known: vault.VaultSecrets | None, on_secret: Callable[[str], object] = str) -> VaultLib:
-        """Return the one with the passwords of the run."""
-        return cls([(each.label, VaultSecret(each.password)) for each in (known.secrets if known else ())], on_secret)
+    def of(cls, run_secrets: vault.VaultSecrets | None, on_secret: Callable[[str], object] = str) -> VaultLib:
+        """Create a `VaultLib` with the vault passwords of the run."""
+        return cls(
+            [(secret.label, VaultSecret(secret.password)) for secret in (run_secrets.secrets if run_secrets else ())],
+            on_secret,
+        )
 
     def decrypt(self, vaulttext: Any, *_: Any, **__: Any) -> bytes:
         """Return the plain bytes. Raises AnsibleVaultError."""
-        known = tuple(vault.VaultSecret(label, to_bytes(secret.bytes)) for label, secret in self.secrets)
+        secrets = tuple(vault.VaultSecret(label, to_bytes(secret.bytes)) for label, secret in self.secrets)
         try:
-            plain = VaultText(to_text(vaulttext), None, vault.VaultSecrets(known)).reveal_bytes()
+            plain = VaultText(to_text(vaulttext), None, vault.VaultSecrets(secrets)).reveal_bytes()
         except AuthorError as error:
             raise AnsibleVaultError(str(error)) from error
         self._on_secret(plain.decode("utf-8", "replace"))
         return plain
 
     def encrypt(self, plaintext: Any, secret: Any = None, vault_id: str | None = None, salt: Any = None) -> bytes:
-        """Return the vault text, made with `secret` or else the first one. Raises AnsibleVaultError."""
+        """Encrypt `plaintext` with `secret`, or with the first of `secrets`. Raises AnsibleVaultError."""
         if secret is None and not self.secrets:
             raise AnsibleVaultError("there is no vault password to encrypt with")
         key = vault.VaultSecret(vault_id or vault.DEFAULT_LABEL, to_bytes((secret or self.secrets[0][1]).bytes))

@@ -1,4 +1,4 @@
-"""`ansible.module_utils.compat.version`: versions that can be compared, as distutils had them."""
+"""Our `ansible.module_utils.compat.version`: comparable version numbers, like those of the former distutils."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""`ansible.plugins.action`: the base of action plugins."""
+"""Our `ansible.plugins.action`: the base class of action plugins.
+
+Its methods reach the managed host through an `ActionHost`, which the worker attaches to the connection object.
+"""
 
 from __future__ import annotations
 
@@ -57,21 +60,24 @@ class ActionBase(AnsiblePlugin):
         self._display = self.__host.plugin_env.display
 
     def __setattr__(self, name: str, value: Any) -> None:
-        """Set an attribute. Some plugins disable check mode only while running; a plan stops at that point."""
+        """Set an attribute. If a running plugin turns off `_supports_check_mode`, a plan stops it at that point."""
         super().__setattr__(name, value)
         if name == "_supports_check_mode" and not value and "_connection" in vars(self):
             self._connection.pyplay_host.stop_plan("it does not support check mode")
 
     def run(self, tmp: Any = None, task_vars: Any = None) -> dict[str, Any]:
-        """Check what the class declares, and return an empty result. Raises AnsibleActionFail, AnsibleActionSkip."""
+        """Check the task's use of async, check mode and options against the class attributes, and return `{}`.
+
+        Raises AnsibleActionFail or AnsibleActionSkip.
+        """
         task = self._task
         if task.async_val and not self._supports_async:
             raise AnsibleActionFail(f"{task.action} does not support async")
         if task.check_mode and not self._supports_check_mode:
             raise AnsibleActionSkip(f"{task.action} does not support check mode")
         if self._VALID_ARGS and (unknown := sorted(set(task.args).difference(self._VALID_ARGS))):
-            known = ", ".join(sorted(self._VALID_ARGS))
-            raise AnsibleActionFail(f"{task.action} has no option {', '.join(unknown)}; its options are {known}")
+            valid_args = ", ".join(sorted(self._VALID_ARGS))
+            raise AnsibleActionFail(f"{task.action} has no option {', '.join(unknown)}; its options are {valid_args}")
         if self._early_needs_tmp_path() and self._connection._shell.tmpdir is None:
             self._make_tmp_path()
         return {}
@@ -79,10 +85,10 @@ class ActionBase(AnsiblePlugin):
     def cleanup(self, force: bool = False) -> None:
         """Do nothing; called after `run`. Temporary directories are removed when the task ends."""
 
-    def validate_argument_spec(self, argument_spec: Any = None, *rules: Any, **named: Any) -> tuple[Any, Any]:
+    def validate_argument_spec(self, argument_spec: Any = None, *rules: Any, **kwargs: Any) -> tuple[Any, Any]:
         """Return the validation's result and the arguments with their defaults. Raises AnsibleActionFail."""
         arg_spec = self.__host.plugin_env.importer.import_module("ansible.module_utils.common.arg_spec")
-        result = arg_spec.ArgumentSpecValidator(argument_spec or {}, *rules, **named).validate(self._task.args)
+        result = arg_spec.ArgumentSpecValidator(argument_spec or {}, *rules, **kwargs).validate(self._task.args)
         self.__host.keep_secret(list(result._no_log_values))
         if result.error_messages:
             raise AnsibleActionFail(result.error_messages[0])
@@ -159,8 +165,8 @@ class ActionBase(AnsiblePlugin):
         module_args.update(_ansible_module_name=module_name, _ansible_ignore_unknown_opts=ignore_unknown_opts)
 
     def _configure_module(self, module_name: str, module_args: Any, task_vars: Any) -> tuple[Any, str]:
-        named = str(self._templar.template(task_vars.get("ansible_python_interpreter")))
-        python = named if named.startswith("/") else "/usr/bin/env python3"
+        interpreter = str(self._templar.template(task_vars.get("ansible_python_interpreter")))
+        python = interpreter if interpreter.startswith("/") else "/usr/bin/env python3"
         style, program, path = self.__host.program(module_name, module_args, python)
         shebang = os.fsdecode(program.partition(b"\n")[0]) if program.startswith(b"#!") else None
         built = {"b_module_data": program, "module_style": style, "shebang": shebang, "serialization_profile": "legacy"}
@@ -203,7 +209,7 @@ class ActionBase(AnsiblePlugin):
         if not re.fullmatch(r"~[\w.-]*", user):
             return path
         home = self.__shell_output(f"echo {user}", become=sudoable)
-        if ".." in home.split("/"):  # plugins make local paths of it
+        if ".." in home.split("/"):  # plugins may use the result in paths on the controller
             raise AnsibleError(f"the host expands {user} to {home!r}, which contains '..'")
         return home + slash + rest
 

@@ -9,9 +9,10 @@ if TYPE_CHECKING:
 
 
 class ActionHost(Protocol):
-    """The task's host, for the thread of a plugin. Methods block, and raise the errors of `ansible.errors`.
+    """The task's managed host, as an action plugin uses it. Methods block, and raise errors from `ansible.errors`.
 
-    `task` is always the plugin's `_task`, or a copy of it: its check mode and environment hold for the call.
+    The argument `task` is always the plugin's `_task` or a copy of it. Its check mode and environment apply to the
+    call.
     """
 
     @property
@@ -24,7 +25,7 @@ class ActionHost(Protocol):
         ...
 
     def program(self, name: str, args: Mapping[str, Any], python: str) -> tuple[str, bytes, str]:
-        """Return a module's style, the module as a program with its arguments, and its file's name."""
+        """Return a module's style, a standalone program that runs it with `args`, and the path of its file."""
         ...
 
     def builtin(self, task: Any, name: str, variables: Mapping[str, Any] | None) -> Any:
@@ -32,7 +33,10 @@ class ActionHost(Protocol):
         ...
 
     def read(self, name: str, args: Mapping[str, Any], *, become: bool = True) -> Any:
-        """Return the result of a built-in module's call that changes nothing. It runs in check mode, too."""
+        """Run a built-in module that changes nothing, such as `stat`, and return its result.
+
+        It runs in check mode, too.
+        """
         ...
 
     def command(self, line: str, stdin: bytes, executable: str | None, *, become: bool) -> dict[str, Any]:
@@ -44,11 +48,14 @@ class ActionHost(Protocol):
         ...
 
     def remove_directory(self, path: str) -> None:
-        """Remove a directory that `make_directory` made; any other is left alone."""
+        """Remove a directory that `make_directory` created. Any other path is ignored."""
         ...
 
     def put(self, source: bytes | str, path: str) -> None:
-        """Write bytes, or the local file at a path, to the host."""
+        """Write `source` to `path` on the host.
+
+        `source` is either the content as bytes, or the path of a local file.
+        """
         ...
 
     def make_executable(self, paths: Sequence[str]) -> None:
@@ -56,7 +63,7 @@ class ActionHost(Protocol):
         ...
 
     def set_variables(self, layer: str, variables: Mapping[str, Any]) -> None:
-        """Set variables of the host in a layer of the store."""
+        """Set variables of the host in `layer`: "facts", "include_vars" or "set_facts"."""
         ...
 
     def keep_secret(self, value: Any) -> None:
@@ -64,5 +71,5 @@ class ActionHost(Protocol):
         ...
 
     def stop_plan(self, reason: str) -> None:
-        """End the plugin if it is being planned: what it does next cannot be predicted."""
+        """If a plan is being made, stop the plugin, because its next step cannot be predicted. Otherwise do nothing."""
         ...

@@ -14,7 +14,11 @@ if TYPE_CHECKING:
 
 
 class BecomeBase(AnsiblePlugin):
-    """Plugins define `build_become_command`, their `prompt`, and the texts of a wrong and of a missing password."""
+    """The base class of become plugins.
+
+    Plugins define `build_become_command` and `prompt`. They list the messages for a wrong password in `fail`, and those
+    for a missing one in `missing`.
+    """
 
     name: str | None = None
     prompt: Any = ""
@@ -37,19 +41,22 @@ class BecomeBase(AnsiblePlugin):
         self.success = f"BECOME-SUCCESS-{self._id}"
 
     def _build_success_command(self, cmd: str, shell: Any, noexe: bool = False) -> str:
-        """Return an echo of the success marker plus `cmd` as one quoted word, preceded by a shell unless `noexe`."""
+        """Return a shell command that prints the success marker and then runs `cmd`.
+
+        With `noexe`, return only the quoted argument, without the leading `/bin/sh -c`.
+        """
         if not (cmd and shell and self.success):
             return cmd
         word = shlex.quote(f"echo {self.success} ; {cmd}")
         return word if noexe else f"{shell.executable} -c {word}"
 
     def expect_prompt(self) -> bool:
-        """Whether a password will be asked for, and there is one."""
+        """Whether the plugin has a prompt to wait for, and a password to answer it with."""
         return bool(self.prompt and self.has_option("become_pass") and self.get_option("become_pass"))
 
     def check_success(self, b_output: bytes) -> bool:
         """Whether the output contains the success marker."""
-        return _mentions(b_output, [self.success])
+        return _contains_any(b_output, [self.success])
 
     def check_password_prompt(self, b_output: bytes) -> bool:
         """Whether a line of the output begins with the prompt."""
@@ -58,12 +65,12 @@ class BecomeBase(AnsiblePlugin):
 
     def check_incorrect_password(self, b_output: bytes) -> bool:
         """Whether the output says that the password is wrong."""
-        return _mentions(b_output, self.fail)
+        return _contains_any(b_output, self.fail)
 
     def check_missing_password(self, b_output: bytes) -> bool:
         """Whether the output says that a password is needed."""
-        return _mentions(b_output, self.missing)
+        return _contains_any(b_output, self.missing)
 
 
-def _mentions(output: bytes, texts: Iterable[str]) -> bool:
+def _contains_any(output: bytes, texts: Iterable[str]) -> bool:
     return any(text and text.encode() in output for text in texts)

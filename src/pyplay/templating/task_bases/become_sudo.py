@@ -1,4 +1,4 @@
-"""`ansible.plugins.become.sudo`, for plugins that derive from it. The method `sudo` itself does not use it."""
+"""Our `ansible.plugins.become.sudo`, for plugins that derive from it. pyplay's own sudo support does not use it."""
 
 from __future__ import annotations
 

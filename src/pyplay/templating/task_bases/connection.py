@@ -56,7 +56,7 @@ class ConnectionBase(AnsiblePlugin):
         return self._connected
 
     def set_become_plugin(self, plugin: Any) -> None:
-        """Take the object that recognizes the prompts of become."""
+        """Store the become plugin, which the connection uses to recognize password prompts."""
         self.become = plugin
 
     def _connect(self) -> Any:
@@ -78,10 +78,10 @@ class ConnectionBase(AnsiblePlugin):
         """End the connection."""
 
     def reset(self) -> None:
-        """Drop whatever outlives `close`, such as a shared tunnel."""
+        """Close anything that persists after `close`, such as a shared tunnel."""
 
     def connection_lock(self) -> None:
-        """Wait until no other connection plugin of this user holds the lock, which guards prompts and known hosts."""
+        """Acquire a lock that all of this user's connection plugins share. It protects prompts and known_hosts."""
         self.__lock = os.open(os.path.expanduser("~"), os.O_RDONLY)  # noqa: PTH111
         fcntl.flock(self.__lock, fcntl.LOCK_EX)
 

@@ -1,4 +1,7 @@
-"""The classes `local` and `ssh` for connection plugins to derive from. Both start one program for each command."""
+"""The `local` and `ssh` connection classes, for plugins that derive from them. Both start a process per command.
+
+pyplay's own `local` and `ssh` connections do not use them.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,7 @@ _SSH_FAILED = 255
 class _Program(ConnectionBase):
     has_pipelining = True
 
-    def _words_for(self, command: str) -> list[str]:
+    def _argv_for(self, command: str) -> list[str]:
         raise NotImplementedError
 
     def _connect(self) -> Any:
@@ -29,11 +32,11 @@ class _Program(ConnectionBase):
         """Run a command line, and return its status, output and errors."""
         super().exec_command(cmd)
         pipe = subprocess.PIPE
-        with subprocess.Popen(self._words_for(cmd), stdin=pipe, stdout=pipe, stderr=pipe) as child:
-            asks = sudoable and self.become is not None and self.become.expect_prompt()
-            out, errors, answer = self.__await_prompt(child) if asks else (b"", b"", b"")
-            more, more_errors = child.communicate(answer + (in_data or b""))
-        return child.returncode, out + more, errors + more_errors
+        with subprocess.Popen(self._argv_for(cmd), stdin=pipe, stdout=pipe, stderr=pipe) as child:
+            expects_prompt = sudoable and self.become is not None and self.become.expect_prompt()
+            out, errors, answer = self.__await_prompt(child) if expects_prompt else (b"", b"", b"")
+            more_out, more_errors = child.communicate(answer + (in_data or b""))
+        return child.returncode, out + more_out, errors + more_errors
 
     def put_file(self, in_path: str, out_path: str) -> None:
         """Copy a local file to the host."""
@@ -51,15 +54,15 @@ class _Program(ConnectionBase):
 
     def __await_prompt(self, child: Any) -> tuple[bytes, bytes, bytes]:
         """Return stdout and stderr up to the become prompt, and the reply to it, which is empty without a prompt."""
-        heard = {child.stdout: b"", child.stderr: b""}
-        while not any(map(self.become.check_password_prompt, heard.values())):
-            ready, _, _ = select.select(heard, [], [], self._play_context.timeout)
+        output = {child.stdout: b"", child.stderr: b""}
+        while not any(map(self.become.check_password_prompt, output.values())):
+            ready, _, _ = select.select(output, [], [], self._play_context.timeout)
             data = os.read(ready[0].fileno(), BUFSIZE) if ready else b""
             if data:
-                heard[ready[0]] += data
-            if not data or self.become.check_success(heard[child.stdout]) or len(heard[ready[0]]) > BUFSIZE:
-                return heard[child.stdout], heard[child.stderr], b""
-        return heard[child.stdout], heard[child.stderr], f"{self.become.get_option('become_pass')}\n".encode()
+                output[ready[0]] += data
+            if not data or self.become.check_success(output[child.stdout]) or len(output[ready[0]]) > BUFSIZE:
+                return output[child.stdout], output[child.stderr], b""
+        return output[child.stdout], output[child.stderr], f"{self.become.get_option('become_pass')}\n".encode()
 
 
 class Local(_Program):
@@ -67,7 +70,7 @@ class Local(_Program):
 
     transport = "local"
 
-    def _words_for(self, command: str) -> list[str]:
+    def _argv_for(self, command: str) -> list[str]:
         return ["/bin/sh", "-c", command]
 
 
@@ -89,20 +92,20 @@ class Ssh(_Program):
             raise AnsibleConnectionFailure(errors.decode("utf-8", "replace").strip() + hint)
         return status, out, errors
 
-    def _words_for(self, command: str) -> list[str]:
+    def _argv_for(self, command: str) -> list[str]:
         option, context = self.__option, self._play_context
-        words = [option("ssh_executable") or "ssh", "-oBatchMode=yes", f"-oConnectTimeout={context.timeout}"]
+        argv = [option("ssh_executable") or "ssh", "-oBatchMode=yes", f"-oConnectTimeout={context.timeout}"]
         for name in ("ssh_args", "ssh_common_args", "ssh_extra_args"):
-            words += shlex.split(option(name) or "")
+            argv += shlex.split(option(name) or "")
         if option("host_key_checking") is False:
-            words.append("-oStrictHostKeyChecking=no")
+            argv.append("-oStrictHostKeyChecking=no")
         values = {
             "-p": option("port") or self.port,
             "-l": option("remote_user") or self.user,
             "-i": option("private_key_file") or context.private_key_file,
         }
-        words += [f"{flag}{value}" for flag, value in values.items() if value]
-        return [*words, "--", option("host") or self.host, command]
+        argv += [f"{flag}{value}" for flag, value in values.items() if value]
+        return [*argv, "--", option("host") or self.host, command]
 
     def __option(self, name: str) -> Any:
         return self.get_option(name) if self.has_option(name) else None

@@ -1,4 +1,4 @@
-"""`ansible.plugins.shell`: command lines for a POSIX shell, which runs all commands of plugins."""
+"""Our `ansible.plugins.shell`: builds command lines for a POSIX shell, the only kind that plugins can use here."""
 
 from __future__ import annotations
 
@@ -30,11 +30,11 @@ class ShellBase(AnsiblePlugin):
         self.tmpdir: str | None = None
 
     def quote(self, cmd: str) -> str:
-        """Return text as one word."""
+        """Quote `cmd` as a single shell word."""
         return shlex.quote(cmd)
 
     def join(self, cmd_parts: Iterable[str]) -> str:
-        """Return words as a command line."""
+        """Quote the words in `cmd_parts`, and join them into a command line."""
         return shlex.join(cmd_parts)
 
     def join_path(self, *args: str) -> str:

@@ -16,7 +16,7 @@ MODULE_ACTIONS = ("normal", "command", "dnf")
 
 
 def task_modules() -> dict[str, Callable[[], Mapping[str, Any]]]:
-    """Return, by the name of a module, the function that makes its contents."""
+    """Return a table that maps each `ansible.*` module name to a function that returns the module's members."""
     actions = [*MODULE_ACTIONS, *(name for name, row in SHORT_NAMES.items() if row.file)]
     return {
         "ansible.playbook.play_context": _members("play_context", "PlayContext"),
@@ -34,7 +34,9 @@ def task_modules() -> dict[str, Callable[[], Mapping[str, Any]]]:
 
 def _members(file: str, *names: str, **renamed: str) -> Callable[[], Mapping[str, Any]]:
     pairs = [*zip(names, names, strict=True), *renamed.items()]
-    return lambda: {theirs: getattr(import_module(f"{__package__}.{file}"), ours) for theirs, ours in pairs}
+    return lambda: {
+        ansible_name: getattr(import_module(f"{__package__}.{file}"), own_name) for ansible_name, own_name in pairs
+    }
 
 
 def _builtin_action(name: str) -> Mapping[str, Any]:

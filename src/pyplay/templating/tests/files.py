@@ -20,7 +20,7 @@ def _path(value: Any) -> str:
 
 
 def _path_or_number(value: Any) -> str:
-    """Return a path; the number of an open file counts as one, too."""
+    """Return `value` as a path. An integer is taken as a file descriptor."""
     return f"/dev/fd/{value:d}" if isinstance(value, int) else _path(value)
 
 

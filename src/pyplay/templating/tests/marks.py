@@ -1,6 +1,6 @@
 """Tests of a value's tags: whether it is trusted, has an origin, or is vaulted.
 
-They are named as in core's private collection, which is used to debug playbooks.
+They are named as in ansible-core's private collection `ansible._protomatter`, and are meant for debugging playbooks.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ KINDS: dict[str, tuple[type, ...]] = {
     "TrustedAsTemplate": (Trusted,),
     "VaultedValue": (VaultText, Secret, Sealed, DecryptedText),
 }
-"""Which types bear each mark."""
+"""For each of ansible-core's tags, the pyplay types that count as having it."""
 
 
 @lazy

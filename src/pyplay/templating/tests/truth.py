@@ -9,8 +9,8 @@ from pyplay.source.booleans import read_boolean
 
 def truthy(value: Any, convert_bool: Any = False) -> bool:  # noqa: FBT002
     """Whether a value is true: not empty, not zero. With `convert_bool` the words no, off, false, … are not."""
-    meant = read_boolean(value) if convert_bool and isinstance(value, str) else None
-    return bool(value) if meant is None else meant
+    word_value = read_boolean(value) if convert_bool and isinstance(value, str) else None
+    return bool(value) if word_value is None else word_value
 
 
 def falsy(value: Any, convert_bool: Any = False) -> bool:  # noqa: FBT002

@@ -15,19 +15,20 @@ def _split(value: Any, schemes: Any) -> SplitResult | None:
     if value and not isinstance(value, str):
         return None
     try:
-        parts = urlsplit(value or "")  # empty values are empty texts, as in core
+        parts = urlsplit(value or "")  # any falsy value counts as "", as in ansible-core
     except ValueError:
         return None
     if not schemes:
         return parts
     if not isinstance(schemes, Iterable):
         return None
-    wanted = (
+    allowed_schemes = (
         schemes.lower()
         if isinstance(schemes, str)
         else {str(scheme).lower() for scheme in cast("Iterable[Any]", schemes)}
     )
-    return parts if parts.scheme in wanted else None  # within a text such as 'http,https', too: observed in core
+    # If `schemes` is a string such as 'http,https', this is a substring test, as in ansible-core.
+    return parts if parts.scheme in allowed_schemes else None
 
 
 def uri(value: Any, schemes: Sequence[str] | None = None) -> bool:

@@ -1,4 +1,4 @@
-"""The test that compares versions, and the five ways in which versions are understood."""
+"""The `version` test, and the parsers for the version formats that it supports."""
 
 from __future__ import annotations
 

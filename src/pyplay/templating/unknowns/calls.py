@@ -1,4 +1,7 @@
-"""Filters and tests over unknown values: the result is unknown unless the known parts decide it."""
+"""Call filters and tests with arguments that may be unknown.
+
+The result is unknown, unless the known parts of the arguments are enough to compute it.
+"""
 
 from __future__ import annotations
 
@@ -12,45 +15,49 @@ from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_i
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
-_CHOOSERS = frozenset({"default", "d", "ternary"})
-"""Filters that pick one of their further arguments without looking at it."""
+_CHOOSING_FILTERS = frozenset({"default", "d", "ternary"})
+"""Filters that return one of their extra arguments without inspecting it, so those arguments may be unknown."""
 
-_ASK_EXISTENCE = frozenset({"default", "d", "defined", "undefined", "mandatory"})
-_ASK_SHAPE = frozenset({
+_EXISTENCE_CHECKS = frozenset({"default", "d", "defined", "undefined", "mandatory"})
+_RESULT_TESTS = frozenset({
     "changed", "change", "failed", "failure", "succeeded", "success", "successful", "skipped", "skip", "reachable",
     "unreachable", "mapping", "none", "string",
 })  # fmt: skip
-"""Tests that can be answered from the known members of a result."""
+"""Tests that can be evaluated from the known keys of an otherwise unknown task result."""
 
-_KEEP_MEMBERS = frozenset({
+_SAFE_WITH_UNKNOWN_MEMBERS = frozenset({
     "batch", "combine", "count", "dict2items", "extract", "first", "items", "iterable", "last", "length", "list", "map",
     "product", "reject", "rejectattr", "reverse", "select", "selectattr", "sequence", "zip", "zip_longest",
-    *_CHOOSERS, *_ASK_EXISTENCE, *_ASK_SHAPE,
+    *_CHOOSING_FILTERS, *_EXISTENCE_CHECKS, *_RESULT_TESTS,
 })  # fmt: skip
-"""Functions that only pass members on, or raise if one is unknown. Others may silently test a member's type."""
+"""Functions whose result is valid even if a container argument has unknown members.
+
+They either pass members through or raise when they use an unknown one. Any other function might check a member's type,
+and so return a wrong result without raising.
+"""
 
 
 class UnknownAwareTable(CallTable):
-    """Filters or tests that take unknown values."""
+    """A table of filters or tests that accept unknown arguments."""
 
     def __missing__(self, name: str) -> Callable[..., Any]:
-        function = self[name] = _aware(name.rpartition(".")[2], super().__missing__(name))
+        function = self[name] = _propagate_unknowns(name.rpartition(".")[2], super().__missing__(name))
         return function
 
 
-def _aware(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
+def _propagate_unknowns(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
     @functools.wraps(function)
     def call(*args: Any, **options: Any) -> Any:
         subject = args[0] if args else None
-        if isinstance(subject, Unknown) and subject.members is not None and name in _ASK_SHAPE:
+        if isinstance(subject, Unknown) and subject.members is not None and name in _RESULT_TESTS:
             return attempt_call(function, (dict(subject.members), *args[1:]), options)
-        if isinstance(subject, Unknown) and subject.defined and name in _ASK_EXISTENCE:
+        if isinstance(subject, Unknown) and subject.defined and name in _EXISTENCE_CHECKS:
             return attempt_call(function, args, options)
-        unknown = first_unknown((subject,) if name in _CHOOSERS else (*args, *options.values()))
+        unknown = first_unknown((subject,) if name in _CHOOSING_FILTERS else (*args, *options.values()))
         if unknown is not None:
             return unknown.derived()
         result = attempt_call(function, args, options)  # this renders lazy members, so they are searched afterwards
-        if name not in _KEEP_MEMBERS or (name == "combine" and options):
+        if name not in _SAFE_WITH_UNKNOWN_MEMBERS or (name == "combine" and options):
             unknown = unknown_in((args, options))
         return result if unknown is None else unknown.derived()
 
@@ -58,7 +65,7 @@ def _aware(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def first_unknown(values: Iterable[Any]) -> Unknown | None:
-    """Return the first of `values` that is unknown itself."""
+    """Return the first of `values` that is an `Unknown`, or None. Containers are not searched."""
     return next((value for value in values if isinstance(value, Unknown)), None)
 
 

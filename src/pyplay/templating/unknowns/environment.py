@@ -1,7 +1,8 @@
-"""The template environment of a plan: the smallest expression around the use of an unknown becomes unknown.
+"""The template environment of a plan, in which using an unknown value gives another unknown instead of an error.
 
-`and` and `or` have three values, so `unknown or true` is true. A statement over an unknown (`{% if %}`, `{% for %}`)
-makes the text unknown from there on.
+Only the smallest enclosing expression becomes unknown: in `[1, x + 1]`, the first item stays known. `and` and `or` use
+three-valued logic, so `unknown or true` is true. If `{% if %}` or `{% for %}` depends on an unknown, the output is
+unknown from that point on.
 """
 
 from __future__ import annotations
@@ -29,13 +30,13 @@ if TYPE_CHECKING:
 
 _OPERATORS = (nodes.BinExpr, nodes.UnaryExpr, nodes.Compare, nodes.Concat, nodes.CondExpr, nodes.Getitem, nodes.Dict)
 _MUTATORS = frozenset({"add", "append", "clear", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"})
-"""Methods that alter their container. If one needs an unknown, the rest of the template cannot be trusted."""
-_NEVER_IN_RESULTS = ("skipped", "unreachable", "skip_reason")  # of a task that certainly runs
+"""Methods that change their container. If such a call depends on an unknown, the rest of the output is unknown."""
+_NEVER_IN_RESULTS = ("skipped", "unreachable", "skip_reason")  # for a task that is certain to run
 
 
 class _CodeGenerator(NativeCodeGenerator):
     def visit(self, node: nodes.Node, *args: Any, **kwargs: Any) -> Any:
-        """Write a node; an operator is wrapped, so that it turns the use of an unknown into an unknown result."""
+        """Write a node. An operator is wrapped in `attempt`, so that an unknown operand gives an unknown result."""
         if not isinstance(node, _OPERATORS) or _mutates(node):
             return super().visit(node, *args, **kwargs)
         self.write("environment.attempt(lambda: ")
@@ -47,7 +48,7 @@ class _CodeGenerator(NativeCodeGenerator):
 
     def visit_Compare(self, node: nodes.Compare, frame: Frame) -> None:  # noqa: N802  # Jinja's name
         """Write a comparison."""
-        self.write("(environment.known(")
+        self.write("(environment.require_known(")
         self.visit(node.expr, frame)
         self.write(")")
         for operand in node.ops:
@@ -80,13 +81,16 @@ class _JinjaEnvironment(JinjaEnvironment):
             return use.unknown.derived()
 
     @staticmethod
-    def known(value: Any) -> Any:
-        """Return `value`, or raise if it is unknown. `unknown in "text"` would call none of its methods."""
+    def require_known(value: Any) -> Any:
+        """Return `value`, or raise UnknownUseError if it is unknown.
+
+        Comparisons need this explicit check, because `unknown in "text"` calls no method of the unknown.
+        """
         return value.refuse() if isinstance(value, Unknown) else value
 
     @staticmethod
     def logic(left: Any, right: Callable[[], Any], *, decisive: bool) -> Any:
-        """Return `left or right` (`decisive` is True) or `left and right` (it is False)."""
+        """Evaluate `left or right()` if `decisive` is True, and `left and right()` if it is False."""
         if not isinstance(left, Unknown):
             return left if bool(left) is decisive else right()
         try:
@@ -142,8 +146,8 @@ class _Compiled(Compiled):
         unknown = first_unknown(texts)
         if unknown is None:
             return iter(texts)
-        shown = "".join(text.text if isinstance(text, Unknown) else text for text in texts)
-        return iter([unknown.derived(defined=True, text=shown)])
+        partial_text = "".join(text.text if isinstance(text, Unknown) else text for text in texts)
+        return iter([unknown.derived(defined=True, text=partial_text)])
 
 
 def _text(part: Any) -> str | Unknown:

@@ -1,4 +1,7 @@
-"""An unknown value: it can be passed on and stored, and it refuses every other use."""
+"""`Unknown`, the value of something that a plan cannot know yet.
+
+It can be passed around and stored in variables. Any other use raises UnknownUseError.
+"""
 
 from __future__ import annotations
 
@@ -17,14 +20,14 @@ AFTER_APPLY = "(known after apply)"
 
 
 class Unknown(Placeholder):
-    """A value that cannot be known before the run.
+    """A value that is known only after apply.
 
     Attributes:
         reason: What it represents, as a noun phrase: "the result of 'Read the version'".
         decided_by: The task that would make it known if plans were allowed to run that task.
-        defined: Whether it surely exists. If not, even `is defined` is unknown.
-        members: For the result of a task that surely runs, the keys that it surely has; else None.
-        text: What is shown for it: a text with its known parts.
+        defined: Whether the value is certain to exist. If not, even `is defined` is unknown.
+        members: For the result of a task that is certain to run, the keys that it will have; otherwise None.
+        text: How a plan displays the value, including any known parts: "/opt/app-(known after apply)".
     """
 
     __slots__ = ("decided_by", "defined", "members", "reason", "text")
@@ -42,7 +45,7 @@ class Unknown(Placeholder):
         self.defined = defined or members is not None
 
     def derived(self, **shape: Any) -> Unknown:
-        """Return another unknown with the same cause; `shape` are the keyword arguments of the constructor."""
+        """Return another unknown with the same cause. `shape` holds keyword arguments for the constructor."""
         return Unknown(self.reason, self.decided_by, **shape)
 
     def __getitem__(self, key: Any) -> Any:
@@ -68,7 +71,7 @@ class Unknown(Placeholder):
 
 
 class UnknownUseError(TemplateError):
-    """Something needed the value of `unknown`. In a plan that is not a failure: the task becomes undecided."""
+    """An operation needed the value of `unknown`. This is not a failure: the plan marks the task as undecided."""
 
     def __init__(self, unknown: Unknown) -> None:
         self.unknown = unknown
@@ -86,21 +89,21 @@ class UnknownUseError(TemplateError):
 
 
 def unknown_in(value: Any) -> Unknown | None:
-    """Return an unknown that `value` is or holds at any depth, or None if there is none. Nothing is rendered for it."""
-    waiting, seen = [value], set[int]()
-    while waiting:
-        current: Any = waiting.pop()
+    """Return `value` if it is unknown, else an unknown member at any depth, or None. Lazy members are not rendered."""
+    pending, seen = [value], set[int]()
+    while pending:
+        current: Any = pending.pop()
         if isinstance(current, Unknown):
             return current
         if isinstance(current, str) or id(current) in seen:
             continue
         seen.add(id(current))
         if isinstance(current, dict):
-            waiting += RAW_MAP.values(cast("dict[Any, Any]", current))
+            pending += RAW_MAP.values(cast("dict[Any, Any]", current))
         elif isinstance(current, list):
-            waiting += RAW_LIST.__iter__(cast("list[Any]", current))
+            pending += RAW_LIST.__iter__(cast("list[Any]", current))
         elif isinstance(current, tuple):
-            waiting += cast("tuple[Any, ...]", current)
+            pending += cast("tuple[Any, ...]", current)
     return None
 
 
