@@ -1,4 +1,7 @@
-"""The standard facts that playbooks use in file names. A host must not make paths of them."""
+"""Check the standard facts that playbooks put into file names, as in `include_vars: "{{ ansible_os_family }}.yml"`.
+
+A host that reported `../../secrets` for such a fact could make the controller read another file.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,7 @@ _NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in
     "kernel", "lsb", "machine", "machine_id", "nodename", "os_family", "pkg_mgr", "service_mgr", "system",
     "userspace_architecture", "userspace_bits", "virtualization_role", "virtualization_type",
 ))  # fmt: skip
-"""The standard facts of which playbooks make file names. On an honest host, none of them is a path."""
+"""The standard facts that playbooks use in file names. On an honest host, none of them is a path."""
 
 
 def drop_paths(facts: dict[str, Any]) -> list[str]:
@@ -30,7 +33,7 @@ def drop_paths(facts: dict[str, Any]) -> list[str]:
 def _is_path(name: str, value: Any) -> bool:
     if name.endswith("lsb") and is_map(value):
         return any(_is_path_text(value.get(key)) for key in ("id", "codename", "release", "major_release"))
-    if not name.startswith("ansible_") and (is_map(value) or is_list(value)):  # another module's own `system`, say
+    if not name.startswith("ansible_") and (is_map(value) or is_list(value)):  # perhaps another module's unrelated fact
         return ".." in str(value) or "$" in str(value) or any(_is_path_text(str(member)) for member in value)
     return _is_path_text(value)
 
@@ -39,7 +42,7 @@ def _is_path_text(value: Any) -> bool:
     if isinstance(value, (dict, list)):
         return True
     text = str(value).lstrip()
-    # Playbooks also cut these facts up and remove spaces, so a slash is allowed only as in `GNU/Linux` or `12/sid`.
+    # Playbooks also split these facts and remove spaces, so a slash is allowed only as in `GNU/Linux` or `12/sid`.
     parts = text.split("/", 3)
     has_odd_slash = len(parts) > 3 or not all(a[-1:].isalnum() and b[:1].isalnum() for a, b in pairwise(parts))
     return has_odd_slash or text.startswith((".", "~")) or ".." in text or "$" in text

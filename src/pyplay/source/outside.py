@@ -247,10 +247,10 @@ def refuse_special(path: StrPath) -> None:
 
 
 def open_on_disk(path: str) -> BinaryIO:
-    """Open `path` itself, whatever a plan has recorded. Raises OSError.
+    """Open the real file at `path`, ignoring anything that a plan has recorded. Raises OSError.
 
-    The kernel's files in /proc look regular, but some block and some are almost endless. So they are read at once,
-    without waiting and only up to `MAX_READ`. Devices get the same limit.
+    Files in /proc look like regular files, but some block and some are almost endless. So they are read immediately,
+    without blocking, and only up to `MAX_READ` bytes. The same limit applies to devices.
     """
     file = open(path, "rb")  # noqa: SIM115  # the caller closes it
     status = os.fstat(file.fileno())

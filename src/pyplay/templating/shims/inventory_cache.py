@@ -43,7 +43,8 @@ class InventoryCache(MutableMapping[str, Any]):
         """Return the cached result for `key`. Raises KeyError."""
         if key not in self._values:
             cached = self._backend.load(key) if self._backend is not None else None
-            if cached is None or (is_map(cached) and CHECKED in cached):  # the facts of a host named like the key
+            # An entry marked CHECKED holds cached facts, of a host whose name happens to equal the key.
+            if cached is None or (is_map(cached) and CHECKED in cached):
                 raise KeyError(key)
             self._values[key] = cached
         return self._values[key]
