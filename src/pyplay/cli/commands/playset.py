@@ -52,7 +52,7 @@ def sync(**params: Any) -> int:
 
     interval = params["interval"] or "3m"
     if params["interval"] and not (params["watch"] and schema.PERIOD.test(interval)):
-        raise click.UsageError(f"--interval needs --watch and {schema.PERIOD.wanted}")
+        raise click.UsageError(f"--interval needs --watch and {schema.PERIOD.description}")
     if params["dry_run"] and (params["watch"] or params["refresh"]):
         raise click.UsageError("--dry-run cannot be used with --watch or --refresh")
     with project.Project(params) as opened:
