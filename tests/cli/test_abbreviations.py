@@ -5,12 +5,12 @@ from __future__ import annotations
 import click
 import pytest
 
-from pyplay.cli.abbreviations import written_out
+from pyplay.cli.abbreviations import expand_options
 from pyplay.cli.commands.playbook import command
 
 
 def words(*args: str) -> list[str]:
-    return list(written_out(args, command.get_params(click.Context(command))))
+    return list(expand_options(args, command.get_params(click.Context(command))))
 
 
 @pytest.mark.parametrize(

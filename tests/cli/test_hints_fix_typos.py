@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from tests.support.typos import fixed, typos
 
-from pyplay.cli.commands.playbook import load_together
+from pyplay.cli.commands.playbook import load_playbooks
 from pyplay.cli.running.listing import listing_text
 from pyplay.cli.running.session import Session
 from pyplay.diagnostics.errors import AuthorError
@@ -43,7 +43,7 @@ def check(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Check:
         (tmp_path / "site.yml").write_text(text)
         session = Session(words)
         try:
-            listing_text(session, words, load_together(session, run=False))
+            listing_text(session, words, load_playbooks(session, run=False))
         except AuthorError as error:
             return error.diagnostics
         return ()

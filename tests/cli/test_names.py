@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pyplay.cli.commands.links import make_links
-from pyplay.cli.names import ANSIBLE_NAMES, REFUSED_NAMES, program_of, refusal
+from pyplay.cli.names import ANSIBLE_NAMES, REFUSED_NAMES, program_of, unsupported_program_error
 from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ def test_the_command_that_each_name_runs(path: str, expected: tuple[str, str | N
 
 @pytest.mark.parametrize("name", REFUSED_NAMES)
 def test_unsupported_names(name: str) -> None:
-    said = refusal(f"/usr/bin/{name}")
+    said = unsupported_program_error(f"/usr/bin/{name}")
     assert said is not None
     assert said.startswith(f"[ERROR]: pyplay does not provide {name}: ")
     assert "\n" not in said

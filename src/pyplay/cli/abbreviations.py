@@ -10,11 +10,13 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
 
-def written_out(args: Sequence[str], parameters: Sequence[click.Parameter]) -> Iterator[str]:
-    """Yield `args` with unambiguous prefixes of long options expanded, and `-x=value` as `-xvalue`.
+def expand_options(args: Sequence[str], parameters: Sequence[click.Parameter]) -> Iterator[str]:
+    """Yield `args` in a form that click parses as argparse would parse the original.
 
-    A lone short option is expanded too, because click is slow to look up short options. Option values are left
-    unchanged. Raises click's UsageError for a prefix that several options share.
+    An unambiguous prefix of a long option is completed (`--list-h` → `--list-hosts`), and `-i=hosts` becomes `-ihosts`.
+    A single short option is replaced by its long form, because click is slow to look up short options. Option values
+    are left unchanged. Raises click's UsageError for a prefix that several options share.
+
     Source: the documentation of Python's argparse, "Argument abbreviations".
     """
     options = {name: each for each in parameters if isinstance(each, click.Option) for name in each.opts}
@@ -24,13 +26,14 @@ def written_out(args: Sequence[str], parameters: Sequence[click.Parameter]) -> I
             yield word
             yield from words
             return
-        word = _long(word, options) if word.startswith("--") else _short(word, options)  # noqa: PLW2901  # the word meant
+        # replaced by its expansion
+        word = _expand_long(word, options) if word.startswith("--") else _expand_short(word, options)  # noqa: PLW2901
         yield word
-        if _wants_value(word, options):
+        if _is_followed_by_value(word, options):
             yield from (value for value in [next(words, None)] if value is not None)
 
 
-def _long(word: str, options: dict[str, click.Option]) -> str:
+def _expand_long(word: str, options: dict[str, click.Option]) -> str:
     name, equals, value = word.partition("=")
     if name in options:
         return word
@@ -40,15 +43,15 @@ def _long(word: str, options: dict[str, click.Option]) -> str:
     return f"{matches[0]}{equals}{value}" if matches else word
 
 
-def _short(word: str, options: dict[str, click.Option]) -> str:
+def _expand_short(word: str, options: dict[str, click.Option]) -> str:
     option = options.get(word[:2])
     if option and len(word) == 2:
         return next((name for name in option.opts if name.startswith("--")), word)
     return word[:2] + word[3:] if option and word[2:3] == "=" and not option.is_flag and not option.count else word
 
 
-def _wants_value(word: str, options: dict[str, click.Option]) -> bool:
-    """Whether the next word is the value of `word`, an option or several short ones at once."""
+def _is_followed_by_value(word: str, options: dict[str, click.Option]) -> bool:
+    """Whether the next argument is the value of `word`, which is one option or a cluster such as `-vi`."""
     if word.startswith("--"):
         return "=" not in word and _takes_value(options.get(word))
     if not word.startswith("-"):

@@ -1,4 +1,4 @@
-"""`--version`: in our own format, or in ansible-core's when invoked under one of its program names."""
+"""The `--version` option. Under an Ansible program name such as `ansible-playbook`, it uses ansible-core's format."""
 
 from __future__ import annotations
 
@@ -13,29 +13,29 @@ from pyplay.cli.names import Program
 from pyplay.remote.module_utils.core_version import COMPATIBLE
 
 VERSION = "0.1.0"
-"""The version of pyplay. The build takes it from here."""
+"""The version of pyplay. The build reads it from here."""
 
 
-def about() -> str:
+def version_text() -> str:
     """Return pyplay's version, its Ansible compatibility, and where it runs from."""
     python = f"{sys.version.split()[0].rstrip('+')} ({sys.executable})"
     return "\n".join(
         [
             f"pyplay {VERSION}",
             f"  compatible with ansible-core {COMPATIBLE.rpartition('.')[0]}",
-            f"  package location = {_package()}",
+            f"  package location = {_package_directory()}",
             f"  python version = {python}",
         ]
     )
 
 
-def about_as(program: Program) -> str:
-    """Return the text in the form of ansible-core's `program`.
+def ansible_version_text(program: Program) -> str:
+    """Return the `--version` text in the format of ansible-core's `program`.
 
-    Wrappers parse the first line, `config file`, `executable location` and the interpreter at the end of `python
-    version`. Source: observed with ansible-core 2.21; pyplay's additions are on the last line.
+    Tools that wrap Ansible parse the first line, `config file`, `executable location`, and the interpreter at the end
+    of `python version`. Source: observed with ansible-core 2.21. Only the last line is added by pyplay.
     """
-    from pyplay.source.settings import load_settings  # noqa: PLC0415  # only for this form
+    from pyplay.source.settings import load_settings  # noqa: PLC0415  # only this format needs the settings
 
     settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
     return "\n".join(
@@ -43,9 +43,9 @@ def about_as(program: Program) -> str:
             f"{program.name} [core {settings.compatible_version}]",
             f"  config file = {settings.config_file}",
             f"  configured module search path = {list(settings.library)}",
-            f"  ansible python module location = {_package()}",
+            f"  ansible python module location = {_package_directory()}",
             f"  ansible collection location = {':'.join(settings.collections_path)}",
-            f"  executable location = {os.path.abspath(sys.argv[0])}",  # noqa: PTH100  # links stay as they are called
+            f"  executable location = {os.path.abspath(sys.argv[0])}",  # noqa: PTH100  # do not resolve symlinks
             f"  python version = {' '.join(sys.version.split())} ({sys.executable})",
             f"  jinja version = {_version('jinja2')}",
             f"  pyyaml version = {_version('pyyaml')}",
@@ -55,7 +55,7 @@ def about_as(program: Program) -> str:
 
 
 def _version(distribution: str) -> str:
-    from importlib.metadata import PackageNotFoundError, version  # noqa: PLC0415  # 12 ms, for this alone
+    from importlib.metadata import PackageNotFoundError, version  # noqa: PLC0415  # takes 12 ms to import
 
     try:
         return version(distribution)
@@ -63,18 +63,23 @@ def _version(distribution: str) -> str:
         return "unknown"
 
 
-def _package() -> str:
-    return os.path.dirname(os.path.dirname(__file__))  # noqa: PTH120  # pathlib takes 3 ms
+def _package_directory() -> str:
+    return os.path.dirname(os.path.dirname(__file__))  # noqa: PTH120  # importing pathlib takes 3 ms
 
 
-def _show(context: click.Context, parameter: click.Parameter, value: Any) -> None:
+def _print_version(context: click.Context, parameter: click.Parameter, value: Any) -> None:
     del parameter
     if value and not context.resilient_parsing:
         program = context.find_object(Program) or Program()
-        click.echo(about_as(program) if program.is_ansible else about())
+        click.echo(ansible_version_text(program) if program.is_ansible else version_text())
         context.exit()
 
 
 version_option = o.option(
-    "--version", is_flag=True, expose_value=False, is_eager=True, callback=_show, help="Show the version and exit."
+    "--version",
+    is_flag=True,
+    expose_value=False,
+    is_eager=True,
+    callback=_print_version,
+    help="Show the version and exit.",
 )

@@ -1,7 +1,8 @@
-"""The entry point of `pyplay`, which imports the command with the garbage collector off.
+"""The entry point of `pyplay`.
 
-A run has two halves: the controller, which reads playbooks, and the workers. With a second core, they are imported in
-parallel.
+A run needs two large sets of modules: the controller's, which read playbooks, and the workers'. To import them in
+parallel, `main` first forks the *zygote*, a process that imports the workers' modules and later forks the workers. The
+rest of the command line code is imported only after that fork.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ import os
 import sys
 from typing import TYPE_CHECKING
 
-from pyplay.cli.names import INTERRUPTED, interruption, will_run
+from pyplay.cli.names import INTERRUPTED, interrupt_message, will_run
 from pyplay.cli.streams import open_missing
 
 if TYPE_CHECKING:
@@ -23,16 +24,16 @@ if TYPE_CHECKING:
 def main(argv: Sequence[str] | None = None) -> None:
     """Run pyplay with `argv` (default: the process's arguments) and exit with its code."""
     gc.disable()  # start-up creates no garbage; runs enable collection again (workers.zygote)
-    words = list(sys.argv if argv is None else ["pyplay", *argv])
+    arguments = list(sys.argv if argv is None else ["pyplay", *argv])
     open_missing()
     zygote = None
     try:
-        zygote = _zygote(words[1]) if will_run(words) else None
-        from pyplay.cli.edge import run_command  # noqa: PLC0415  # see above
+        zygote = _start_zygote(arguments[1]) if will_run(arguments) else None
+        from pyplay.cli.edge import run_command  # noqa: PLC0415  # must be imported after the fork
 
-        code = run_command(words, zygote)
-    except KeyboardInterrupt:  # raised before or after the other handlers are active
-        print(interruption(words[0]), file=sys.stderr)  # noqa: T201  # as the edge does
+        code = run_command(arguments, zygote)
+    except KeyboardInterrupt:  # raised outside the handlers in `cli.edge`
+        print(interrupt_message(arguments[0]), file=sys.stderr)  # noqa: T201  # no reporter is available here
         code = INTERRUPTED
     finally:
         if zygote is not None:
@@ -41,13 +42,13 @@ def main(argv: Sequence[str] | None = None) -> None:
     sys.exit(code)
 
 
-def _zygote(command: str) -> Zygote | None:
-    """Return a zygote that imports in parallel, or None without a second core."""
+def _start_zygote(command: str) -> Zygote | None:
+    """Fork the zygote for `command`. Return None if that fails, or if there is no second core to make it worthwhile."""
     if len(os.sched_getaffinity(0)) < 2:
         return None
     try:
         from pyplay.workers.processes import preload  # noqa: PLC0415  # most commands run nothing
 
         return {"plan": preload.planning_zygote, "apply": preload.applying_zygote}.get(command, preload.early_zygote)()
-    except Exception:  # noqa: BLE001  # any error (no process, no file) recurs in `cli.edge`, which reports it
+    except Exception:  # noqa: BLE001  # the error recurs when the run starts, and is reported then
         return None

@@ -1,7 +1,8 @@
-"""The program names of pyplay: its own, and Ansible's through a link or a copy of its script.
+"""The table of commands, and the program names that pyplay can be invoked under.
 
-Under an Ansible name, the command, `--version`, usage lines and the first lines of errors have the format that wrappers
-parse (Vagrant, Packer, Molecule, ansible-lint, ansible-runner).
+Through a link or a copy of its script, pyplay can be called as `ansible-playbook`, `ansible` and so on. The name then
+selects the command, and `--version`, usage lines and errors have the format that tools such as Vagrant, Packer,
+Molecule, ansible-lint and ansible-runner parse.
 """
 
 from __future__ import annotations
@@ -18,7 +19,7 @@ if TYPE_CHECKING:
 INTERRUPTED = 99
 """The exit code after a keyboard interrupt."""
 
-_TABLE = (  # the command, the equivalent Ansible program, and whether it runs tasks on hosts
+_TABLE = (  # each command, the equivalent Ansible program, and whether to fork the zygote at start-up
     ("adhoc", "ansible", True),
     ("apply", None, True),
     ("completion", None, False),
@@ -48,9 +49,9 @@ ANSIBLE_NAMES = {program: name for name, program, _ in _TABLE if program}
 """Ansible's programs and their equivalent pyplay commands."""
 
 COMMANDS = {name: f"pyplay.cli.commands.{name}" for name, _, _ in _TABLE}
-"""Subcommands and the module whose `command` runs them; without one, the arguments go to `playbook`."""
+"""Maps each subcommand to the module that defines its click `command`. The default subcommand is `playbook`."""
 
-_TOGETHER = {
+_MAIN_GROUPS = {
     "Run": ("playbook", "adhoc"),
     "Plan and apply": ("plan", "show", "apply", "graph"),
     "Applied state": ("drift", "ledger", "undo", "destroy"),
@@ -59,15 +60,15 @@ _TOGETHER = {
     "Look things up": ("inventory", "config", "doc", "help"),
 }
 GROUPS = {
-    **{title: tuple(name for name in names if name in COMMANDS) for title, names in _TOGETHER.items()},
-    "Other tools": tuple(name for name in COMMANDS if all(name not in names for names in _TOGETHER.values())),
+    **{title: tuple(name for name in names if name in COMMANDS) for title, names in _MAIN_GROUPS.items()},
+    "Other tools": tuple(name for name in COMMANDS if all(name not in names for names in _MAIN_GROUPS.values())),
 }
-"""The commands that belong together, by heading."""
+"""The commands by heading, as `--help` lists them."""
 
-TELLING = frozenset(name for name, _, runs_tasks in _TABLE if not runs_tasks)
-"""The commands that only print information or change local files."""
+COMMANDS_WITHOUT_ZYGOTE = frozenset(name for name, _, needs_zygote in _TABLE if not needs_zygote)
+"""The commands for which `cli.main` does not fork the zygote, the process that preloads the workers' code."""
 
-_TELLS = ("--he", "-h", "--list", "--syn", "--vers")
+_INFO_OPTION_PREFIXES = ("--he", "-h", "--list", "--syn", "--vers")
 """Prefixes of the options that make a command only print information; options may be abbreviated."""
 
 REFUSED_NAMES = {
@@ -79,9 +80,10 @@ REFUSED_NAMES = {
 
 
 class Program:
-    """How pyplay was invoked: its program `name`, and its `command`, or None if the arguments select it.
+    """How pyplay was invoked.
 
-    `zygote` is forked at start-up if the command will probably run tasks.
+    `name` is the program name. `command` is the subcommand that an Ansible program name implies, or None if the
+    arguments select it. `zygote` is the process that will fork the workers, if it was started early.
     """
 
     def __init__(self, name: str = "pyplay", command: str | None = None, zygote: Zygote | None = None) -> None:
@@ -89,45 +91,45 @@ class Program:
 
     @property
     def is_ansible(self) -> bool:
-        """Whether it was invoked under an Ansible program name."""
+        """Whether pyplay was invoked under an Ansible program name."""
         return self.command is not None
 
-    def called(self, command: str) -> str:
-        """Return how `command` is called in usage lines."""
+    def usage_name(self, command: str) -> str:
+        """Return the name of `command` in usage lines, such as `pyplay plan` or `ansible-playbook`."""
         return self.name if self.is_ansible or command == "playbook" else f"{self.name} {command}"
 
 
-def error_line(started_as: str, code: str, message: str) -> str:
-    """Return the first line of an error; under an Ansible program name, it begins as ansible-core's do."""
-    name = os.path.basename(started_as)  # noqa: PTH119  # pathlib takes 3 ms
+def error_line(argv0: str, code: str, message: str) -> str:
+    """Return an error's first line: `error[code]: message`, or `[ERROR]: message` under an Ansible program name."""
+    name = os.path.basename(argv0)  # noqa: PTH119  # importing pathlib takes 3 ms
     return f"[ERROR]: {message}" if name.startswith("ansible") else f"error[{code}]: {message}"
 
 
-def interruption(started_as: str) -> str:
+def interrupt_message(argv0: str) -> str:
     """Return the message for a keyboard interrupt."""
-    return error_line(started_as, "interrupted", "User interrupted execution")
+    return error_line(argv0, "interrupted", "User interrupted execution")
 
 
-def program_of(started_as: str, zygote: Zygote | None = None) -> Program:
-    """Return the program that the path `started_as` (the process's first word) names; pyplay for all other names."""
-    name = os.path.basename(started_as)  # noqa: PTH119  # pathlib takes 3 ms
+def program_of(argv0: str, zygote: Zygote | None = None) -> Program:
+    """Return the Program for `argv0`, the path that pyplay was started as. Any unknown name counts as `pyplay`."""
+    name = os.path.basename(argv0)  # noqa: PTH119  # importing pathlib takes 3 ms
     return Program(name, ANSIBLE_NAMES[name], zygote) if name in ANSIBLE_NAMES else Program(zygote=zygote)
 
 
-def will_run(words: Sequence[str]) -> bool:
-    """Whether the command of `words`, the program's name first, will probably run something on hosts.
+def will_run(argv: Sequence[str]) -> bool:
+    """Guess, without parsing it, whether the command line `argv` will run tasks on hosts.
 
-    A wrong guess costs time, never a result.
+    This only decides whether the zygote is forked early, so a wrong guess costs time but changes no result.
     """
-    name, *arguments = words
+    name, *arguments = argv
     command = program_of(name).command or (arguments[0] if arguments else "")
-    if command in TELLING or refusal(name) is not None:
+    if command in COMMANDS_WITHOUT_ZYGOTE or unsupported_program_error(name) is not None:
         return False
-    return bool(arguments) and not any(word.startswith(_TELLS) for word in arguments)
+    return bool(arguments) and not any(word.startswith(_INFO_OPTION_PREFIXES) for word in arguments)
 
 
-def refusal(started_as: str) -> str | None:
+def unsupported_program_error(argv0: str) -> str | None:
     """Return the error for an unsupported Ansible program name, or None for any other name."""
-    name = os.path.basename(started_as)  # noqa: PTH119  # pathlib takes 3 ms
+    name = os.path.basename(argv0)  # noqa: PTH119  # importing pathlib takes 3 ms
     hint = REFUSED_NAMES.get(name)
     return f"[ERROR]: pyplay does not provide {name}: {hint}" if hint else None

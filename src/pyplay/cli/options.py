@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from pyplay.cli.abbreviations import written_out
+from pyplay.cli.abbreviations import expand_options
 from pyplay.cli.names import Program
 from pyplay.diagnostics.deprecated import ADHOC_OPTIONS, OPTIONS, deprecated
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
 
 
-_OLD = "pyplay.deprecated"
+_DEPRECATED_KEY = "pyplay.deprecated"
 EXCLUSIVE = (
     ("ask_pass", "connection_password_file"),
     ("ask_become_pass", "become_password_file"),
@@ -26,9 +26,10 @@ EXCLUSIVE = (
 
 
 class Option(click.Option):
-    """An option whose help text is used verbatim, since click would import `inspect` to dedent it."""
+    """An option whose help text is used verbatim. click would dedent it, which needs a slow import of `inspect`."""
 
-    def __init__(self, names: Sequence[str], *, help: str | None = None, **attributes: Any) -> None:  # noqa: A002  # click's
+    # the name is click's
+    def __init__(self, names: Sequence[str], *, help: str | None = None, **attributes: Any) -> None:  # noqa: A002
         super().__init__(names, **attributes)
         self.help = help
 
@@ -77,7 +78,7 @@ class Command(click.Command):
     _help: Option | None = None
 
     def get_help_option(self, ctx: click.Context) -> Option | None:
-        """Return the option `--help`. click's own text is looked up in the user's language, with `locale`."""
+        """Return the `--help` option. click's own version translates its text, which imports the slow `locale`."""
         names = self.get_help_option_names(ctx)
         if names and self._help is None:
             attributes = {"is_flag": True, "expose_value": False, "is_eager": True, "callback": _show_help}
@@ -88,21 +89,23 @@ class Command(click.Command):
         """Expand abbreviated options, parse, and reject mutually exclusive options."""
         parameters = self.get_params(ctx)
         try:
-            words = list(written_out(args, parameters))
+            words = list(expand_options(args, parameters))
         except click.UsageError as error:
             error.ctx = ctx
             raise
-        ctx.meta[_OLD] = [name for name in OPTIONS if any(word.partition("=")[0] == name for word in words)]
+        ctx.meta[_DEPRECATED_KEY] = [name for name in OPTIONS if any(word.partition("=")[0] == name for word in words)]
         rest = super().parse_args(ctx, words)
         for pair in EXCLUSIVE:
             if all(ctx.params.get(name) for name in pair):
-                shown = {each.name: each.opts[0] for each in parameters}
-                raise click.UsageError(" and ".join(shown[name] for name in pair) + " are mutually exclusive", ctx)
+                option_names = {each.name: each.opts[0] for each in parameters}
+                raise click.UsageError(
+                    " and ".join(option_names[name] for name in pair) + " are mutually exclusive", ctx
+                )
         return rest
 
 
 def running_program() -> Program:
-    """Return the Program of the current command."""
+    """Return how pyplay was invoked for the current command."""
     context = click.get_current_context(silent=True)
     return (context.find_object(Program) if context is not None else None) or Program()
 
@@ -110,7 +113,7 @@ def running_program() -> Program:
 def deprecations(params: Mapping[str, Any]) -> Iterator[Diagnostic]:
     """Yield a warning for each deprecated option in the current command's `params`."""
     context = click.get_current_context(silent=True)
-    names: list[str] = list(context.meta.get(_OLD, ())) if context else []
+    names: list[str] = list(context.meta.get(_DEPRECATED_KEY, ())) if context else []
     names += [option for option, name in (("-o", "one_line"), ("-t", "tree")) if params.get(name)]
     for name in names:
         yield deprecated("command-option", {"option": name, "instead": {**OPTIONS, **ADHOC_OPTIONS}[name]})

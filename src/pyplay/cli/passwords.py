@@ -11,13 +11,14 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.paths import is_file
 
 
-def read_password(ask: bool, file: str | None, prompt: str) -> str | None:  # noqa: FBT001  # as the option says
-    """Return a password from a file, or from a prompt (without a terminal: the next line of standard input).
+# `ask` is the value of an option
+def read_password(ask: bool, file: str | None, prompt: str) -> str | None:  # noqa: FBT001
+    """Return the password from `file` if one is given, else from a prompt if `ask` is set, else None.
 
-    None if neither is wanted. Raises AuthorError.
+    Without a terminal, the prompt reads the next line of standard input. Raises AuthorError.
     """
     if file:
-        return _password_from(file)
+        return _read_password_file(file)
     if not ask:
         return None
     if sys.stdin.isatty():
@@ -25,13 +26,13 @@ def read_password(ask: bool, file: str | None, prompt: str) -> str | None:  # no
     return sys.stdin.readline().rstrip("\r\n")
 
 
-def _password_from(name: str) -> str:
+def _read_password_file(name: str) -> str:
     if name == "-":
         password = sys.stdin.readline().rstrip("\r\n")
     else:
         path = os.path.expanduser(name)  # noqa: PTH111  # str paths
         try:
-            password = _printed(path) if os.stat(path).st_mode & 0o111 else _read(path).strip()  # noqa: PTH116  # plain text
+            password = _run_password_program(path) if os.stat(path).st_mode & 0o111 else _read(path).strip()  # noqa: PTH116  # str paths
         except (OSError, ValueError) as error:
             reason = error.strerror if isinstance(error, OSError) else error
             message = f"cannot read the password file {name}: {reason}"
@@ -47,14 +48,15 @@ def _read(path: str) -> str:
         return file.read()
 
 
-def _printed(path: str) -> str:
-    """Return the output of the program at `path`. Symlinks are kept, because it may check its own name."""
+def _run_password_program(path: str) -> str:
+    """Run the program at `path` and return its output. Symlinks are not resolved, because it may check its own name."""
     import subprocess  # noqa: PLC0415  # few passwords come from programs
 
-    done = subprocess.run([os.path.abspath(path)], stdout=subprocess.PIPE, text=True, check=False)  # noqa: PTH100  # links stay
-    if done.returncode:
-        raise AuthorError.of("password-file", f"the password script {path} exited with status {done.returncode}")
-    return done.stdout.strip("\r\n")
+    # keep symlinks
+    completed = subprocess.run([os.path.abspath(path)], stdout=subprocess.PIPE, text=True, check=False)  # noqa: PTH100
+    if completed.returncode:
+        raise AuthorError.of("password-file", f"the password script {path} exited with status {completed.returncode}")
+    return completed.stdout.strip("\r\n")
 
 
 def _hint(path: str) -> str:

@@ -1,6 +1,6 @@
-"""The three standard streams of the process, whatever state they come in.
+"""Make standard input, output and error safe to use, even if they are closed, non-blocking or not UTF-8.
 
-If one of them is closed at start-up, the next file to be opened gets its descriptor and receives the output.
+If one of them is closed at start-up, the next file to be opened would get its descriptor and receive pyplay's output.
 """
 
 from __future__ import annotations
@@ -28,20 +28,21 @@ def open_missing() -> None:
             if opened != number:
                 os.dup2(opened, number, inheritable=True)
                 os.close(opened)
-            os.set_inheritable(number, True)  # noqa: FBT003  # os has no keyword
+            os.set_inheritable(number, True)  # noqa: FBT003  # positional-only
         if getattr(sys, name) is None:
-            setattr(sys, name, open(number, mode, encoding="utf-8", errors="replace", closefd=False))  # noqa: SIM115  # open as long as the process
+            # stays open until the process exits
+            setattr(sys, name, open(number, mode, encoding="utf-8", errors="replace", closefd=False))  # noqa: SIM115
         if mode == "w":
-            _take_any_character(getattr(sys, name))
-    _keep_together()
+            _allow_unencodable(getattr(sys, name))
+    _buffer_stdout()
 
 
-def _take_any_character(stream: object) -> None:
-    """Allow `stream` to write text that its encoding cannot represent.
+def _allow_unencodable(stream: object) -> None:
+    """Make `stream` accept text that its encoding cannot represent, instead of raising.
 
-    In a locale without UTF-8 these are characters, which are written as escapes. In UTF-8 they are lone surrogates:
-    those that stand for a byte of a file name become that byte; others, which a host's JSON may contain, become
-    escapes, too.
+    In a locale without UTF-8, such characters are written as backslash escapes. In UTF-8, only lone surrogates are
+    affected. A surrogate that represents an undecodable byte of a file name is written as that byte. Any other, which a
+    host's JSON may contain, is written as an escape.
     """
     if isinstance(stream, io.TextIOWrapper) and stream.errors in ("strict", "surrogateescape"):
         is_utf8 = codecs.lookup(stream.encoding).name == "utf-8"
@@ -57,8 +58,8 @@ def _bytes_or_escapes(error: UnicodeError) -> tuple[str | bytes, int]:
         return codecs.lookup_error("backslashreplace")(error)
 
 
-def _keep_together() -> None:
-    """Buffer standard output even under PYTHONUNBUFFERED.
+def _buffer_stdout() -> None:
+    """Buffer standard output even under PYTHONUNBUFFERED, to save system calls.
 
     Readers see no delay, because output is flushed before every wait.
     """
@@ -66,9 +67,9 @@ def _keep_together() -> None:
     if isinstance(getattr(stream, "buffer", None), io.RawIOBase) and not stream.isatty():
         names = [name for name in ("stdout", "__stdout__") if getattr(sys, name) is stream]
         encoding, errors = stream.encoding, stream.errors
-        made = io.TextIOWrapper(io.BufferedWriter(stream.detach()), encoding, errors)
+        buffered = io.TextIOWrapper(io.BufferedWriter(stream.detach()), encoding, errors)
         for name in names:
-            setattr(sys, name, made)
+            setattr(sys, name, buffered)
 
 
 def silence(stream: TextIO) -> None:

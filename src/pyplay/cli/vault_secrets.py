@@ -1,4 +1,4 @@
-"""The vault passwords that options and settings name."""
+"""Collect the vault passwords that the command line and the settings provide."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 def ask_hidden(text: str) -> str:
     """Ask for a password, which is not shown while it is typed."""
-    return read_password(True, None, text) or ""  # noqa: FBT003  # it is to ask
+    return read_password(True, None, text) or ""  # noqa: FBT003  # the first argument is `ask`
 
 
 def vault_secrets(
@@ -41,11 +41,11 @@ def vault_secrets(
         *([settings.vault_password_file] if settings.vault_password_file else []),
     ]
     ids = (*settings.vault_identity_list, *(words.vault_id or ()))
-    wanted = bool(words.ask_vault_pass or settings.ask_vault_pass)
+    is_prompt_requested = bool(words.ask_vault_pass or settings.ask_vault_pass)
     return load_vault_secrets(
         ids=ids,
         password_files=files,
-        ask=wanted or (ask and not ids and not files),
+        ask=is_prompt_requested or (ask and not ids and not files),
         prompt=prompt,
         default_label=settings.vault_identity,
         match=settings.vault_id_match,

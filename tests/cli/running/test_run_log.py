@@ -43,7 +43,7 @@ def test_a_record(tmp_path: Path, text: str, level: str, logged: str) -> None:
         str(path),
         lambda text: text.replace("s3cret", "***"),
         lambda: datetime(2026, 1, 31, 2, 3, 4, 5678),  # noqa: DTZ001  # local
-        on_fault=faults.append,
+        on_error=faults.append,
     )
     log.add(text)
     log.add("\n")

@@ -55,7 +55,7 @@ ADHOC = (
 def command(**params: Any) -> int:
     """Run one module on the hosts that PATTERN matches."""
     from pyplay.cli.running.adhoc_run import list_hosts, reporters, run  # noqa: PLC0415  # --help and --version need none of it
-    from pyplay.cli.running.session import Session  # noqa: PLC0415  # as above
+    from pyplay.cli.running.session import Session  # noqa: PLC0415
 
     session = Session(params, choose_reporters=partial(reporters, one_line=params["one_line"]))
     with session.screen.keeping_faults():

@@ -7,11 +7,11 @@ from typing import Any
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.commands.plan import OF_A_RUN, check_options
+from pyplay.cli.commands.plan import PLANNING_OPTIONS, check_options
 from pyplay.cli.planning.ledger.options import LOCK
 from pyplay.diagnostics.errors import OptionsError
 
-OWN = (
+APPLY_OPTIONS = (
     *LOCK,
     o.option("--auto-approve", is_flag=True, help="Apply without asking."),
     o.option(
@@ -24,7 +24,7 @@ OWN = (
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
-@o.shared(OWN, *OF_A_RUN)
+@o.shared(APPLY_OPTIONS, *PLANNING_OPTIONS)
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAN | PLAYBOOK...")
 def command(**params: Any) -> int:
     """Apply a saved plan, or plan playbooks and apply them after confirmation.
@@ -32,7 +32,7 @@ def command(**params: Any) -> int:
     A saved plan is applied without asking, and accepts only apply, connection, password, forks and output options.
     """
     from pyplay.cli.planning import flow  # noqa: PLC0415  # --help needs none of it
-    from pyplay.cli.planning.file_options import options_beside_file  # noqa: PLC0415
+    from pyplay.cli.planning.file_options import saved_plan_overrides  # noqa: PLC0415
     from pyplay.cli.planning.ledger.applying import EarlyLocks  # noqa: PLC0415
     from pyplay.plan.archive import is_plan_file  # noqa: PLC0415
 
@@ -41,7 +41,7 @@ def command(**params: Any) -> int:
     if any(map(is_plan_file, paths)):
         if len(paths) > 1:
             raise OptionsError.of("plan-option", "a saved plan cannot be combined with other plans or playbooks")
-        options = options_beside_file(click.get_current_context(), OWN)
+        options = saved_plan_overrides(click.get_current_context(), APPLY_OPTIONS)
         return flow.carry_out(flow.restore(paths[0]), options, early=early)
     from pyplay.cli.planning import making  # noqa: PLC0415  # a saved plan needs none of it
 

@@ -1,7 +1,7 @@
 """`pyplay completion bash|zsh|fish`: shell completion for commands, options, hosts, groups and tags.
 
-The scripts call `pyplay completion words` with the words typed so far, ending with the one at the cursor, and get one
-candidate per line. The scripts themselves therefore never go out of date.
+The shell scripts contain no list of options. They call `pyplay completion words` with the words typed so far, ending
+with the word at the cursor, and get one candidate per line. An installed script therefore never goes out of date.
 """
 
 from __future__ import annotations
@@ -54,15 +54,15 @@ complete -c pyplay -a '(__pyplay_words)'
 }
 """The completion script for each shell."""
 
-_WORDS = "words"  # the subcommand that the scripts call
-_INVENTORY = ("-i", "--inventory", "--inventory-file")
-_HOSTS = ("--limit", "-l")
-_TAGS = ("--tags", "--skip-tags")
-_TASKS = ("--start-at-task",)
+_WORDS_SUBCOMMAND = "words"  # the subcommand that the scripts call
+_INVENTORY_OPTIONS = ("-i", "--inventory", "--inventory-file")
+_HOST_OPTIONS = ("--limit", "-l")
+_TAG_OPTIONS = ("--tags", "--skip-tags")
+_TASK_OPTIONS = ("--start-at-task",)
 
 
 @click.command(cls=Command, context_settings={"help_option_names": ["-h", "--help"], "ignore_unknown_options": True})
-@click.argument("shell", type=click.Choice([*SCRIPTS, _WORDS]), metavar="bash|zsh|fish")
+@click.argument("shell", type=click.Choice([*SCRIPTS, _WORDS_SUBCOMMAND]), metavar="bash|zsh|fish")
 @click.argument("typed", nargs=-1, type=click.UNPROCESSED)
 def command(shell: str, typed: tuple[str, ...]) -> int:
     """Print a shell completion script.
@@ -70,7 +70,7 @@ def command(shell: str, typed: tuple[str, ...]) -> int:
     bash: `eval "$(pyplay completion bash)"` in ~/.bashrc; zsh: the same with zsh in ~/.zshrc, after compinit;
     fish: `pyplay completion fish | source` in ~/.config/fish/config.fish.
     """
-    if shell == _WORDS:
+    if shell == _WORDS_SUBCOMMAND:
         for word in candidates(typed or ("",)):
             click.echo(word)
     else:
@@ -83,82 +83,85 @@ def candidates(typed: Sequence[str]) -> list[str]:
     *before, word = typed
     name = before[0] if before and before[0] in COMMANDS else "playbook"
     if not before and not word.startswith("-"):
-        return _beginning(word, [*COMMANDS, "help"])
-    asked, rest = _command(importlib.import_module(COMMANDS[name]).command, before[name in before[:1] :])
-    options = [each for each in asked.params if isinstance(each, click.Option)]
-    if rest and (option := _open_option(rest[-1], options)) is not None:
-        return _values(option, before, word)
+        return _with_prefix(word, [*COMMANDS, "help"])
+    subcommand, rest = _find_subcommand(importlib.import_module(COMMANDS[name]).command, before[name in before[:1] :])
+    options = [each for each in subcommand.params if isinstance(each, click.Option)]
+    if rest and (option := _option_expecting_value(rest[-1], options)) is not None:
+        return _complete_value(option, before, word)
     if word.startswith("-"):
-        return _beginning(word, [*_names(options), "--help"])
-    if isinstance(asked, click.Group):
-        return _beginning(word, asked.commands)
-    positionals = _arguments(rest, options)
+        return _with_prefix(word, [*_long_option_names(options), "--help"])
+    if isinstance(subcommand, click.Group):
+        return _with_prefix(word, subcommand.commands)
+    positionals = _positional_arguments(rest, options)
     if name == "adhoc" and not positionals:
-        return _in_list(word, _hosts(before))
+        return _complete_in_list(word, _hosts(before))
     if name == "help" and not positionals:
-        return _beginning(word, [*COMMANDS, *TOPICS])
-    arguments = [each for each in asked.params if isinstance(each, click.Argument)]
+        return _with_prefix(word, [*COMMANDS, *TOPICS])
+    arguments = [each for each in subcommand.params if isinstance(each, click.Argument)]
     choices = next((each.type.choices for each in arguments if isinstance(each.type, click.Choice)), ())
-    return [] if positionals else _beginning(word, (str(choice) for choice in choices if choice != _WORDS))
+    return [] if positionals else _with_prefix(word, (str(choice) for choice in choices if choice != _WORDS_SUBCOMMAND))
 
 
-def _command(command: click.Command, words: Sequence[str]) -> tuple[click.Command, Sequence[str]]:
-    """Return the command, or the subcommand that `words` name, and the words after its name."""
+def _find_subcommand(command: click.Command, words: Sequence[str]) -> tuple[click.Command, Sequence[str]]:
+    """Return the subcommand of `command` that `words` name, and the words after its name.
+
+    If `words` name no subcommand, return `command` and all the words.
+    """
     if isinstance(command, click.Group):
-        for at, word in enumerate(words):
+        for index, word in enumerate(words):
             if word in command.commands:
-                return command.commands[word], words[at + 1 :]
+                return command.commands[word], words[index + 1 :]
     return command, words
 
 
-def _arguments(words: Sequence[str], options: Sequence[click.Option]) -> list[str]:
+def _positional_arguments(words: Sequence[str], options: Sequence[click.Option]) -> list[str]:
     """Return the `words` that are neither options nor their values."""
     pairs = zip(("", *words), words, strict=False)
-    return [word for last, word in pairs if not word.startswith("-") and _open_option(last, options) is None]
+    return [word for last, word in pairs if not word.startswith("-") and _option_expecting_value(last, options) is None]
 
 
-def _names(options: Iterable[click.Option]) -> Iterator[str]:
+def _long_option_names(options: Iterable[click.Option]) -> Iterator[str]:
     for each in options:
         if not each.hidden:
             yield from (name for name in (*each.opts, *each.secondary_opts) if name.startswith("--"))
 
 
-def _open_option(word: str, options: Iterable[click.Option]) -> click.Option | None:
+def _option_expecting_value(word: str, options: Iterable[click.Option]) -> click.Option | None:
     """Return the option `word` if it expects a value next, otherwise None."""
     option = next((each for each in options if word in each.opts), None)
     return None if option is None or option.is_flag or option.count else option
 
 
-def _values(option: click.Option, before: Sequence[str], word: str) -> list[str]:
+def _complete_value(option: click.Option, before: Sequence[str], word: str) -> list[str]:
     if isinstance(option.type, click.Choice):
-        return _beginning(word, map(str, option.type.choices))
+        return _with_prefix(word, map(str, option.type.choices))
     names = set(option.opts)
-    if names.intersection(_HOSTS):
-        return _in_list(word, _hosts(before))
-    if names.intersection(_TAGS):
-        return _in_list(word, _tags(before))
-    if names.intersection(_TASKS):
-        return _beginning(word, _tasks(before))
+    if names.intersection(_HOST_OPTIONS):
+        return _complete_in_list(word, _hosts(before))
+    if names.intersection(_TAG_OPTIONS):
+        return _complete_in_list(word, _tags(before))
+    if names.intersection(_TASK_OPTIONS):
+        return _with_prefix(word, _tasks(before))
     return []
 
 
-def _beginning(word: str, known: Iterable[str]) -> list[str]:
-    return sorted({name for name in known if name.startswith(word)})
+def _with_prefix(word: str, all_names: Iterable[str]) -> list[str]:
+    return sorted({name for name in all_names if name.startswith(word)})
 
 
-def _in_list(word: str, known: Iterable[str]) -> list[str]:
+def _complete_in_list(word: str, all_names: Iterable[str]) -> list[str]:
     """Return the completions for the last name in a list separated by commas or colons."""
-    at = max(word.rfind(","), word.rfind(":")) + 1
-    head, last = word[:at], word[at:]
+    index = max(word.rfind(","), word.rfind(":")) + 1
+    head, last = word[:index], word[index:]
     sign = last[:1] if last[:1] in ("!", "&") else ""
-    return [f"{head}{sign}{name}" for name in _beginning(last[len(sign) :], known)]
+    return [f"{head}{sign}{name}" for name in _with_prefix(last[len(sign) :], all_names)]
 
 
 def _session(before: Sequence[str]) -> Any:
     """Return a session for the inventory and playbooks typed so far, with warnings suppressed."""
     from pyplay.cli.running.session import Session  # noqa: PLC0415  # only for names of hosts, tags and tasks
 
-    sources = [before[at + 1] for at, word in enumerate(before[:-1]) if word in _INVENTORY]
+    sources = [before[index + 1] for index, word in enumerate(before[:-1]) if word in _INVENTORY_OPTIONS]
     files = [word for word in before if word.endswith((".yml", ".yaml")) and word not in sources]
     playbooks = tuple(path for path in files if os.path.isfile(path))  # noqa: PTH113  # str paths
     return Session({"inventory": tuple(sources), "playbooks": playbooks})
@@ -169,16 +172,16 @@ def _hosts(before: Sequence[str]) -> Iterable[str]:
     return ["all", *inventory.hosts, *inventory.groups]
 
 
-def _loaded(before: Sequence[str]) -> Any:
+def _load_playbooks(before: Sequence[str]) -> Any:
     session = _session(before)
     session.load_plays()
     return session.loader
 
 
 def _tags(before: Sequence[str]) -> Iterable[str]:
-    tasks = _loaded(before).tasks.values()
+    tasks = _load_playbooks(before).tasks.values()
     return ["all", "tagged", "untagged", *(str(tag) for task in tasks for tag in task.tags)]
 
 
 def _tasks(before: Sequence[str]) -> Iterable[str]:
-    return [str(task.name) for task in _loaded(before).tasks.values() if task.name]
+    return [str(task.name) for task in _load_playbooks(before).tasks.values() if task.name]

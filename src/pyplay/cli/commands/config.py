@@ -26,7 +26,7 @@ KINDS = (
     *("all", "base", "become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "lookup"),
     *("netconf", "shell", "vars", "action"),
 )
-WHERE = (
+SOURCE_OPTIONS = (
     o.option("-c", "--config", "config_file", metavar="FILE", help="Read this configuration file."),
     o.option(
         "-t",
@@ -69,28 +69,28 @@ def command(**_params: Any) -> None:
 
 
 @command.command("list", cls=o.Command, context_settings=HELP)
-@o.shared(WHERE, (LIST,), o.COMMON)
+@o.shared(SOURCE_OPTIONS, (LIST,), o.COMMON)
 @PLUGINS
 def list_settings(**params: Any) -> int:
     """Describe all settings."""
-    from pyplay.cli.tools.config_text import described  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.cli.tools.config_text import describe_settings  # noqa: PLC0415  # the tables of settings are long
 
-    return _show(described(params["kind"], _plugins(params)), params["form"])
+    return _print_data(describe_settings(params["kind"], _plugins(params)), params["form"])
 
 
 @command.command(cls=o.Command, context_settings=HELP)
-@o.shared(WHERE, (DUMP, CHANGED), o.COMMON)
+@o.shared(SOURCE_OPTIONS, (DUMP, CHANGED), o.COMMON)
 @PLUGINS
 def dump(**params: Any) -> int:
     """Show the value and origin of every setting."""
-    from pyplay.cli.tools.config_text import dumped, dumped_text  # noqa: PLC0415  # the tables of settings are long
-    from pyplay.source.config.catalogue import Catalogue  # noqa: PLC0415  # as above
+    from pyplay.cli.tools.config_text import dump_settings, format_dump  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.source.config.catalogue import Catalogue  # noqa: PLC0415
 
     settings = _settings(params)
     if settings.config_file is None and params["verbose"]:
         sys.stdout.write("No config file found; using defaults\n")
     catalogue = Catalogue(settings, _environ(params), os.getcwd())  # noqa: PTH109  # str paths
-    entries = dumped(
+    entries = dump_settings(
         catalogue,
         params["kind"],
         _plugins(params),
@@ -98,13 +98,13 @@ def dump(**params: Any) -> int:
         only_changed=params["only_changed"],
     )
     if params["form"] == "display":
-        sys.stdout.write(dumped_text(entries))
+        sys.stdout.write(format_dump(entries))
         return 0
-    return _show(entries, params["form"])
+    return _print_data(entries, params["form"])
 
 
 @command.command(cls=o.Command, context_settings=HELP)
-@o.shared(WHERE, o.COMMON)
+@o.shared(SOURCE_OPTIONS, o.COMMON)
 @PLUGINS
 def view(**params: Any) -> int:
     """Show the configuration file in use."""
@@ -116,54 +116,60 @@ def view(**params: Any) -> int:
 
 
 @command.command(cls=o.Command, context_settings=HELP)
-@o.shared(WHERE, (INIT, DISABLED), o.COMMON)
+@o.shared(SOURCE_OPTIONS, (INIT, DISABLED), o.COMMON)
 @PLUGINS
 def init(**params: Any) -> int:
     """Write a configuration with every setting at its default."""
-    from pyplay.cli.tools.config_text import initial  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.cli.tools.config_text import default_config  # noqa: PLC0415  # the tables of settings are long
 
-    sys.stdout.write(initial(params["form"], params["kind"], _plugins(params), disabled=params["disabled"]))
+    sys.stdout.write(default_config(params["form"], params["kind"], _plugins(params), disabled=params["disabled"]))
     return 0
 
 
 @command.command(cls=o.Command, context_settings=HELP)
-@o.shared(WHERE, (VALIDATE,), o.COMMON)
+@o.shared(SOURCE_OPTIONS, (VALIDATE,), o.COMMON)
 @PLUGINS
 def validate(**params: Any) -> int:
     """Report unknown settings in a configuration.
 
     Checks the configuration file or the environment. The settings of all plugins are accepted.
     """
-    from pyplay.cli.tools.config_check import unknown_in_file, unknown_variables  # noqa: PLC0415  # as above
-    from pyplay.source.config.catalogue import Catalogue  # noqa: PLC0415  # as above
+    from pyplay.cli.tools.config_check import unknown_in_file, unknown_variables  # noqa: PLC0415  # keeps start-up fast
+    from pyplay.source.config.catalogue import Catalogue  # noqa: PLC0415
 
     settings = _settings(params)
     Catalogue(settings, _environ(params), os.getcwd()).base()  # noqa: PTH109  # raises for invalid values
     if params["form"] == "env":
-        faults = unknown_variables(os.environ)
+        errors = unknown_variables(os.environ)
     else:
-        faults = unknown_in_file(settings.config_file) if settings.config_file else []
-    for fault in faults:
-        click.echo(render_text(fault), err=True)
-    if not faults:
+        errors = unknown_in_file(settings.config_file) if settings.config_file else []
+    for error in errors:
+        click.echo(render_text(error), err=True)
+    if not errors:
         sys.stdout.write("The configuration is valid.\n")
-    return 1 if faults else 0
+    return 1 if errors else 0
 
 
 def _plugins(params: Mapping[str, Any]) -> Sequence[PluginOption]:
-    """Return the options of the plugins that the command names, else of all of its type. Raises OptionsError."""
+    """Return the options of the plugins named on the command line, or else of all plugins of the chosen type.
+
+    Raises OptionsError for an unknown plugin.
+    """
     from pyplay.cli.tools.config_plugins import plugin_options  # noqa: PLC0415  # the tables of settings are long
-    from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415  # as above
-    from pyplay.source.settings import load_settings  # noqa: PLC0415  # as above
+    from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415
+    from pyplay.source.settings import load_settings  # noqa: PLC0415
 
     if params["kind"] in ("base", "all"):
         return PLUGIN_OPTIONS
-    here = str(Path.cwd())
-    return plugin_options(params["kind"], params["plugins"], load_settings(_environ(params), here), here)
+    cwd = str(Path.cwd())
+    return plugin_options(params["kind"], params["plugins"], load_settings(_environ(params), cwd), cwd)
 
 
 def _environ(params: Mapping[str, Any]) -> dict[str, str]:
-    """Return the effective environment. Raises OptionsError if the configuration file is missing."""
+    """Return the environment, with `--config` applied as `PYPLAY_CONFIG`.
+
+    Raises OptionsError if that file is missing.
+    """
     environ = dict(os.environ)
     if params["config_file"]:
         path = Path(params["config_file"]).expanduser()
@@ -174,7 +180,7 @@ def _environ(params: Mapping[str, Any]) -> dict[str, str]:
 
 
 def _settings(params: Mapping[str, Any]) -> Settings:
-    """Return the settings. Raises OptionsError."""
+    """Load the settings and print their warnings. Raises OptionsError."""
     from pyplay.source.settings import load_settings  # noqa: PLC0415  # --help needs no table
 
     settings = load_settings(_environ(params), os.getcwd())  # noqa: PTH109  # str paths
@@ -183,11 +189,11 @@ def _settings(params: Mapping[str, Any]) -> Settings:
     return settings
 
 
-def _show(value: Any, form: str) -> int:
+def _print_data(value: Any, form: str) -> int:
     if form == "json":
         sys.stdout.write(json.dumps(value, indent=4) + "\n")
     else:
-        import yaml  # noqa: PLC0415  # only for this form
+        import yaml  # noqa: PLC0415  # only needed for YAML
 
         write: Any = yaml.safe_dump
         sys.stdout.write(write(value, sort_keys=False, allow_unicode=True))

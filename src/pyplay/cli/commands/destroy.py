@@ -1,4 +1,4 @@
-"""`pyplay destroy`: take back all that a playbook has applied."""
+"""`pyplay destroy`: revert everything that a playbook has applied."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.planning.ledger.options import STACK
-from pyplay.cli.planning.removing.options import TAKING_BACK
+from pyplay.cli.planning.removing.options import REVERT_OPTIONS
 from pyplay.diagnostics.errors import OptionsError
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
-@o.shared(STACK, *TAKING_BACK)
+@o.shared(STACK, *REVERT_OPTIONS)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Remove the resources that a playbook created, and restore those it changed.

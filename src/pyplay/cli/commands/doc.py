@@ -23,20 +23,23 @@ if TYPE_CHECKING:
     from pyplay.cli.tools.doc_text import DocEntry
 
 _PATHS = ("module_path", "roles_path")
-OWN_KINDS = ("module", "keyword", "filter", "test", "lookup")
+BUILTIN_KINDS = ("module", "keyword", "filter", "test", "lookup")
 FILE_KINDS = (
     *("become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "netconf", "role", "shell"),
     *("strategy", "vars", "action"),
 )
-"""Kinds whose descriptions come from files of users and collections. For built-ins, `doc` points to other docs."""
+"""Kinds of plugin that are documented in the files of users and collections.
+
+For the built-in plugins of these kinds, `doc` only points to a page of pyplay's documentation.
+"""
 SNIPPETS = ("module", "lookup", "inventory")
 JINJA_PAGE = "https://jinja.palletsprojects.com/en/stable/templates/"
-SHOW = (
+OUTPUT_OPTIONS = (
     o.option(
         "-t",
         "--type",
         "kind",
-        type=click.Choice((*OWN_KINDS, *FILE_KINDS)),
+        type=click.Choice((*BUILTIN_KINDS, *FILE_KINDS)),
         default="module",
         help="The type of item to describe.",
     ),
@@ -49,7 +52,7 @@ SHOW = (
     o.option("-e", "--entry-point", metavar="NAME", default="main", help="The role entry point to describe."),
     o.option("--schema", is_flag=True, help="Print a JSON Schema of playbooks for editors."),
 )
-WHERE = (
+PATH_OPTIONS = (
     o.option(
         "-M", "--module-path", multiple=True, metavar="PATH", help="Additional directories to search for modules."
     ),
@@ -58,14 +61,14 @@ WHERE = (
         "--playbook-dir", metavar="DIRECTORY", help="Find library, plugins, roles and collections in this directory."
     ),
 )
-REFUSED = (
+UNSUPPORTED_OPTIONS = (
     o.option("--metadata-dump", is_flag=True, help="Not supported: it only builds Ansible's own documentation."),
     o.option("--no-fail-on-errors", is_flag=True, help="Not supported, like --metadata-dump."),
 )
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
-@o.shared(SHOW, WHERE, REFUSED, o.COMMON)
+@o.shared(OUTPUT_OPTIONS, PATH_OPTIONS, UNSUPPORTED_OPTIONS, o.COMMON)
 @version_option
 @click.argument("names", nargs=-1, metavar="[NAME]...")
 @click.pass_context
@@ -83,14 +86,14 @@ def command(context: click.Context, **params: Any) -> int:
         return 0
     files = _files(params)
     sys.stdout.write(
-        _listing(files, params) if params["as_list"] or params["as_files"] else _text(context, files, params)
+        _listing(files, params) if params["as_list"] or params["as_files"] else _describe(context, files, params)
     )
     return 0
 
 
 def _files(params: Mapping[str, Any]) -> DocFiles:
     from pyplay.cli.tools.doc_files import DocFiles  # noqa: PLC0415  # --help needs none of it
-    from pyplay.source.settings import load_settings  # noqa: PLC0415  # as above
+    from pyplay.source.settings import load_settings  # noqa: PLC0415
 
     settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
     directory = os.path.abspath(os.path.expanduser(params["playbook_dir"] or settings.playbook_dir or ""))  # noqa: PTH100, PTH111
@@ -100,31 +103,37 @@ def _files(params: Mapping[str, Any]) -> DocFiles:
 
 def _listing(files: DocFiles, params: Mapping[str, Any]) -> str:
     """Return the text of --list and --list_files."""
-    from pyplay.cli.tools.doc_text import filed, listed  # noqa: PLC0415  # --help needs none of it
+    from pyplay.cli.tools.doc_text import format_file_list, format_summary_list  # noqa: PLC0415  # --help needs none of it
 
     kind, names = params["kind"], params["names"]
-    paths = {name: path for name, path in files.paths(kind).items() if _is_chosen(name, names) and _runs(kind, name)}
+    paths = {
+        name: path for name, path in files.paths(kind).items() if _is_chosen(name, names) and _is_supported(kind, name)
+    }
     if params["as_files"]:
-        return json.dumps(paths, indent=4, default=str) + "\n" if params["as_json"] else filed(paths)
-    own = _own(kind)
-    point, all_own = params["entry_point"], BUILTIN_COLLECTION in names
-    entries = {name: own[name] for name in own if name not in paths and (all_own or _is_chosen(name, names))}
-    entries |= {name: entry for name, path in paths.items() if (entry := files.entry(kind, name, path, point))}
+        return json.dumps(paths, indent=4, default=str) + "\n" if params["as_json"] else format_file_list(paths)
+    built_in = _builtins_of(kind)
+    entry_point, lists_all_builtins = params["entry_point"], BUILTIN_COLLECTION in names
+    entries = {
+        name: built_in[name]
+        for name in built_in
+        if name not in paths and (lists_all_builtins or _is_chosen(name, names))
+    }
+    entries |= {name: entry for name, path in paths.items() if (entry := files.entry(kind, name, path, entry_point))}
     if params["as_json"]:
         return json.dumps({name: entry.summary for name, entry in entries.items()}, indent=2) + "\n"
-    return listed(entries)
+    return format_summary_list(entries)
 
 
-def _own(kind: str) -> Mapping[str, DocEntry]:
+def _builtins_of(kind: str) -> Mapping[str, DocEntry]:
     """Return the descriptions of the built-ins of `kind`."""
-    if kind in OWN_KINDS:
+    if kind in BUILTIN_KINDS:
         return _entries(kind)
     from pyplay.cli.tools.doc_builtin import builtin_entries  # noqa: PLC0415  # --help needs none of it
 
     return builtin_entries(kind)
 
 
-def _runs(kind: str, name: str) -> bool:
+def _is_supported(kind: str, name: str) -> bool:
     """Whether pyplay can run this plugin, which comes from a user or a collection."""
     from pyplay.source.plugin_refusals import unsupported_reason  # noqa: PLC0415  # --help needs none of it
 
@@ -136,42 +145,42 @@ def _is_chosen(name: str, names: Collection[str]) -> bool:
     return not names or any(name == each or name.startswith(f"{each}.") for each in map(short_name, names))
 
 
-def _text(context: click.Context, files: DocFiles, params: Mapping[str, Any]) -> str:
+def _describe(context: click.Context, files: DocFiles, params: Mapping[str, Any]) -> str:
     """Return the requested descriptions as text, snippets or JSON."""
-    from pyplay.cli.tools.doc_text import rendered, snippet  # noqa: PLC0415  # --help needs none of it
+    from pyplay.cli.tools.doc_text import format_entry, snippet  # noqa: PLC0415  # --help needs none of it
 
     kind = params["kind"]
     if params["snippet"] and kind not in SNIPPETS:
         raise OptionsError.of(
             "no-snippet", f"snippets are not available for -t {kind}", help=f"use -t {' or -t '.join(SNIPPETS)}"
         )
-    entries = _described(files, kind, params["names"], params["entry_point"])
+    entries = _find_entries(files, kind, params["names"], params["entry_point"])
     if params["snippet"]:
         return "\n".join(map(snippet, entries.values()))
     if params["as_json"]:
-        as_core = (context.find_object(Program) or Program()).is_ansible
-        data = {name: entry.as_core_data() if as_core else entry.as_data() for name, entry in entries.items()}
-        return json.dumps(data, indent=4 if as_core else 2, default=str) + "\n"
-    return "\n".join(map(rendered, entries.values()))
+        core_form = (context.find_object(Program) or Program()).is_ansible
+        data = {name: entry.as_core_data() if core_form else entry.as_data() for name, entry in entries.items()}
+        return json.dumps(data, indent=4 if core_form else 2, default=str) + "\n"
+    return "\n".join(map(format_entry, entries.values()))
 
 
-def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -> Mapping[str, DocEntry]:
+def _find_entries(files: DocFiles, kind: str, names: Collection[str], entry_point: str) -> Mapping[str, DocEntry]:
     """Return the entries for `names` in order, or all built-in entries if there are no names. Raises OptionsError."""
-    own = _own(kind)
+    built_in = _builtins_of(kind)
     if not names:
-        return own
+        return built_in
     paths = files.paths(kind)
-    described: dict[str, DocEntry] = {}
-    for written in names:
-        name = written if written in paths else short_name(written).removeprefix(POSIX_PREFIX)
+    entries: dict[str, DocEntry] = {}
+    for typed_name in names:
+        name = typed_name if typed_name in paths else short_name(typed_name).removeprefix(POSIX_PREFIX)
         path = paths.get(name)
-        if path is None and name not in own:
-            raise OptionsError.of("no-doc", f"unknown {kind} '{name}'", help=_hint(name, kind, {**own, **paths}))
-        entry = own[name] if path is None else files.entry(kind, name, path, point)
+        if path is None and name not in built_in:
+            raise OptionsError.of("no-doc", f"unknown {kind} '{name}'", help=_hint(name, kind, {**built_in, **paths}))
+        entry = built_in[name] if path is None else files.entry(kind, name, path, entry_point)
         if entry is None:
-            raise OptionsError.of("no-doc", f"the {kind} '{name}' has no entry point '{point}'")
-        described[name] = entry
-    return described
+            raise OptionsError.of("no-doc", f"the {kind} '{name}' has no entry point '{entry_point}'")
+        entries[name] = entry
+    return entries
 
 
 def _hint(name: str, kind: str, entries: Mapping[str, Any]) -> str:
@@ -182,7 +191,7 @@ def _hint(name: str, kind: str, entries: Mapping[str, Any]) -> str:
         return f"pyplay does not support it: {reason}"
     if kind in FILE_KINDS:
         return did_you_mean(name, entries) or f"run `pyplay doc -t {kind} -l` to list what is available"
-    for other in OWN_KINDS:
+    for other in BUILTIN_KINDS:
         if other != kind and name in _names(other):
             return f"there is a {other} with this name: pyplay doc -t {other} {name}"
     for other in ("test", "filter") if kind == "test" else ("filter", "test"):
@@ -193,15 +202,16 @@ def _hint(name: str, kind: str, entries: Mapping[str, Any]) -> str:
 
 def _names(kind: str) -> Collection[str]:
     if kind == "module":
-        return _modules()
+        return _builtin_module_names()
     return _entries(kind) if kind == "keyword" else _functions(kind)
 
 
 def _jinja_names(kind: str) -> Collection[str]:
     from jinja2 import Environment  # noqa: PLC0415  # only for names that are not built in
 
-    plain = Environment(autoescape=False)  # noqa: S701  # renders nothing
-    return cast("dict[str, object]", plain.filters if kind == "filter" else plain.tests)  # pyright: ignore[reportUnknownMemberType]  # Jinja's own type is partial
+    environment = Environment(autoescape=False)  # noqa: S701  # renders nothing
+    # Jinja's type hints are incomplete
+    return cast("dict[str, object]", environment.filters if kind == "filter" else environment.tests)  # pyright: ignore[reportUnknownMemberType]
 
 
 def _entries(kind: str) -> Mapping[str, DocEntry]:
@@ -210,7 +220,7 @@ def _entries(kind: str) -> Mapping[str, DocEntry]:
     if kind == "keyword":
         return doc_text.keyword_entries()
     if kind == "module":
-        return {name: _module(name) for name in _modules()}
+        return {name: _module_entry(name) for name in _builtin_module_names()}
     functions = _functions(kind)
     return {name: doc_text.function_entry(name, kind, functions[name]) for name in sorted(functions)}
 
@@ -223,35 +233,35 @@ def _functions(kind: str) -> Mapping[str, Any]:
     return {"filter": FILTERS, "test": TESTS, "lookup": LOOKUPS}[kind]
 
 
-def _modules() -> list[str]:
+def _builtin_module_names() -> list[str]:
     """Return the short names of the documented built-ins: modules, actions and statements (includes, imports, meta)."""
     from pyplay.actions.registry import ACTIONS  # noqa: PLC0415  # --help needs none of it
-    from pyplay.playbook.action_table import DATA, SHORT_NAMES  # noqa: PLC0415  # as above
-    from pyplay.playbook.statements import STATEMENTS  # noqa: PLC0415  # as above
-    from pyplay.shipping.search import builtin_directory  # noqa: PLC0415  # as above
+    from pyplay.playbook.action_table import DATA, SHORT_NAMES  # noqa: PLC0415
+    from pyplay.playbook.statements import STATEMENTS  # noqa: PLC0415
+    from pyplay.shipping.search import builtin_directory  # noqa: PLC0415
 
     shipped = {path.stem for path in builtin_directory().glob("*.py")}
     return sorted({DATA, *(SHORT_NAMES.keys() & (shipped | ACTIONS.keys() | STATEMENTS.keys()))})
 
 
-def _module(name: str) -> DocEntry:
+def _module_entry(name: str) -> DocEntry:
     from pathlib import Path  # noqa: PLC0415  # --help needs none of it
 
-    import pyplay.actions  # noqa: PLC0415  # as above
-    from pyplay.actions.spec import options_in  # noqa: PLC0415  # as above
-    from pyplay.actions.tables import action_table, read_table  # noqa: PLC0415  # as above
-    from pyplay.cli.tools.doc_text import builtin_example, module_entry  # noqa: PLC0415  # as above
-    from pyplay.playbook.action_table import traits_of  # noqa: PLC0415  # as above
-    from pyplay.shipping.search import builtin_directory  # noqa: PLC0415  # as above
+    import pyplay.actions  # noqa: PLC0415
+    from pyplay.actions.spec import options_in  # noqa: PLC0415
+    from pyplay.actions.tables import action_table, read_table  # noqa: PLC0415
+    from pyplay.cli.tools.doc_text import builtin_example, module_entry  # noqa: PLC0415
+    from pyplay.playbook.action_table import traits_of  # noqa: PLC0415
+    from pyplay.shipping.search import builtin_directory  # noqa: PLC0415
 
-    own = action_table(name) or {}
-    shipped = builtin_directory() / f"{own.get('extends', name)}.py"
+    action_options = action_table(name) or {}
+    shipped = builtin_directory() / f"{action_options.get('extends', name)}.py"
     table = read_table(shipped) or {}
-    merged = {**table, **own, "options": {**table.get("options", {}), **own.get("options", {})}}
-    described = builtin_directory() / f"{name}.py"
-    if (file := traits_of(name).file) and not described.exists():
-        described = Path(pyplay.actions.__path__[0]) / f"{file}.py"
-    return module_entry(name, described, merged, options_in(merged), builtin_example(name))
+    merged = {**table, **action_options, "options": {**table.get("options", {}), **action_options.get("options", {})}}
+    doc_file = builtin_directory() / f"{name}.py"
+    if (file := traits_of(name).file) and not doc_file.exists():
+        doc_file = Path(pyplay.actions.__path__[0]) / f"{file}.py"
+    return module_entry(name, doc_file, merged, options_in(merged), builtin_example(name))
 
 
 def _schema() -> dict[str, Any]:
@@ -260,7 +270,7 @@ def _schema() -> dict[str, Any]:
 
     modules: dict[str, Any] = {}
     for name, entry in _entries("module").items():
-        if name == "import_playbook":  # takes the place of a play, not of a task
+        if name == "import_playbook":  # it is written in place of a play, not of a task
             continue
         modules[name] = modules[resolve_action(name)] = entry.options
     return playbook_schema(modules)

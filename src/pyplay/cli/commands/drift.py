@@ -1,4 +1,4 @@
-"""`pyplay drift`: show what has changed since it was applied."""
+"""`pyplay drift`: show the resources that have changed on their hosts since they were applied."""
 
 from __future__ import annotations
 
@@ -11,17 +11,28 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.planning.ledger.options import LOCK, OF_STACK, WORKSPACE
 
-OWN = (
+DRIFT_OPTIONS = (
     o.option("--json", "as_json", is_flag=True, help="Show the drift as JSON."),
     o.option("--accept", is_flag=True, help="Record the current state in the ledger. No host is changed."),
     o.option("--playbook-dir", metavar="DIR", help="Find group_vars, host_vars and modules in this directory."),
 )
-_OF_A_RUN = o.RUN[2:]  # without --check and --diff
-_BECOME_PASSWORDS = o.BECOME[3:]  # the ledger records the user that each task ran as
+_RUN_OPTIONS = o.RUN[2:]  # without --check and --diff
+_BECOME_PASSWORDS = o.BECOME[3:]  # only the passwords: the ledger records which user each task ran as
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
-@o.shared(OWN, OF_STACK, WORKSPACE, LOCK, o.INVENTORY, _OF_A_RUN, o.CONNECTION, _BECOME_PASSWORDS, o.VAULT, o.COMMON)
+@o.shared(
+    DRIFT_OPTIONS,
+    OF_STACK,
+    WORKSPACE,
+    LOCK,
+    o.INVENTORY,
+    _RUN_OPTIONS,
+    o.CONNECTION,
+    _BECOME_PASSWORDS,
+    o.VAULT,
+    o.COMMON,
+)
 def command(**params: Any) -> int:
     """Show resources that changed since they were applied. It needs no playbook, and changes no host.
 
@@ -36,9 +47,9 @@ def command(**params: Any) -> int:
     with session.screen.keeping_faults(), closing(open_ledger(session)) as ledger:
         session.check_limit()
         document = find_drift(session, ledger, o.running_program().zygote)
-    for part in document["hosts"].values():
-        part["reason"] = session.secrets.mask(part["reason"])
-        for attribute in (each for resource in part["drifted"] for each in resource["attributes"]):
+    for host_report in document["hosts"].values():
+        host_report["reason"] = session.secrets.mask(host_report["reason"])
+        for attribute in (each for resource in host_report["drifted"] for each in resource["attributes"]):
             attribute["found"] = mask_value(attribute["found"], session.secrets.mask)
     if params["as_json"]:
         session.screen.output.out(json.dumps(document, indent=2) + "\n")

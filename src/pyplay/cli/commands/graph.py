@@ -1,4 +1,4 @@
-"""`pyplay graph`: show what the tasks of each play wait for."""
+"""`pyplay graph`: show the dependencies between the tasks of each play."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import TAGS
 
-OWN = (
+GRAPH_OPTIONS = (
     o.option("--host", metavar="HOST", help="Show only this host's graphs."),
     o.option(
         "--format",
@@ -23,7 +23,7 @@ OWN = (
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
-@o.shared(OWN, o.INVENTORY, TAGS, o.PROJECT, o.VAULT, o.COMMON)
+@o.shared(GRAPH_OPTIONS, o.INVENTORY, TAGS, o.PROJECT, o.VAULT, o.COMMON)
 @click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
 def command(**params: Any) -> int:
     """Show what the tasks of each play wait for, and why. No host is contacted."""

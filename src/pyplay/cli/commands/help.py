@@ -43,7 +43,7 @@ TOPICS = {
 @click.command(cls=Command, context_settings={"help_option_names": ["-h", "--help"]})
 @option("--man", is_flag=True, help="Write a man page (roff): pyplay help --man > pyplay.1")
 @click.argument("topic", required=False, metavar="[COMMAND|TOPIC]")
-def command(topic: str | None, man: bool) -> int:  # noqa: FBT001  # click's
+def command(topic: str | None, man: bool) -> int:  # noqa: FBT001  # called by click
     """Show help for a command or topic; without one, list the commands and topics."""
     if man:
         click.echo(man_page(), nl=False)
@@ -59,23 +59,23 @@ def command(topic: str | None, man: bool) -> int:  # noqa: FBT001  # click's
     return 0
 
 
-def _command(name: str) -> click.Command:
+def _load_command(name: str) -> click.Command:
     subcommand: click.Command = importlib.import_module(COMMANDS[name]).command
     return subcommand
 
 
 def _summary(name: str) -> str:
     """Return the first sentence of a command's help."""
-    return (_command(name).help or "").strip().split("\n\n", maxsplit=1)[0].replace("\n", " ")
+    return (_load_command(name).help or "").strip().split("\n\n", maxsplit=1)[0].replace("\n", " ")
 
 
-def _called(name: str) -> str:
+def _invocation(name: str) -> str:
     return "pyplay" if name == "playbook" else f"pyplay {name}"
 
 
 def _help_of(name: str) -> str:
-    subcommand = _command(name)
-    return subcommand.get_help(click.Context(subcommand, info_name=_called(name), **subcommand.context_settings))
+    subcommand = _load_command(name)
+    return subcommand.get_help(click.Context(subcommand, info_name=_invocation(name), **subcommand.context_settings))
 
 
 def _overview() -> str:
@@ -87,7 +87,7 @@ def _overview() -> str:
 
 
 def man_page() -> str:
-    """Return the man page of pyplay, made of the tables of commands and options."""
+    """Return pyplay's man page in roff format, generated from the commands, their options and `TOPICS`."""
     parts = [
         '.TH PYPLAY 1 "" "pyplay" "User Commands"',
         ".SH NAME",
@@ -99,19 +99,19 @@ def man_page() -> str:
         ".SH COMMANDS",
     ]
     for name in sorted(COMMANDS):
-        subcommand = _command(name)
-        context = click.Context(subcommand, info_name=_called(name), **subcommand.context_settings)
-        parts += [f".SS {_escaped(_called(name))}", _escaped(_summary(name))]
+        subcommand = _load_command(name)
+        context = click.Context(subcommand, info_name=_invocation(name), **subcommand.context_settings)
+        parts += [f".SS {_escape_roff(_invocation(name))}", _escape_roff(_summary(name))]
         for parameter in subcommand.get_params(context):
             record = parameter.get_help_record(context)
             if record is not None:
-                parts += [".TP", f".B {_escaped(record[0])}", _escaped(record[1]) or "\\&"]
+                parts += [".TP", f".B {_escape_roff(record[0])}", _escape_roff(record[1]) or "\\&"]
     for name, text in TOPICS.items():
-        parts += [f".SH {_escaped(name.replace('-', ' ').upper())}", ".nf", _escaped(text.rstrip()), ".fi"]
+        parts += [f".SH {_escape_roff(name.replace('-', ' ').upper())}", ".nf", _escape_roff(text.rstrip()), ".fi"]
     return "\n".join(parts) + "\n"
 
 
-def _escaped(text: str) -> str:
-    r"""Escape `text` for roff: backslashes, hyphens, and lines that would start a request."""
+def _escape_roff(text: str) -> str:
+    """Escape backslashes and hyphens in `text`, and protect lines that roff would read as a command."""
     lines = text.replace("\\", "\\e").replace("-", "\\-").split("\n")
     return "\n".join(f"\\&{line}" if line.startswith((".", "'")) else line for line in lines)

@@ -15,7 +15,7 @@ from pyplay.diagnostics.errors import OptionsError
 if TYPE_CHECKING:
     from pyplay.inventory.varfiles import VarsFiles
 
-SHOW = (
+OUTPUT_OPTIONS = (
     o.option("--list", "as_list", is_flag=True, help="Print all hosts and groups as JSON."),
     o.option("--host", metavar="NAME", help="Print the variables of one host."),
     o.option("--graph", is_flag=True, help="Print groups and hosts as a tree; name a group to start there."),
@@ -31,17 +31,17 @@ SHOW = (
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
-@o.shared(SHOW, o.INVENTORY, o.VAULT, o.COMMON)
+@o.shared(OUTPUT_OPTIONS, o.INVENTORY, o.VAULT, o.COMMON)
 @version_option
 @click.argument("group", required=False, metavar="[GROUP]")
 def command(**params: Any) -> int:
     """Show hosts, groups and variables of an inventory."""
     from pyplay.cli.running.session import Session  # noqa: PLC0415  # --help and --version need none of it
 
-    chosen = [name for name in ("as_list", "host", "graph") if params[name]]
-    if len(chosen) != 1:
+    actions = [name for name in ("as_list", "host", "graph") if params[name]]
+    if len(actions) != 1:
         raise OptionsError.of("no-action", "specify one of --list, --host NAME or --graph")
-    text = _text(Session(params), params)
+    text = _format_inventory(Session(params), params)
     if params["output"]:
         Path(params["output"]).write_text(text)
     else:
@@ -50,8 +50,8 @@ def command(**params: Any) -> int:
 
 
 def _playbook_vars(session: Any) -> list[VarsFiles]:
-    """Return the variables in files beside the playbook, unless the settings disable them."""
-    from pyplay.inventory.varfiles import VarsFiles  # noqa: PLC0415  # as below
+    """Return the `group_vars` and `host_vars` of the playbook directory, unless the settings disable them."""
+    from pyplay.inventory.varfiles import VarsFiles  # noqa: PLC0415  # --help needs none of it
 
     settings = session.settings
     if not settings.reads_vars_files:
@@ -67,10 +67,10 @@ def _playbook_vars(session: Any) -> list[VarsFiles]:
     return [files]
 
 
-def _text(session: Any, params: dict[str, Any]) -> str:
-    from pyplay.inventory import show  # noqa: PLC0415  # as above
-    from pyplay.inventory.export import InventoryView  # noqa: PLC0415  # as above
-    from pyplay.inventory.patterns import names_within  # noqa: PLC0415  # as above
+def _format_inventory(session: Any, params: dict[str, Any]) -> str:
+    from pyplay.inventory import show  # noqa: PLC0415  # keeps start-up fast
+    from pyplay.inventory.export import InventoryView  # noqa: PLC0415
+    from pyplay.inventory.patterns import names_within  # noqa: PLC0415
 
     limit = session.options.limit
     hosts = names_within(session.inventory, limit, session.warn) if limit else None

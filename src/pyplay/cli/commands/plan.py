@@ -27,34 +27,46 @@ TARGET = (
         "--target", multiple=True, metavar="ADDRESS", help="Only this task, block or role:NAME, and its dependencies."
     ),
 )
-OF_A_RUN = (LEDGER, PRUNE, o.INVENTORY, TAGS, TARGET, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
-OWN = (
+PLANNING_OPTIONS = (
+    LEDGER,
+    PRUNE,
+    o.INVENTORY,
+    TAGS,
+    TARGET,
+    o.RUN,
+    PLAYBOOK,
+    o.CONNECTION,
+    o.BECOME,
+    o.VAULT,
+    o.COMMON,
+)
+OUTPUT_OPTIONS = (
     o.option("-o", "--out", metavar="FILE", help="Save the plan, for `pyplay show` and `pyplay apply`."),
     o.option("--json", "as_json", is_flag=True, help="Show the plan as JSON."),
     o.option("--detailed-exitcode", is_flag=True, help="Exit with 2 if there is something to do."),
 )
-_REFUSED = {
+_REFUSED_OPTIONS = {
     "check": "a plan never changes anything; for Ansible's check mode, run `pyplay PLAYBOOK --check`",
     "step": "a plan is approved as a whole; to be asked before each task, run `pyplay PLAYBOOK --step`",
 }
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
-@o.shared(OWN, *OF_A_RUN)
+@o.shared(OUTPUT_OPTIONS, *PLANNING_OPTIONS)
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
 def command(**params: Any) -> int:
     """Show what a run would change, and change nothing."""
     from pyplay.cli.planning import making  # noqa: PLC0415  # --help needs none of it
 
     check_options(params)
-    path, early = params["out"], o.running_program().zygote
+    path, zygote = params["out"], o.running_program().zygote
     if path is None:
-        document, session = making.preview(params, early)
+        document, session = making.preview(params, zygote)
     else:
         from pyplay.cli.planning import flow  # noqa: PLC0415  # snapshots, keys and all of apply
 
         flow.check_can_save(path)
-        proposal, session = flow.propose(params, early)
+        proposal, session = flow.propose(params, zygote)
         flow.save(proposal, path)
         document = proposal.document
     making.show(document, session.screen.output, as_json=params["as_json"])
@@ -69,6 +81,6 @@ def command(**params: Any) -> int:
 
 def check_options(params: Mapping[str, Any]) -> None:
     """Raise OptionsError for run options that do not apply to a plan."""
-    for name, hint in _REFUSED.items():
+    for name, hint in _REFUSED_OPTIONS.items():
         if params[name]:
             raise OptionsError.of("plan-option", f"--{name} cannot be used with a plan", help=hint)

@@ -1,4 +1,4 @@
-"""`pyplay [-i INVENTORY] PLAYBOOK…`: run playbooks, or show what a run would do."""
+"""`pyplay [-i INVENTORY] PLAYBOOK…`: run playbooks, list their hosts, tasks or tags, or check their syntax."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ PLAYBOOK = (
     o.option("--start-at-task", metavar="NAME", help="Start at the task with this name."),
     o.option("--step", is_flag=True, help="Ask before each task."),
 )
-TELL = (
+LISTING_OPTIONS = (
     o.option("--list-hosts", is_flag=True, help="List each play's hosts and exit."),
     o.option("--list-tasks", is_flag=True, help="List the tasks that would run and exit."),
     o.option("--list-tags", is_flag=True, help="List the tags and exit."),
@@ -42,7 +42,7 @@ _COMMANDS = "\n".join(f"  {title + ':':<24}{', '.join(names)}" for title, names 
     epilog=f"\b\nCommands (to run a playbook with one of these names, write ./NAME):\n{_COMMANDS}\n\n"
     "Run `pyplay help` for more.",
 )
-@o.shared(o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, TELL, o.COMMON)
+@o.shared(o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, LISTING_OPTIONS, o.COMMON)
 @version_option
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
 def command(**params: Any) -> int:
@@ -51,11 +51,11 @@ def command(**params: Any) -> int:
 
     session = Session(params)
     with session.screen.keeping_faults():
-        plays = load_together(session, run=not any(params[name] for name in _TELL))
+        plays = load_playbooks(session, run=not any(params[name] for name in _LISTING_PARAMS))
         session.check_hosts()
         session.check_limit()
-        if any(params[name] for name in _TELL):
-            return _tell(session, params, plays)
+        if any(params[name] for name in _LISTING_PARAMS):
+            return _print_listing(session, params, plays)
         from pyplay.cli.running.run import run_playbooks  # noqa: PLC0415  # asyncio and all that a run needs
 
         program = click.get_current_context().find_object(Program) or Program()
@@ -66,21 +66,25 @@ def command(**params: Any) -> int:
         return run_playbooks(session, plays, program.zygote)
 
 
-_TELL = ("list_hosts", "list_tasks", "list_tags", "syntax_check")
+_LISTING_PARAMS = ("list_hosts", "list_tasks", "list_tags", "syntax_check")
 
 
-def load_together(session: Session, *, run: bool) -> list[tuple[str, list[Play]]]:
-    """Return the plays of each playbook. Raises AuthorError with all errors that can be found statically."""
+def load_playbooks(session: Session, *, run: bool) -> list[tuple[str, list[Play]]]:
+    """Return the plays of each playbook.
+
+    If a playbook cannot be parsed, raises AuthorError with the parse errors and any errors that the static checks find
+    in the remaining tasks. `run` is false for listings and `--syntax-check`.
+    """
     try:
         return session.load_plays()
     except PlaybookError as error:
-        from pyplay.cli.running.checks import with_later_faults  # noqa: PLC0415  # only needed for errors
+        from pyplay.cli.running.checks import with_check_errors  # noqa: PLC0415  # only needed for errors
 
-        raise with_later_faults(session, error, run=run) from error
+        raise with_check_errors(session, error, run=run) from error
 
 
-def _tell(session: Any, params: dict[str, Any], plays: Any) -> int:
-    from pyplay.cli.running.listing import listing_text  # noqa: PLC0415  # only for the options that list
+def _print_listing(session: Any, params: dict[str, Any], plays: Any) -> int:
+    from pyplay.cli.running.listing import listing_text  # noqa: PLC0415  # only needed for listings
 
     session.screen.say(listing_text(session, params, plays))
     return 0

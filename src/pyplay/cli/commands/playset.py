@@ -1,4 +1,4 @@
-"""`pyplay playset`: one template, many applications, rolled out in steps."""
+"""`pyplay playset`: generate applications from one template, and roll them out in steps."""
 
 from __future__ import annotations
 
@@ -25,8 +25,8 @@ def render(**params: Any) -> int:
     """Show the applications that the generators and the template make."""
     from pyplay.cli.playsets import project, showing
 
-    with project.Project(params) as opened:
-        return showing.render(opened)
+    with project.Project(params) as playset_project:
+        return showing.render(playset_project)
 
 
 @command.command(cls=o.Command)
@@ -36,8 +36,8 @@ def plan(**params: Any) -> int:
     """Show what a sync would do to applications and hosts."""
     from pyplay.cli.playsets import project, showing
 
-    with project.Project(params) as opened:
-        return showing.plan(opened, probe=True)
+    with project.Project(params) as playset_project:
+        return showing.plan(playset_project, probe=True)
 
 
 @command.command(cls=o.Command)
@@ -55,11 +55,11 @@ def sync(**params: Any) -> int:
         raise click.UsageError(f"--interval needs --watch and {schema.PERIOD.description}")
     if params["dry_run"] and (params["watch"] or params["refresh"]):
         raise click.UsageError("--dry-run cannot be used with --watch or --refresh")
-    with project.Project(params) as opened:
+    with project.Project(params) as playset_project:
         if params["dry_run"]:
-            return showing.plan(opened, probe=False)
+            return showing.plan(playset_project, probe=False)
         return syncing.Syncer(
-            opened, params["app"] or None, parse.seconds(interval) if params["watch"] else None
+            playset_project, params["app"] or None, parse.seconds(interval) if params["watch"] else None
         ).sync()
 
 
@@ -70,9 +70,9 @@ def status(**params: Any) -> int:
     """Show steps, applications and hosts, and why an application is not synced."""
     from pyplay.cli.playsets import project, showing
 
-    gc.enable()  # start-up switches it off
-    with project.Project(params) as opened:
-        return showing.status(opened)
+    gc.enable()  # `cli.main` disabled it, but --watch runs indefinitely
+    with project.Project(params) as playset_project:
+        return showing.status(playset_project)
 
 
 @command.command(cls=o.Command)
@@ -81,8 +81,8 @@ def adopt(**params: Any) -> int:
     """Take over generated applications from another playset or a plain stack."""
     from pyplay.cli.playsets import project, steering
 
-    with project.Project(params) as opened:
-        return steering.adopt(opened)
+    with project.Project(params) as playset_project:
+        return steering.adopt(playset_project)
 
 
 @command.command(cls=o.Command)
@@ -97,8 +97,8 @@ def delete(**params: Any) -> int:
     """Remove applications from the ledger. By default their hosts are left alone."""
     from pyplay.cli.playsets import project, steering
 
-    with project.Project(params) as opened:
-        return steering.delete(opened)
+    with project.Project(params) as playset_project:
+        return steering.delete(playset_project)
 
 
 @command.command(cls=o.Command)

@@ -1,4 +1,4 @@
-"""`pyplay rollout`: watch and steer the rollout of a playset."""
+"""`pyplay rollout`: watch and control the rollout of a playset."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pyplay.cli import options as o
 from pyplay.cli.commands.playset import status
 from pyplay.cli.playsets.options import APP, DRY_RUN, FILE, HELP
 
-_ORDERS = (  # the method of `Order`, its own options, its help
+_ORDERS = (  # each subcommand's name (also a method of `Order`), its extra options and its help text
     ("pause", (), "Start no more syncs; running ones finish."),
     ("resume", (), "Continue after a pause."),
     ("promote", (), "Start the step that waits for approval, or end the current soak."),
@@ -21,18 +21,18 @@ _ORDERS = (  # the method of `Order`, its own options, its help
 )
 
 
-def _order(verb: str, options: Any, text: str) -> click.Command:
+def _make_command(verb: str, options: Any, text: str) -> click.Command:
     @click.command(verb, cls=o.Command, help=text)
     @o.shared(FILE, options, DRY_RUN)
     def order(**params: Any) -> int:
         from pyplay.cli.playsets import project, steering  # noqa: PLC0415  # --help needs none of it
 
-        with project.Project(params) as opened:
-            return steering.give_order(opened, verb)
+        with project.Project(params) as playset_project:
+            return steering.give_order(playset_project, verb)
 
     return order
 
 
-@click.group(context_settings=HELP, commands=[status, *(_order(*row) for row in _ORDERS)])
+@click.group(context_settings=HELP, commands=[status, *(_make_command(*row) for row in _ORDERS)])
 def command() -> None:
     """Watch and control the rollout of a playset. FILE is playset.yml by default."""

@@ -25,6 +25,6 @@ def command(*, path: str, as_json: bool, verbose: int) -> int:
     from pyplay.templating.secrets import SecretTexts  # noqa: PLC0415
 
     document = read_document(path, find_key(os.environ), VERSION)
-    settings = load_settings(os.environ, os.getcwd()).changed(progress="never")  # noqa: PTH109  # plain text
+    settings = load_settings(os.environ, os.getcwd()).changed(progress="never")  # noqa: PTH109  # str paths
     show(document, Screen(settings, RunOptions(verbosity=verbose), SecretTexts()).output, as_json=as_json)
     return 0

@@ -1,4 +1,4 @@
-"""`pyplay undo`: take back the changes of one run."""
+"""`pyplay undo`: revert the changes of one recorded run."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from typing import Any
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.planning.removing.options import TAKING_BACK
+from pyplay.cli.planning.removing.options import REVERT_OPTIONS
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
-@o.shared(*TAKING_BACK)
+@o.shared(*REVERT_OPTIONS)
 @click.argument("run", metavar="RUN")
 def command(**params: Any) -> int:
     """Revert the changes of one recorded run.

@@ -45,8 +45,8 @@ NO_TERMINAL = o.option("--skip-tty-check", is_flag=True, help="Open the editor e
 FILES = click.argument("names", nargs=-1, metavar="[FILE]...")
 
 
-class Vault:
-    """The context of a subcommand: settings, passwords and output."""
+class VaultCommand:
+    """The settings, passwords and editor that the `vault` subcommands use."""
 
     def __init__(self, params: dict[str, Any]) -> None:
         self.params = params
@@ -55,36 +55,36 @@ class Vault:
             raise click.UsageError("--new-vault-password-file and --new-vault-id are mutually exclusive")
         self.settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
         for warning in self.settings.warnings:
-            say(warning)
+            print_stderr(warning)
         salt = self.settings.vault_encrypt_salt
         self.salt = salt.encode() if salt else None
 
-    def old(self) -> VaultSecrets:
+    def decryption_secrets(self) -> VaultSecrets:
         """Return the passwords for decrypting, prompting for one if none is configured."""
-        return vault_secrets(self.words, self.settings, say, ask=True)
+        return vault_secrets(self.words, self.settings, print_stderr, ask=True)
 
-    def new(self) -> VaultSecret:
-        """Return the password to encrypt with.
+    def encryption_secret(self) -> VaultSecret:
+        """Return the password to encrypt with. A password that is typed must be typed twice.
 
-        Raises OptionsError if the named password is unavailable (its confirmation was mistyped), or if there are
-        several and none is selected.
+        Raises OptionsError if the selected password is unavailable, or if there are several passwords and none is
+        selected.
         """
-        secrets = vault_secrets(self.words, self.settings, say, ask=True, prompt=ask_twice, to_encrypt=True)
+        secrets = vault_secrets(self.words, self.settings, print_stderr, ask=True, prompt=ask_twice, to_encrypt=True)
         return self.pick(secrets)
 
     def pick(self, secrets: VaultSecrets) -> VaultSecret:
-        """Return the one of `secrets` to encrypt with."""
+        """Return the password in `secrets` that `--encrypt-vault-id` or the settings select, or the only one."""
         label = self.params.get("encrypt_vault_id") or self.settings.vault_encrypt_identity
         if label is None and len(secrets.secrets) > 1:
-            known = ", ".join(secret.label for secret in secrets.secrets)
+            labels = ", ".join(secret.label for secret in secrets.secrets)
             raise OptionsError.of(
                 "which-vault-id",
                 "several vault passwords are available",
-                help=f"choose one with --encrypt-vault-id: {known}",
+                help=f"choose one with --encrypt-vault-id: {labels}",
             )
         return secrets.pick(label)
 
-    def rekeyed(self) -> VaultSecret:
+    def rekey_secret(self) -> VaultSecret:
         """Return the password that `rekey` encrypts with."""
         file, identity = self.params["new_vault_password_file"], self.params["new_vault_id"]
         label = self.settings.vault_identity
@@ -107,7 +107,7 @@ class Vault:
         if "editor" not in self.settings.origins and not (sys.stdin.isatty() and sys.stdout.isatty()):
             hint = "set EDITOR to another program, or use `pyplay vault decrypt` and `encrypt`"
             raise OptionsError.of("no-terminal", f"{self.settings.editor} needs a terminal", help=hint)
-        return files.edited(data, self.settings.editor, suffix=Path(name).suffix)
+        return files.edit_contents(data, self.settings.editor, suffix=Path(name).suffix)
 
 
 def ask_twice(text: str) -> str:
@@ -119,15 +119,15 @@ def ask_twice(text: str) -> str:
     return first
 
 
-def say(what: Diagnostic | str) -> None:
+def print_stderr(message: Diagnostic | str) -> None:
     """Show a warning or a line on standard error."""
-    click.echo(what if isinstance(what, str) else render_text(what), err=True)
+    click.echo(message if isinstance(message, str) else render_text(message), err=True)
 
 
-def done(text: str) -> int:
-    """Report success, but only on a terminal."""
+def report_success(text: str) -> int:
+    """Print `text` if standard output is a terminal, and return the exit code 0."""
     if sys.stdout.isatty():
-        say(text)
+        print_stderr(text)
     return 0
 
 
@@ -144,18 +144,18 @@ def command(**_params: Any) -> None:
 @FILES
 def create(**params: Any) -> int:
     """Write a new encrypted file in an editor."""
-    vault, name = Vault(params), _one(params["names"])
+    vault, name = VaultCommand(params), _single_name(params["names"])
     if name is None:
         raise OptionsError.of("one-file", "create takes exactly one file", help="specify the file name")
     if Path(name).expanduser().exists():
         raise files.VaultFileError.of("file-exists", f"{name} already exists", help=f"pyplay vault edit {name}")
-    secret = vault.new()
+    secret = vault.encryption_secret()
     if not sys.stdout.isatty() and not params["skip_tty_check"]:
         raise OptionsError.of(
             "no-terminal", "an editor needs a terminal", help="use --skip-tty-check to open it anyway"
         )
     plain = vault.edit(b"", name)
-    files.write(name, files.encrypted(plain, secret, name=name, salt=vault.salt))
+    files.write(name, files.encrypt_contents(plain, secret, name=name, salt=vault.salt))
     return 0
 
 
@@ -167,14 +167,14 @@ def edit(**params: Any) -> int:
 
     The vault identity and password stay the same.
     """
-    vault = Vault(params)
-    secrets = vault.old()
-    for name in _some(params["names"]):
-        unlocked = files.opened(files.read(name), secrets, name=name)
+    vault = VaultCommand(params)
+    secrets = vault.decryption_secrets()
+    for name in _require_names(params["names"]):
+        unlocked = files.decrypt_contents(files.read(name), secrets, name=name)
         plain = vault.edit(unlocked.plain, name)
         if plain != unlocked.plain:
             secret = vault.pick(secrets) if params["encrypt_vault_id"] else unlocked.secret
-            files.write(name, files.encrypted(plain, secret, name=name, salt=vault.salt))
+            files.write(name, files.encrypt_contents(plain, secret, name=name, salt=vault.salt))
     return 0
 
 
@@ -183,9 +183,9 @@ def edit(**params: Any) -> int:
 @FILES
 def view(**params: Any) -> int:
     """Show the contents of encrypted files."""
-    secrets = Vault(params).old()
-    for name in params["names"] or (files.STANDARD,):
-        files.write(files.STANDARD, files.opened(files.read(name), secrets, name=name).plain)
+    secrets = VaultCommand(params).decryption_secrets()
+    for name in params["names"] or (files.STANDARD_STREAM,):
+        files.write(files.STANDARD_STREAM, files.decrypt_contents(files.read(name), secrets, name=name).plain)
     return 0
 
 
@@ -194,12 +194,14 @@ def view(**params: Any) -> int:
 @FILES
 def encrypt_files(**params: Any) -> int:
     """Encrypt files; without a file, standard input."""
-    vault, names = Vault(params), params["names"] or (files.STANDARD,)
-    files.one_output(names, params["output"])
-    secret = vault.new()
+    vault, names = VaultCommand(params), params["names"] or (files.STANDARD_STREAM,)
+    files.check_single_output(names, params["output"])
+    secret = vault.encryption_secret()
     for name in names:
-        files.write(params["output"] or name, files.encrypted(files.read(name), secret, name=name, salt=vault.salt))
-    return done("Encryption successful")
+        files.write(
+            params["output"] or name, files.encrypt_contents(files.read(name), secret, name=name, salt=vault.salt)
+        )
+    return report_success("Encryption successful")
 
 
 @command.command("decrypt", cls=o.Command, context_settings=HELP)
@@ -207,12 +209,12 @@ def encrypt_files(**params: Any) -> int:
 @FILES
 def decrypt_files(**params: Any) -> int:
     """Decrypt files; without a file, standard input."""
-    vault, names = Vault(params), params["names"] or (files.STANDARD,)
-    files.one_output(names, params["output"])
-    secrets = vault.old()
+    vault, names = VaultCommand(params), params["names"] or (files.STANDARD_STREAM,)
+    files.check_single_output(names, params["output"])
+    secrets = vault.decryption_secrets()
     for name in names:
-        files.write(params["output"] or name, files.opened(files.read(name), secrets, name=name).plain)
-    return done("Decryption successful")
+        files.write(params["output"] or name, files.decrypt_contents(files.read(name), secrets, name=name).plain)
+    return report_success("Decryption successful")
 
 
 @command.command(cls=o.Command, context_settings=HELP)
@@ -220,13 +222,13 @@ def decrypt_files(**params: Any) -> int:
 @FILES
 def rekey(**params: Any) -> int:
     """Change the password of encrypted files."""
-    vault = Vault(params)
-    names, secrets = _some(params["names"]), vault.old()
-    plain = {name: files.opened(files.read(name), secrets, name=name).plain for name in names}
-    secret = vault.rekeyed()
+    vault = VaultCommand(params)
+    names, secrets = _require_names(params["names"]), vault.decryption_secrets()
+    plain = {name: files.decrypt_contents(files.read(name), secrets, name=name).plain for name in names}
+    secret = vault.rekey_secret()
     for name, data in plain.items():
-        files.write(name, files.encrypted(data, secret, name=name, salt=vault.salt))
-    return done("Rekey successful")
+        files.write(name, files.encrypt_contents(data, secret, name=name, salt=vault.salt))
+    return report_success("Rekey successful")
 
 
 @command.command("encrypt_string", cls=o.Command, context_settings=HELP)
@@ -234,21 +236,21 @@ def rekey(**params: Any) -> int:
 @click.argument("texts", nargs=-1, metavar="[TEXT]...")
 def encrypt_string(**params: Any) -> int:
     """Encrypt values for use in YAML files."""
-    vault = Vault(params)
-    secret = vault.new()
-    values = _values(params)
-    shown = "\n".join(_yaml(name, encrypt(text.encode(), secret, salt=vault.salt)) for name, text in values)
-    files.write(params["output"] or files.STANDARD, f"{shown}\n".encode())
-    return done("Encryption successful")
+    vault = VaultCommand(params)
+    secret = vault.encryption_secret()
+    values = _collect_values(params)
+    shown = "\n".join(_format_variable(name, encrypt(text.encode(), secret, salt=vault.salt)) for name, text in values)
+    files.write(params["output"] or files.STANDARD_STREAM, f"{shown}\n".encode())
+    return report_success("Encryption successful")
 
 
-def _values(params: dict[str, Any]) -> list[tuple[str | None, str]]:
+def _collect_values(params: dict[str, Any]) -> list[tuple[str | None, str]]:
     """Return the named values to encrypt: from the prompt, from standard input, and from the arguments."""
     values: list[tuple[str | None, str]] = []
-    names, texts = list(params["names"]), [text for text in params["texts"] if text != files.STANDARD]
+    names, texts = list(params["names"]), [text for text in params["texts"] if text != files.STANDARD_STREAM]
     if params["prompt"]:
         name = params["stdin_name"] or (names.pop(0) if names else None)
-        values.append((name, _asked(show=params["show_input"])))
+        values.append((name, _prompt_for_value(show=params["show_input"])))
     elif not texts or len(texts) < len(params["texts"]):
         values.append((params["stdin_name"], _from_stdin()))
     values += [(names.pop(0) if names else None, text) for text in texts]
@@ -257,7 +259,7 @@ def _values(params: dict[str, Any]) -> list[tuple[str | None, str]]:
     return values
 
 
-def _asked(*, show: bool) -> str:
+def _prompt_for_value(*, show: bool) -> str:
     if show and sys.stdin.isatty():
         return click.prompt("String to encrypt", default="", show_default=False, err=True)
     return ask_hidden("String to encrypt: ")
@@ -265,21 +267,21 @@ def _asked(*, show: bool) -> str:
 
 def _from_stdin() -> str:
     if sys.stdin.isatty():
-        say("Type the value to encrypt, then press Ctrl-D (twice, unless at the start of a line).")
+        print_stderr("Type the value to encrypt, then press Ctrl-D (twice, unless at the start of a line).")
     return sys.stdin.read()
 
 
-def _yaml(name: str | None, text: str) -> str:
+def _format_variable(name: str | None, text: str) -> str:
     """Return a variable with its encrypted value as YAML."""
     head = f"{name}: !vault |" if name else "!vault |"
     return "\n".join([head, *(INDENT + line for line in text.splitlines())])
 
 
-def _one(names: Sequence[str]) -> str | None:
+def _single_name(names: Sequence[str]) -> str | None:
     return names[0] if len(names) == 1 else None
 
 
-def _some(names: Sequence[str]) -> Sequence[str]:
+def _require_names(names: Sequence[str]) -> Sequence[str]:
     if not names:
         raise OptionsError.of("no-file", "no files were specified", help="name the encrypted files")
     return names

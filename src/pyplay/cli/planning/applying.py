@@ -1,4 +1,4 @@
-"""Apply a plan and report the outcome."""
+"""Apply a plan: run its playbooks, record the changes in the ledger, remove old resources, and print a summary."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.cli.names import INTERRUPTED
 from pyplay.cli.planning.ledger.applying import applying
-from pyplay.cli.planning.removing.pruning import partial_because, prune
+from pyplay.cli.planning.removing.pruning import prune, restricting_option
 from pyplay.cli.planning.removing.remover import Remover
 from pyplay.cli.running.run import run_playbooks
 from pyplay.engine.planning.applier import Applier
@@ -28,8 +28,8 @@ if TYPE_CHECKING:
 CONTRADICTED = 6
 """The exit code of an apply that finds that a host or the ledger differs from the plan."""
 
-_NAMED = 6
-_DONE = {
+_MAX_NAMED_TASKS = 6
+_CHANGES_BY_VERB = {
     "created": (Change.CREATE,),
     "updated": (Change.UPDATE,),
     "replaced": (Change.REPLACE, Change.CREATE_THEN_REMOVE),
@@ -48,7 +48,8 @@ def apply_plan(
 ) -> int:
     """Run the playbooks, check each task against `plan`, and return the exit code. Raises AuthorError as a run does."""
     applier = Applier(plan)
-    if any(each.removes_first or each.watches for _, _, each in plan.replacements):  # such a task must wait its turn
+    # tasks that replace resources must not be sent before earlier results are back
+    if any(each.removes_first or each.watches for _, _, each in plan.replacements):
         session.disable_look_ahead()
     with applying(session, plan, locks) as recording:
         mode, follower = ApplyMode(plan, options), recording and recording.bookkeeper
@@ -61,32 +62,34 @@ def apply_plan(
             recording.conclude()
         if recording is not None and recording.bookkeeper.changed:
             session.screen.add(f"Recorded as run {recording.run}.\n")
-        session.screen.add("".join(one_line(session.secrets.mask(line)) + "\n" for line in _summary(applier)))
+        session.screen.add("".join(one_line(session.secrets.mask(line)) + "\n" for line in _summary_lines(applier)))
         if recording is not None:
-            owed.write(finished=() if code or partial_because(session) else plan.hosts)
+            owed.write(finished=() if code or restricting_option(session) else plan.hosts)
             if any(plan.replacements):
-                from pyplay.cli.planning.removing.retiring import retire  # noqa: PLC0415  # few plans replace
+                from pyplay.cli.planning.removing.retiring import retire  # noqa: PLC0415  # few plans replace resources
 
                 code = retire(Remover(session, recording.ledger), applier, recording.stack, recording.run, code=code)
             code = prune(session, recording.ledger, plan.orphans, recording.stack, recording.run, code=code)
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
 
 
-def _summary(applier: Applier) -> Iterator[str]:
+def _summary_lines(applier: Applier) -> Iterator[str]:
     for host, result in applier.contradicted.items():
         yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
         last = result.result["results"][-1] if result.looped else result.result
         yield from (f"  {line}" for line in (["(hidden by no_log)"] if result.private else last[CONTRADICTION]))
     for host, planned in applier.plan.hosts.items():
         if planned.status is HostStatus.PLANNED and (steps := applier.not_applied(host)):
-            yield f"Not applied on {host}: {_listed([step.name for step in steps])}"
+            yield f"Not applied on {host}: {_format_task_names([step.name for step in steps])}"
     for host, names in applier.unplanned.changes.items():
         yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
-    counts = {word: sum(applier.changes[change] for change in changes) for word, changes in _DONE.items()}
-    changes = ", ".join(f"{count} {word}" for word, count in counts.items() if count) or "no changes"
+    counts = {verb: sum(applier.changes[change] for change in changes) for verb, changes in _CHANGES_BY_VERB.items()}
+    changes = ", ".join(f"{count} {verb}" for verb, count in counts.items() if count) or "no changes"
     yield f"Applied: {changes}" + (f"; {pluralize(applier.actions, 'action')}." if applier.actions else ".")
 
 
-def _listed(tasks: Sequence[str]) -> str:
+def _format_task_names(tasks: Sequence[str]) -> str:
     names = list(dict.fromkeys(tasks))
-    return ", ".join(names[:_NAMED]) + (f" and {pluralize(len(names) - _NAMED, 'more task')}" if names[_NAMED:] else "")
+    return ", ".join(names[:_MAX_NAMED_TASKS]) + (
+        f" and {pluralize(len(names) - _MAX_NAMED_TASKS, 'more task')}" if names[_MAX_NAMED_TASKS:] else ""
+    )

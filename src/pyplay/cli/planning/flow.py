@@ -1,6 +1,10 @@
-"""From a command line to a changed host: `propose`, `save` and `restore`, `is_approved`, `carry_out`.
+"""The stages between a command line and a changed host.
 
-`params` are a command's options by name; those that are missing count as not given.
+`propose` makes a *proposal*: a plan, its options, and a snapshot of every file that planning read. `save` and `restore`
+write it to a plan file and read it back, `is_approved` asks the user, and `carry_out` applies it.
+
+Throughout, `params` maps a command's option names to their values. A missing name counts as an option that was not
+given.
 """
 
 from __future__ import annotations
@@ -52,18 +56,18 @@ def propose(
 
 
 def check_can_save(path: str) -> None:
-    """Raise AuthorError if saving at `path` would fail after all hosts were probed."""
+    """Raise AuthorError if a plan could not be saved at `path`. Call this before probing hosts, which takes time."""
     check_destination(path)
     ensure_key(os.environ)
 
 
 def save(proposal: Proposal, path: str) -> None:
-    """Write a plan file under the user's key. Raises AuthorError."""
+    """Write `proposal` to a plan file, protected with the user's key. Raises AuthorError."""
     write_proposal(path, proposal, ensure_key(os.environ), VERSION)
 
 
 def restore(path: str) -> Proposal:
-    """Return the proposal in a plan file. Raises AuthorError unless the file is verified."""
+    """Read the proposal in a plan file. Raises AuthorError if the file cannot be verified with the user's key."""
     return read_proposal(path, find_key(os.environ), VERSION)
 
 
@@ -96,9 +100,10 @@ def carry_out(
     early: Zygote | None = None,
     locks: Locks | None = None,
 ) -> int:
-    """Apply `proposal` and return the exit code. `params` replace the options of the plan. Raises AuthorError.
+    """Apply `proposal` and return the exit code. `params` override the plan's options. Raises AuthorError.
 
-    If this command made the proposal, `earlier` is the planning session and `locks` are its locks.
+    If the proposal was made by the same command, pass the planning session as `earlier` and its ledger locks as
+    `locks`.
     """
     with replaying(proposal.snapshot, proposal.plan) as replay:
         session = Session({**proposal.options, **params}, earlier=earlier)

@@ -23,21 +23,30 @@ if TYPE_CHECKING:
 
     from pyplay.plan.model import Plan
 
-_FROM_THE_PLAN = ("inventory", "limit", "flush_cache", "tags", "skip_tags", "extra_vars", "module_path", "playbooks")
+_OPTIONS_FIXED_BY_PLAN = (
+    "inventory",
+    "limit",
+    "flush_cache",
+    "tags",
+    "skip_tags",
+    "extra_vars",
+    "module_path",
+    "playbooks",
+)
 
 
 def show_graphs(params: Mapping[str, Any]) -> int:
     """Write the graphs that `params` ask for, and return the exit code. Raises AuthorError."""
     if not params["plan"]:
-        return _show(_session(params), None)
-    from pyplay.cli.planning import flow, snapshots  # noqa: PLC0415  # all that planning needs
+        return _print_graphs(_session(params), None)
+    from pyplay.cli.planning import flow, snapshots  # noqa: PLC0415  # slow, and only needed for --plan
 
     proposal = flow.restore(params["plan"])
-    for name in _FROM_THE_PLAN:
+    for name in _OPTIONS_FIXED_BY_PLAN:
         if params[name] and params[name] != proposal.options.get(name):
-            word = "the playbook" if name == "playbooks" else "--" + name.replace("_", "-")
+            option_name = "the playbook" if name == "playbooks" else "--" + name.replace("_", "-")
             raise OptionsError.of(
-                "plan-option", f"{word} does not match the plan", help="omit it: the plan already includes it"
+                "plan-option", f"{option_name} does not match the plan", help="omit it: the plan already includes it"
             )
     no_login = dict.fromkeys(("ask_pass", "ask_become_pass", "connection_password_file", "become_password_file"))
     overrides = {name: value for name, value in params.items() if value}
@@ -46,14 +55,14 @@ def show_graphs(params: Mapping[str, Any]) -> int:
         replay.use_vault(session.vault)
         for secret in proposal.snapshot.secrets:
             session.secrets.add(secret)
-        return _show(session, proposal.plan)
+        return _print_graphs(session, proposal.plan)
 
 
 def _session(params: Mapping[str, Any]) -> Session:
     return Session(params, choose_reporters=lambda _: ReporterChoice("null"))
 
 
-def _show(session: Session, plan: Plan | None) -> int:
+def _print_graphs(session: Session, plan: Plan | None) -> int:
     words = session.words
     with session.screen.keeping_faults():
         survey = survey_of(session, [play for _, plays in session.load_plays() for play in plays])
@@ -62,32 +71,30 @@ def _show(session: Session, plan: Plan | None) -> int:
         if words.host and words.host not in hosts:
             hint = did_you_mean(words.host, hosts) or "specify its inventory with -i"
             raise OptionsError.of("unknown-host", f"no play includes the host '{words.host}'", help=hint)
-        drawn = pictures(survey, plan, words.host, auditing=session.loader if words.audit else None)
+        graphs = pictures(survey, plan, words.host, auditing=session.loader if words.audit else None)
         document = document_of(
-            drawn, lambda text: printable(session.secrets.mask(text)), str(Path.cwd()), reduced=not words.all_edges
+            graphs, lambda text: printable(session.secrets.mask(text)), str(Path.cwd()), reduced=not words.all_edges
         )
-        session.screen.output.out(_text(document, words.format or ("audit" if words.audit else "dot")))
-    return 2 if any(picture.findings for picture in drawn) else 0
+        session.screen.output.out(_format_document(document, words.format or ("audit" if words.audit else "dot")))
+    return 2 if any(picture.findings for picture in graphs) else 0
 
 
-def _text(document: Mapping[str, Any], form: str) -> str:
+def _format_document(document: Mapping[str, Any], form: str) -> str:
     if form == "json":
         return json.dumps(document, indent=2) + "\n"
     lines = {"audit": audit_lines, "mermaid": mermaid_lines}.get(form, dot_lines)
     text = "".join(f"{line}\n" for line in lines(document))
-    return _svg(text) if form == "svg" else text
+    return _render_svg(text) if form == "svg" else text
 
 
-def _svg(dot: str) -> str:
-    """Return the picture that Graphviz draws of `dot`. Raises OptionsError."""
+def _render_svg(dot: str) -> str:
+    """Convert `dot` source to SVG with Graphviz. Raises OptionsError."""
     program = shutil.which("dot")
     if program is None:
         hint = "install the graphviz package, or use --format mermaid"
         raise OptionsError.of("no-graphviz", "--format svg needs the program 'dot'", help=hint)
-    done = subprocess.run(
-        [program, "-Tsvg"], input=dot, capture_output=True, encoding="utf-8", check=False
-    )  # constant arguments
-    if done.returncode:
+    completed = subprocess.run([program, "-Tsvg"], input=dot, capture_output=True, encoding="utf-8", check=False)
+    if completed.returncode:
         hint = "use --format dot to see its input"
-        raise OptionsError.of("no-graphviz", f"dot failed: {done.stderr.strip()}", help=hint)
-    return done.stdout
+        raise OptionsError.of("no-graphviz", f"dot failed: {completed.stderr.strip()}", help=hint)
+    return completed.stdout

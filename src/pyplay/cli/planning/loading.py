@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.cli.running.checks import with_later_faults
+from pyplay.cli.running.checks import with_check_errors
 from pyplay.diagnostics.errors import PlaybookError
 
 if TYPE_CHECKING:
@@ -17,7 +17,7 @@ def load(session: Session) -> list[LoadedPlaybook]:
     try:
         playbooks = session.load_plays()
     except PlaybookError as error:
-        raise with_later_faults(session, error, run=True) from error
+        raise with_check_errors(session, error, run=True) from error
     session.check_hosts()
     session.check_limit()
     return list(playbooks)

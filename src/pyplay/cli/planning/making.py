@@ -1,4 +1,7 @@
-"""Making a plan, and showing it."""
+"""Make a plan by running the playbooks in planning mode, and print it.
+
+The *document* of a plan is its JSON form, with secrets masked. The text output is generated from the document.
+"""
 
 from __future__ import annotations
 
@@ -36,12 +39,18 @@ if TYPE_CHECKING:
 
 
 def planning_session(params: Mapping[str, Any]) -> Session:
-    """Return the session of a plan. It reports only warnings: nothing happens that a callback should record."""
+    """Return a session for making a plan.
+
+    It prints only warnings and loads no callbacks, since a plan changes nothing.
+    """
     return Session({**params, "planning": True}, choose_reporters=lambda _: ReporterChoice("null"))
 
 
 def preview(params: Mapping[str, Any], early: Zygote | None = None) -> tuple[dict[str, Any], Session]:
-    """Return the document of a plan that is only shown, and its session. It needs no snapshot. Raises AuthorError."""
+    """Make a plan that is only displayed, and return its document and session. Raises AuthorError.
+
+    This is faster than `flow.propose`, because a plan that is never applied needs no snapshot.
+    """
     session = planning_session({**params, "only_shown": True})
     with session.screen.keeping_faults():
         return describe(session, make_plan(session, load(session), early)), session
@@ -49,11 +58,12 @@ def preview(params: Mapping[str, Any], early: Zygote | None = None) -> tuple[dic
 
 def make_plan(session: Session, playbooks: Sequence[LoadedPlaybook], early: Zygote | None = None) -> Plan:
     """Probe the hosts and return the plan. Raises AuthorError as a run does, and KeyboardInterrupt."""
-    own_declarations(session.all_directories)  # reports their errors before a host is touched
-    return plan_with_ledger(session, partial(_walked, session, playbooks, early))
+    # report errors in users' resource declarations before any host is contacted
+    own_declarations(session.all_directories)
+    return plan_with_ledger(session, partial(_run_planning, session, playbooks, early))
 
 
-def _walked(
+def _run_planning(
     session: Session,
     playbooks: Sequence[LoadedPlaybook],
     early: Zygote | None,

@@ -1,4 +1,9 @@
-"""Taking the snapshot of a session, and replaying it."""
+"""Take the snapshot of a plan, and replay it during the apply.
+
+A *snapshot* holds everything that planning read on the controller, such as files and environment variables, so that the
+apply sees the same inputs. It also holds a *reserve*: files that planning did not read, but that the apply may need for
+steps that could not be predicted.
+"""
 
 # ruff: noqa: PTH112, PTH118  # paths stay as users wrote them
 
@@ -29,15 +34,15 @@ _NOT_PROBED = (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.ACTION)
 
 
 def take_snapshot(recorder: Recorder, session: Session, plan: Plan) -> Snapshot:
-    """Return what `session` read for `plan`, and what the apply may read beyond that. Raises AuthorError."""
+    """Return the snapshot of what `session` read for `plan`, with the reserve added. Raises AuthorError."""
     projects = list(dict.fromkeys(play.basedir for play in session.loader.plays.values()))
     roles = list(dict.fromkeys(role.path for role in session.loader.roles.values()))
     reserve = Reserve(recorder, _password_files(session))
     for directory in session.plugins.folders("callback"):  # a plan runs no callbacks
         reserve.add_tree(directory)
-    steps = [step for step in _steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
+    steps = [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
     if plan.has_work or steps:
-        _add_named(reserve, session, steps)
+        _reserve_step_files(reserve, session, steps)
         for files in session.inventory.vars_files:
             for name in ("group_vars", "host_vars"):
                 reserve.add_tree(os.path.join(files.basedir, name))
@@ -50,17 +55,17 @@ def take_snapshot(recorder: Recorder, session: Session, plan: Plan) -> Snapshot:
     return recorder.finish(projects, roles, session.secrets)
 
 
-def _add_named(reserve: Reserve, session: Session, steps: Iterable[Step]) -> None:
-    """Add the files and the modules of collections that `steps` name."""
+def _reserve_step_files(reserve: Reserve, session: Session, steps: Iterable[Step]) -> None:
+    """Add the source files and the non-built-in modules that the tasks of `steps` use to `reserve`."""
     tasks = {task.address: task for task in session.loader.tasks.values()}
-    named: dict[str, Task] = {}
+    step_tasks: dict[str, Task] = {}
     for step in steps:
         if task := tasks.get(step.address):
-            named[step.address] = task
+            step_tasks[step.address] = task
             reserve.add_sources(task, step.arguments or {}, session.loader.plays[task.play_id].basedir)
-    for task in named.values():
+    for task in step_tasks.values():
         reserve.add_sources(task, task.args, session.loader.plays[task.play_id].basedir)
-    for action in {task.resolved_action for task in named.values() if not traits_of(task.resolved_action).name}:
+    for action in {task.resolved_action for task in step_tasks.values() if not traits_of(task.resolved_action).name}:
         with contextlib.suppress(AuthorError):
             module = session.search.find(action)
             plugins, in_collection, _ = module.place.rpartition("/plugins/")
@@ -79,43 +84,48 @@ def _password_files(session: Session) -> Iterator[str]:
 
 @contextlib.contextmanager
 def replaying(snapshot: Snapshot, plan: Plan) -> Generator[Replay]:
-    """Within the block, reads on the controller return what `plan` recorded. Raises AuthorError."""
+    """Within the block, reads on the controller return the content of `snapshot`. Raises AuthorError."""
     _check_local_directories(snapshot, plan)
-    writes_here = bool(plan.undecided_plays) or CONTROLLER in plan.hosts or any(map(_may_write_here, _steps(plan)))
+    writes_here = (
+        bool(plan.undecided_plays)
+        or CONTROLLER in plan.hosts
+        or any(map(_may_write_to_controller, _distinct_steps(plan)))
+    )
     replay = Replay(snapshot, writes_here=writes_here)
     with contextlib.chdir(snapshot.directory if os.access(snapshot.directory, os.X_OK) else "."), replay.installed():
         try:
             yield replay
-        except AuthorError as error:  # it is shown when the snapshot is gone
-            raise type(error)(map(_quoted, error.diagnostics)) from error
+        # attach the source lines now, because the error is printed after the replay has ended
+        except AuthorError as error:
+            raise type(error)(map(_with_source_line, error.diagnostics)) from error
 
 
 def _check_local_directories(snapshot: Snapshot, plan: Plan) -> None:
-    """Raise AuthorError if tasks are to run on this machine, and the directory that they run in is gone."""
-    gone = next((directory for directory in snapshot.projects if not os.path.isdir(directory)), None)
-    if gone and any(
+    """Raise AuthorError if the plan runs tasks on the controller, and a playbook directory no longer exists."""
+    missing = next((directory for directory in snapshot.projects if not os.path.isdir(directory)), None)
+    if missing and any(
         (step.scope or name) == CONTROLLER and step.answer is None and traits_of(step.action).talks
         for name, host in plan.hosts.items()
         for step in host.steps
     ):
-        message = f"the plan runs local tasks in {gone}, which no longer exists; restore it, or make a new plan"
+        message = f"the plan runs local tasks in {missing}, which no longer exists; restore it, or make a new plan"
         raise AuthorError.of("plan-source", message)
 
 
-def _quoted(fault: Diagnostic) -> Diagnostic:
+def _with_source_line(fault: Diagnostic) -> Diagnostic:
     if fault.origin is None or fault.source is not None:
         return fault
     return replace(fault, source=source_line(fault.origin) or "")
 
 
-def _steps(plan: Plan) -> Iterable[Step]:
+def _distinct_steps(plan: Plan) -> Iterable[Step]:
     """Return the distinct steps of all hosts."""
     return {id(step): step for host in plan.hosts.values() for step in host.steps}.values()
 
 
-def _may_write_here(step: Step) -> bool:
+def _may_write_to_controller(step: Step) -> bool:
     if step.verdict is Verdict.READ or (step.verdict is Verdict.NONE and step.settled):
         return False
-    unsure = step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT)  # then its delegate is uncertain, too
-    row = traits_of(step.action)
-    return unsure or step.scope == CONTROLLER or not row.name or (row.writes_here and not row.statement)
+    is_uncertain = step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT)  # then `delegate_to` is uncertain too
+    traits = traits_of(step.action)
+    return is_uncertain or step.scope == CONTROLLER or not traits.name or (traits.writes_here and not traits.statement)

@@ -1,4 +1,9 @@
-"""Calling modules on hosts without a playbook, with the workers and connections of a run."""
+"""Call modules on hosts without a playbook, for drift detection, crash recovery and removals.
+
+A *visit* is an object whose code runs in a worker and makes the module calls for one host. To reuse a run's workers and
+connections, `visit_hosts` runs a generated play with one dummy task, and the workers run each host's visit in its
+place.
+"""
 
 from __future__ import annotations
 
@@ -25,12 +30,12 @@ if TYPE_CHECKING:
     from pyplay.workers.processes.zygote import Zygote
 
 _GROUP = "visited_by_pyplay"
-_SELECTING = ("limit", "tags", "skip_tags", "start_at_task", "step", "check", "flush_cache", "target", "planning")
+_CLEARED_OPTIONS = ("limit", "tags", "skip_tags", "start_at_task", "step", "check", "flush_cache", "target", "planning")
 
 
 @dataclass(frozen=True, slots=True)
 class VisitFailure:
-    """The answer of a visit that raised. `reason` may hold text from the host."""
+    """The result of a visit that failed. `reason` may contain untrusted text from the host."""
 
     reason: str
     unreachable: bool = False
@@ -51,8 +56,8 @@ def visit_hosts(
     """
     if not visits:
         return {}
-    own = _quiet_session(session)
-    names = {_add(own, name, (words or {}).get(name, {})): name for name in visits}
+    visit_session = _quiet_session(session)
+    names = {_add_host(visit_session, name, (words or {}).get(name, {})): name for name in visits}
     task: dict[str, Any] = {
         "name": "Visit",
         "ansible.builtin.ping": {},
@@ -68,24 +73,24 @@ def visit_hosts(
         "tasks": [task],
     }
     basedir = session.directories[0] if session.words.playbooks and session.directories else session.directory
-    plays = own.loader.load_text(json.dumps([play]), AD_HOC, basedir=basedir)
-    collector = _Collector(names, on_answer)
+    plays = visit_session.loader.load_text(json.dumps([play]), AD_HOC, basedir=basedir)
+    collector = _AnswerCollector(names, on_answer)
     mode = VisitMode({host: visits[name] for host, name in names.items()})
-    if run_playbooks(own, [("", plays)], early, mode=mode, observer=collector) == INTERRUPTED:
+    if run_playbooks(visit_session, [("", plays)], early, mode=mode, observer=collector) == INTERRUPTED:
         raise KeyboardInterrupt
     return {name: collector.answers.get(name, VisitFailure("the host did not answer")) for name in visits}
 
 
 def _quiet_session(session: Session) -> Session:
     """Return a session that reports only warnings, with a copy of the inventory."""
-    params = {**session.words.params, **dict.fromkeys(_SELECTING)}
-    own = Session(params, choose_reporters=lambda _: ReporterChoice("null"), earlier=session)
-    own.prepare_visits(copy.deepcopy(session.inventory))
-    own.inventory.add_group(_GROUP)
-    return own
+    params = {**session.words.params, **dict.fromkeys(_CLEARED_OPTIONS)}
+    visit_session = Session(params, choose_reporters=lambda _: ReporterChoice("null"), earlier=session)
+    visit_session.prepare_visits(copy.deepcopy(session.inventory))
+    visit_session.inventory.add_group(_GROUP)
+    return visit_session
 
 
-def _add(session: Session, name: str, words: Mapping[str, Any]) -> str:
+def _add_host(session: Session, name: str, words: Mapping[str, Any]) -> str:
     """Put a host into the group that is visited, and return its name in the inventory."""
     host = session.inventory.get_host(name) or session.inventory.add_host(name, variables=as_options(words))
     if not host.implicit:
@@ -93,7 +98,7 @@ def _add(session: Session, name: str, words: Mapping[str, Any]) -> str:
     return host.name
 
 
-class _Collector(Observer):
+class _AnswerCollector(Observer):
     def __init__(self, names: Mapping[str, str], on_answer: Callable[[str, Any], None] | None) -> None:
         self._names, self._on_answer = names, on_answer
         self.answers: dict[str, Any] = {}

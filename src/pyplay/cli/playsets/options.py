@@ -44,7 +44,7 @@ SECRET_FILES = ("vault_id", "vault_password_file", "private_key", "connection_pa
 
 
 def values_of(params: Mapping[str, Any], *names: str) -> Iterator[tuple[str, str]]:
-    """Yield each of the options `names` that was given, once for each value."""
+    """Yield an (`--option`, value) pair for each value that was given for the options `names`."""
     for name in filter(params.get, names):
         values: Any = params[name] if isinstance(params[name], tuple) else [params[name]]
         yield from ((f"--{name.replace('_', '-')}", str(value)) for value in values)

@@ -1,4 +1,4 @@
-"""A playset file with everything that it works with: settings, inventories, the ledger and a working directory."""
+"""Open a playset file, together with the settings, inventories, ledger and working directory that its commands need."""
 
 from __future__ import annotations
 
@@ -45,12 +45,15 @@ if TYPE_CHECKING:
     from pyplay.playset.endpoints import Endpoint
     from pyplay.playset.text import Line
 
-_FOUND_LATER = ("unknown-module", "missing-", "unknown-filter", "unknown-test", "unknown-lookup")
-"""The code prefixes of errors that the files in an application's snapshot may resolve."""
+_DEFERRED_ERROR_CODES = ("unknown-module", "missing-", "unknown-filter", "unknown-test", "unknown-lookup")
+"""Code prefixes of the errors to ignore when checking a playset's own tasks, such as health checks.
+
+The missing module, plugin or file may be among the application's files, which are not available yet.
+"""
 
 
 class Project:
-    """The playsets that a command's options select. Every method raises AuthorError."""
+    """The playsets that a command's options select from one file. Any method may raise AuthorError."""
 
     def __init__(self, params: Mapping[str, Any]) -> None:
         for option, value in values_of(params, *SECRET_FILES):
@@ -61,7 +64,7 @@ class Project:
         self.session = Session(
             {**params, "playbook_dir": str(self.path.parent)}, choose_reporters=lambda _: ReporterChoice("null")
         )
-        self.playsets = self._read()
+        self.playsets = self._read_playsets()
         self.ledger = open_ledger(self.session)
         self.stores = {playset.name: RolloutStore(self.ledger, playset.name) for playset in self.playsets}
         self.directory = project_directory() / ".pyplay" / "playsets" / quote(self.ledger.workspace, safe="")
@@ -73,14 +76,14 @@ class Project:
         self.ledger.close()
 
     def reread(self) -> None:
-        """Read the file again. After an error, `playsets` stay as they were."""
-        playsets = self._read()
+        """Read the playset file again. If that raises, `playsets` is left unchanged."""
+        playsets = self._read_playsets()
         if {playset.name for playset in playsets} != self.stores.keys():
             raise PlaysetError.of("playset-state", "a playset was added or removed", help="restart the controller")
         self.playsets = playsets
 
-    def _read(self) -> list[Playset]:
-        """Return the selected playsets, as the file has them now."""
+    def _read_playsets(self) -> list[Playset]:
+        """Parse and check the playset file, and return the selected playsets."""
         try:
             document = load_file(
                 outside.named_by_user(str(self.params["file"])), vault=self.session.vault, duplicates="error"
@@ -88,22 +91,25 @@ class Project:
         except PlaybookError as error:
             raise PlaysetError(error.diagnostics) from error
         playsets, names = parse_playsets(document, self.params["file"]), self.params.get("playset")
-        for written in document["playsets"]:
-            for tasks in filter(None, (written.get("health", {}).get("tasks"), written.get("on_delete"))):
+        for raw_playset in document["playsets"]:
+            for tasks in filter(None, (raw_playset.get("health", {}).get("tasks"), raw_playset.get("on_delete"))):
                 self._check_tasks(tasks)
         check_names("playset", names or (), [playset.name for playset in playsets])
         if self.params.get("ignore_windows"):
             playsets = [replace(playset, windows=()) for playset in playsets]
         return [playset for playset in playsets if not names or playset.name in names]
 
-    def reconcile(self, playset: Playset, *, alone: bool = False) -> Reconciled:
-        """Generate, render and compare with fresh sources. With `alone`, treat the ledger as empty."""
+    def reconcile(self, playset: Playset, *, ignore_ledger: bool = False) -> Reconciled:
+        """Generate the applications of `playset` from fresh inputs, and compare them with the ledger.
+
+        With `ignore_ledger`, compare them with an empty ledger instead.
+        """
         templates = Templates(self.session.render, self.session.secrets.mask, self.path.parent)
         repositories, store = self._repositories(), self.stores[playset.name]
         context = Context(playset.name, templates, repositories, cache(self._inventory), self.endpoint)
         snapshots = self._snapshots(playset, repositories)
         try:
-            if alone:
+            if ignore_ledger:
                 return reconcile(playset, context, snapshots, Rollout(), lambda _: {})
             return reconcile(playset, context, snapshots, store.read(), store.foreign)
         except PlaysetError as error:
@@ -113,19 +119,19 @@ class Project:
             raise PlaysetError.of("playset-state", f"{playset.name}: {error!s:.300}", help=hint) from error
 
     def endpoint(self, options: Mapping[str, Any]) -> Endpoint:
-        """Return the program or server that a part of the file describes."""
+        """Return the external program or HTTP server that `options`, a mapping from the playset file, describes."""
         from pyplay.playset.endpoints import Endpoint  # noqa: PLC0415  # HTTP and TLS take 50 ms to import
 
         return Endpoint(options, self.path.parent, self.session.vault, os.environ)
 
     @cached_property
     def jobs(self) -> ProcessJobs:
-        """The runner of jobs on hosts."""
+        """The service that plans and applies applications in child processes."""
         settings = self.session.settings
         setup = Setup(
             directory=self._private_directory,
             snapshots=lambda playset: self._snapshots(playset, self._repositories()),
-            inventory=self._sources,
+            inventory=self._inventory_sources,
             options=[f"{option}={value}" for option, value in values_of(self.params, *SECRET_FILES, "user", "forks")],
             search_paths={
                 "ANSIBLE_ROLES_PATH": settings.roles_path,
@@ -139,14 +145,14 @@ class Project:
         holder = self.ledger.locks().get(lock_name(playset.name))
         return f"{holder.who}, process {holder.pid}" if holder and not is_dead(holder) else None
 
-    def say(self, lines: Iterable[Line]) -> None:
+    def print_lines(self, lines: Iterable[Line]) -> None:
         """Print lines, with secrets masked and control characters escaped."""
         output = self.session.screen.output
         for text, colour in lines:
             output.line(printable(self.session.secrets.mask(text)).replace("\n", "\\n"), colour)
         sys.stdout.flush()
 
-    def say_json(self, document: Any) -> None:
+    def print_json(self, document: Any) -> None:
         """Print a document as one line of JSON."""
         self.session.screen.output.line(json.dumps(document))
         sys.stdout.flush()
@@ -156,20 +162,22 @@ class Project:
         try:
             self.session.loader.load_plays(SourceList([play], tasks.origin), str(self.path))
         except PlaybookError as error:
-            if faults := [fault for fault in error.diagnostics if not fault.code.startswith(_FOUND_LATER)]:
-                raise PlaysetError(faults) from error
+            if errors := [
+                diagnostic for diagnostic in error.diagnostics if not diagnostic.code.startswith(_DEFERRED_ERROR_CODES)
+            ]:
+                raise PlaysetError(errors) from error
 
-    def _sources(self, written: Sequence[str]) -> Sequence[str]:
-        return [str(self.path.parent / source) for source in written] or self.session.options.inventory_sources
+    def _inventory_sources(self, paths: Sequence[str]) -> Sequence[str]:
+        return [str(self.path.parent / source) for source in paths] or self.session.options.inventory_sources
 
-    def _inventory(self, written: tuple[str, ...]) -> Inventory:
+    def _inventory(self, paths: tuple[str, ...]) -> Inventory:
         """Load an inventory. An unreadable source is an error, so that it is not mistaken for an empty one."""
-        session, sources = self.session, self._sources(written)
+        session, sources = self.session, self._inventory_sources(paths)
         if not sources:
             raise PlaysetError.of(
                 "playset-inventory", "no inventory was specified", help="specify one with -i or in ansible.cfg"
             )
-        for source in sources if written else ():
+        for source in sources if paths else ():
             if not Path(source).exists():
                 hint = "`inventory` takes paths, relative to the playset file"
                 raise PlaysetError.of("playset-inventory", f"inventory {source} not found", help=hint)
@@ -196,11 +204,14 @@ class Project:
         return Repositories(self._private_directory / ".repositories", os.environ)
 
     def _snapshots(self, playset: Playset, repositories: Repositories) -> Snapshots:
-        """Return snapshots that leave out the playset's own inputs, its secrets, the ledger and our output."""
+        """Return the store for snapshots of the applications' files.
+
+        Snapshots exclude the playset file, inventories, secrets, the ledger and pyplay's own output files.
+        """
         settings = self.session.settings
         secrets = [value for _, value in values_of(self.params, *SECRET_FILES)] + list(settings.vault_identity_list)
         files = [
-            *(self.path, *self._sources(()), "/proc/self/fd/1", "/proc/self/fd/2", settings.log_path),
+            *(self.path, *self._inventory_sources(()), "/proc/self/fd/1", "/proc/self/fd/2", settings.log_path),
             *(*secrets, *(each.partition("@")[2] for each in secrets), os.environ.get("PYPLAY_KEY_FILE")),
             *(settings.vault_password_file, settings.become_password_file, settings.connection_password_file),
             *(settings.private_key_file, *(f"{settings.ledger_url}{end}" for end in ("", "-wal", "-shm"))),
@@ -210,15 +221,15 @@ class Project:
         return Snapshots(self._private_directory / playset.name / "snapshots", self.path.parent, repositories, excluded)
 
 
-def _token_files(written: Any) -> list[str]:
-    if is_map(written):
-        return [str(written["token_file"])] if "token_file" in written else _token_files(list(written.values()))
-    return [file for each in written for file in _token_files(each)] if is_list(written) else []
+def _token_files(value: Any) -> list[str]:
+    if is_map(value):
+        return [str(value["token_file"])] if "token_file" in value else _token_files(list(value.values()))
+    return [file for each in value for file in _token_files(each)] if is_list(value) else []
 
 
-def check_names(kind: str, names: Iterable[str], known: Collection[str]) -> None:
-    """Raise OptionsError for a name on the command line that is not `known`."""
+def check_names(kind: str, names: Iterable[str], valid_names: Collection[str]) -> None:
+    """Raise OptionsError if any of `names`, which come from the command line, is not in `valid_names`."""
     for name in names:
-        if name not in known:
-            hint = did_you_mean(name, known) or f"available: {', '.join(sorted(known)[:10]) or 'none'}"
+        if name not in valid_names:
+            hint = did_you_mean(name, valid_names) or f"available: {', '.join(sorted(valid_names)[:10]) or 'none'}"
             raise OptionsError.of("playset-option", f"unknown {kind} {name}", help=hint)

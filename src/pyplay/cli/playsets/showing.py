@@ -1,4 +1,4 @@
-"""`playset render`, `plan` and `status`: they change neither hosts nor the ledger."""
+"""`playset render`, `playset plan` and `playset status`. These commands change neither hosts nor the ledger."""
 
 from __future__ import annotations
 
@@ -30,15 +30,15 @@ if TYPE_CHECKING:
     from pyplay.playset.reconcile import Reconciled
 
 
-def reconciled_playsets(project: Project, *, alone: bool = False) -> list[Reconciled]:
+def reconcile_all(project: Project, *, ignore_ledger: bool = False) -> list[Reconciled]:
     """Reconcile all playsets without storing anything, and check the names of `--app`. Raises AuthorError."""
-    results = [project.reconcile(playset, alone=alone) for playset in project.playsets]
+    results = [project.reconcile(playset, ignore_ledger=ignore_ledger) for playset in project.playsets]
     check_names("application", project.params["app"], {each.name for result in results for each in result.differences})
     return results
 
 
 def render(project: Project) -> int:
-    """Print the applications that the file makes."""
+    """Print the applications that the playset file generates."""
     names = project.params["app"]
     document = {
         result.playset.name: [
@@ -46,10 +46,10 @@ def render(project: Project) -> int:
             for each in result.applications.values()
             if not names or each.name in names
         ]
-        for result in reconciled_playsets(project, alone=True)
+        for result in reconcile_all(project, ignore_ledger=True)
     }
     if project.params["as_json"]:
-        project.say_json(document)
+        project.print_json(document)
     else:
         text = yaml.dump(
             document,
@@ -58,33 +58,33 @@ def render(project: Project) -> int:
             default_flow_style=None,
             width=116,
         )
-        project.say(map(Line, text.splitlines()))
+        project.print_lines(map(Line, text.splitlines()))
     return 0
 
 
 def plan(project: Project, *, probe: bool) -> int:
     """Print what a sync would do; with `probe`, also the plan of each application that it would sync."""
     failed = has_work = False
-    for result in reconciled_playsets(project):
-        syncs = _syncs(project, result, probe=probe)
+    for result in reconcile_all(project):
+        syncs = _pending_syncs(project, result, probe=probe)
         failed |= any(each.alarming for each in result.differences) or any("error" in each for each in syncs)
         has_work |= bool(syncs) or any(each.spec is None and not each.held for each in result.differences)
         if project.params["as_json"]:
-            project.say_json(reconcile_document(result) | {"apply": syncs})
+            project.print_json(reconcile_document(result) | {"apply": syncs})
             continue
-        project.say(reconcile_lines(reconcile_document(result)))
-        project.say([Line(f"  apply     {pluralize(len(syncs), 'application')} to sync")])
-        project.say(Line(f"    {each['name']}: {each['waits'] or 'would start'}") for each in syncs)
+        project.print_lines(reconcile_lines(reconcile_document(result)))
+        project.print_lines([Line(f"  apply     {pluralize(len(syncs), 'application')} to sync")])
+        project.print_lines(Line(f"    {each['name']}: {each['waits'] or 'would start'}") for each in syncs)
         for each in syncs if probe else ():
-            project.say([Line(""), Line(f"Application {each['name']}", "highlight")])
+            project.print_lines([Line(""), Line(f"Application {each['name']}", "highlight")])
             if "plan" in each:
                 PlanText(project.session.screen.output).write(each["plan"])
             else:
-                project.say([Line(f"error: {each['error']}", "error")])
+                project.print_lines([Line(f"error: {each['error']}", "error")])
     return 1 if failed else 2 if has_work and project.params.get("detailed_exitcode") else 0
 
 
-def _syncs(project: Project, result: Reconciled, *, probe: bool) -> list[dict[str, Any]]:
+def _pending_syncs(project: Project, result: Reconciled, *, probe: bool) -> list[dict[str, Any]]:
     playset, names, now = result.playset, project.params["app"], time.time()
     rollout = Order(playset, now, names).sync(result.enter(project.stores[playset.name].read(), now))
     gates = survey(rollout, playset, now, names or None)
@@ -101,11 +101,11 @@ def _syncs(project: Project, result: Reconciled, *, probe: bool) -> list[dict[st
     syncs: list[dict[str, Any]] = [{"name": member.name, "waits": waits.get(member.name)} for member in members]
     if not probe:
         return syncs
-    previews = _previews(project, playset, [member.target for member in members])
+    previews = _preview_all(project, playset, [member.target for member in members])
     return [sync | preview for sync, preview in zip(syncs, previews, strict=True)]
 
 
-def _previews(project: Project, playset: Playset, applications: Sequence[Application]) -> list[dict[str, Any]]:
+def _preview_all(project: Project, playset: Playset, applications: Sequence[Application]) -> list[dict[str, Any]]:
     with ThreadPoolExecutor(playset.max_parallel) as threads:
         try:
             return list(threads.map(partial(project.jobs.preview, playset), applications))
@@ -116,11 +116,11 @@ def _previews(project: Project, playset: Playset, applications: Sequence[Applica
 
 def status(project: Project) -> int:
     """Print the rollouts' status. `--watch` prints it again after each change, in place on a terminal."""
-    shown = None
+    last_documents = None
     while True:
         documents = [_status(project, playset) for playset in project.playsets]
-        if documents != shown:
-            _show_status(project, shown := documents)
+        if documents != last_documents:
+            _show_status(project, last_documents := documents)
         if not project.params["watch"]:
             return 0
         time.sleep(1)
@@ -135,7 +135,7 @@ def _status(project: Project, playset: Playset) -> dict[str, Any]:
 def _show_status(project: Project, documents: Sequence[dict[str, Any]]) -> None:
     if project.params["as_json"]:
         for document in documents:
-            project.say_json(document)
+            project.print_json(document)
         return
     lines = [line for document in documents for line in status_lines(document)]
     if project.params["watch"] and sys.stdout.isatty():
@@ -144,4 +144,4 @@ def _show_status(project: Project, documents: Sequence[dict[str, Any]]) -> None:
             lines = [line for document in documents for line in status_lines(document, brief=True)]
         lines = [Line(text[:width], colour) for text, colour in lines[: height - 1]]
         click.clear()
-    project.say(lines)
+    project.print_lines(lines)

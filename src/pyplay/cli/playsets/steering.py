@@ -8,7 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.cli.playsets.project import Project, check_names
-from pyplay.cli.playsets.showing import reconciled_playsets
+from pyplay.cli.playsets.showing import reconcile_all
 from pyplay.cli.playsets.syncing import Syncer
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.playset.compare import Action
@@ -26,19 +26,19 @@ _DRY_RUN = Line("Dry run: nothing was changed.")
 
 def adopt(project: Project) -> int:
     """Take over the generated applications that belong to another playset or stack."""
-    chosen, dry_run = project.params["app"], project.params["dry_run"]
-    for result in reconciled_playsets(project):
+    selected_names, dry_run = project.params["app"], project.params["dry_run"]
+    for result in reconcile_all(project):
         playset, store = result.playset, project.stores[result.playset.name]
         conflicts = [each.name for each in result.differences if each.action is Action.CONFLICT]
-        owners = store.foreign([name for name in conflicts if not chosen or name in chosen])
+        owners = store.foreign([name for name in conflicts if not selected_names or name in selected_names])
         if owners and not dry_run:
-            applications = project.reconcile(playset, alone=True).applications
+            applications = project.reconcile(playset, ignore_ledger=True).applications
             for name in owners.keys() & applications.keys():
                 store.adopt(name)
                 store.change(partial(desire, playset=playset, applications=[applications[name]], now=time.time()))
         lines = [Line(f"{playset.name} adopts {name} from {owner}") for name, owner in owners.items()]
-        project.say(lines or [Line(f"{playset.name} has nothing to adopt")])
-    project.say([_DRY_RUN] * dry_run)
+        project.print_lines(lines or [Line(f"{playset.name} has nothing to adopt")])
+    project.print_lines([_DRY_RUN] * dry_run)
     return 0
 
 
@@ -52,22 +52,25 @@ def delete(project: Project) -> int:
     }
     check_names("application", params["app"], actions)
     actions = {name: action for name, action in actions.items() if not params["app"] or name in params["app"]}
-    project.say(difference_line(name, action) for name, action in actions.items())
+    project.print_lines(difference_line(name, action) for name, action in actions.items())
     if params["dry_run"]:
-        project.say([_DRY_RUN])
+        project.print_lines([_DRY_RUN])
         return 0
     if Action.DESTROY in actions.values() and not params["auto_approve"]:
         if not sys.stdin.isatty():
             raise OptionsError.of("no-approval", "cannot ask for approval: no terminal", help="add --auto-approve")
         answer = project.session.screen.terminal.ask("Destroy these? Type 'yes' to confirm: ", echo=True)
         if (answer or "").strip() != "yes":
-            project.say([Line("Nothing was deleted.")])
+            project.print_lines([Line("Nothing was deleted.")])
             return 1
     return Syncer(project, actions).delete(cascade=params["cascade"])
 
 
 def give_order(project: Project, verb: str) -> int:
-    """Record the order `verb`, a method of `Order`. A running controller acts on it within a second."""
+    """Record a rollout command such as `pause` in the ledger. `verb` is the name of a method of `Order`.
+
+    If a playset controller is running, it acts on the command within a second.
+    """
     names: tuple[str, ...] = project.params.get("app", ())
     before = {name: store.read() for name, store in project.stores.items()}
     check_names("application", names, {name for rollout in before.values() for name in rollout.members})
@@ -79,15 +82,15 @@ def give_order(project: Project, verb: str) -> int:
     for playset in playsets:
         order, old = getattr(Order(playset, time.time(), names), verb), before[playset.name]
         new = order(old) if project.params["dry_run"] else project.stores[playset.name].change(order)
-        project.say(Line(f"{playset.name}: {effect}") for effect in _effects(old, new))
+        project.print_lines(Line(f"{playset.name}: {effect}") for effect in _describe_effects(old, new))
         if project.params["dry_run"]:
-            project.say([_DRY_RUN])
+            project.print_lines([_DRY_RUN])
         elif verb not in ("pause", "abort") and not project.controller_of(playset):
-            project.say([Line("No controller is running: run `pyplay playset sync` for this to take effect.")])
+            project.print_lines([Line("No controller is running: run `pyplay playset sync` for this to take effect.")])
     return 0
 
 
-def _effects(old: Rollout, new: Rollout) -> Iterator[str]:
+def _describe_effects(old: Rollout, new: Rollout) -> Iterator[str]:
     if new.paused or old.paused:
         yield "paused" if new.paused else "resumed"
     yield from (f"step {index + 1} may start" for index in new.promoted if index not in old.promoted)

@@ -1,4 +1,8 @@
-"""`playset sync` and `playset delete`: the controller with its lock, signals, output and notifications."""
+"""`playset sync` and `playset delete`: run the playset controller, with its lock, signals, output and notifications.
+
+The playset controller is the loop that starts and watches the applies of a rollout. It is not a run's controller
+process.
+"""
 
 from __future__ import annotations
 
@@ -38,11 +42,15 @@ if TYPE_CHECKING:
     from pyplay.playset.sync.events import Event
 
 WAITING = 3
-"""The exit code of a sync that stops to wait for a person or a window."""
+"""The exit code of a sync that stops because it needs an approval or a sync window."""
 
 
 class Syncer:
-    """Controls the playsets of a project; with an `interval`, until it is stopped. Methods raise AuthorError."""
+    """Runs the controller for the playsets of `project`. Any method may raise AuthorError.
+
+    `only` restricts it to some applications. With an `interval`, it reconciles every `interval` seconds until it is
+    stopped.
+    """
 
     def __init__(self, project: Project, only: Collection[str] | None, interval: float | None = None) -> None:
         self._project, self._only, self._interval = project, only, interval
@@ -53,23 +61,27 @@ class Syncer:
         self._controller = Controller(managed, project.jobs, self._emit, only)
         self._locks = Locks(project.ledger, "playset sync")
         self._notifier = Notifier(project.endpoint, _warn)
-        self._old_news = {each.playset.name: _reason(each, only) for each in managed if each.playset.notify}
+        self._initial_reasons = {
+            each.playset.name: _current_reason(each, only) for each in managed if each.playset.notify
+        }
         self._next_reconcile: float | None = None
 
     def sync(self) -> int:
         """Reconcile and sync; return the exit code."""
-        with self._in_control():
+        with self._take_control():
             self._reconcile_all(first=True)
             if self._only and not any(each.seen.error for each in self._controller.managed):
-                known = {name for each in self._controller.managed for name in (*each.seen.members, *each.seen.alarms)}
-                check_names("application", self._only, known)
+                application_names = {
+                    name for each in self._controller.managed for name in (*each.seen.members, *each.seen.alarms)
+                }
+                check_names("application", self._only, application_names)
                 for managed in self._controller.managed:
                     self._controller.change(managed, Order(managed.playset, time.time(), self._only).sync)
             return self._run()
 
     def delete(self, *, cascade: bool | None) -> int:
         """Remove the applications that were given as `only`; return the exit code."""
-        with self._in_control():
+        with self._take_control():
             for managed in self._controller.managed:
                 names = managed.seen.members.keys() & set(self._only or ())
                 destroy = managed.playset.destroys(cascade=cascade)
@@ -80,7 +92,7 @@ class Syncer:
             return self._run()
 
     @contextmanager
-    def _in_control(self) -> Generator[None]:
+    def _take_control(self) -> Generator[None]:
         with self._locks, self._notifier:
             try:
                 self._locks.take([lock_name(playset.name) for playset in self._project.playsets])
@@ -98,15 +110,15 @@ class Syncer:
 
     def _run(self) -> int:
         gc.freeze()  # otherwise the first garbage collection would scan everything that was loaded and reconciled
-        gc.enable()  # start-up switches it off, and a controller runs for months
+        gc.enable()  # `cli.main` disabled it, but a controller may run for months
         for number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(number, self._stop)
         if not self._project.params.get("as_json"):
-            self._project.say([Line("  apply")])
+            self._project.print_lines([Line("  apply")])
         self._controller.run(self._poll, forever=self._interval is not None)
         if self._controller.stopping:
             return 0 if self._interval else INTERRUPTED
-        standings = {each.announced.status for each in self._controller.managed if each.announced}
+        statuses = {each.announced.status for each in self._controller.managed if each.announced}
         stalled = [
             each for managed in self._controller.managed for each in managed.seen.members.values() if each.stalled
         ]
@@ -116,7 +128,7 @@ class Syncer:
             )
         elif stalled:
             _warn("Continue with a new revision, or with `pyplay rollout retry`, `rollback` or `skip`.")
-        return 1 if OverallStatus.FAILED in standings else 0 if standings == {OverallStatus.COMPLETE} else WAITING
+        return 1 if OverallStatus.FAILED in statuses else 0 if statuses == {OverallStatus.COMPLETE} else WAITING
 
     def _stop(self, *_: object) -> None:
         if self._controller.stopping:
@@ -137,7 +149,7 @@ class Syncer:
         try:
             self._project.reread()
         except AuthorError as error:
-            _show(error)
+            _print_error(error)
             _warn("The previously loaded playsets remain in use.")
             return
         self._controller.redefine(self._project.playsets)
@@ -150,18 +162,18 @@ class Syncer:
             except PlaysetError as error:
                 message = summary(error).removeprefix(f"{managed.playset.name}: ")
                 if first or message != managed.seen.error:
-                    _show(error)
+                    _print_error(error)
                 self._controller.change(managed, partial(replace, error=message))
         self._next_reconcile = time.monotonic() + self._interval if self._interval else None
 
     def _reconcile(self, managed: ManagedPlayset, *, first: bool) -> None:
         project, playset = self._project, managed.playset
         reconciled = project.reconcile(playset)
-        is_news = any(
+        has_changes = any(
             each.action in (Action.CREATE, Action.UPDATE) and not each.held for each in reconciled.differences
         )
-        if (first or is_news) and not project.params.get("as_json"):
-            project.say(reconcile_lines(reconcile_document(reconciled)))
+        if (first or has_changes) and not project.params.get("as_json"):
+            project.print_lines(reconcile_lines(reconcile_document(reconciled)))
         self._controller.change(managed, partial(reconciled.enter, now=time.time()))
         if self._interval or project.params.get("refresh"):
             self._controller.change(managed, partial(refresh, playset=playset))
@@ -172,15 +184,16 @@ class Syncer:
 
     def _emit(self, playset: Playset, event: Event) -> None:
         if self._project.params.get("as_json"):
-            self._project.say_json(event.document())
+            self._project.print_json(event.document())
         elif not event.is_routine:
-            self._project.say([event_line(event)])
-        # Most syncs from cron find nothing changed since the last one, and so have no transition to report.
-        if self._old_news.pop(playset.name, None) != event.reason:
+            self._project.print_lines([event_line(event)])
+        # Skip the first event if it only repeats the status from before this sync, as it does for most syncs run from
+        # cron.
+        if self._initial_reasons.pop(playset.name, None) != event.reason:
             self._notifier.notify(playset, event)
 
 
-def _reason(managed: ManagedPlayset, only: Collection[str] | None) -> str:
+def _current_reason(managed: ManagedPlayset, only: Collection[str] | None) -> str:
     return verdict(managed.seen, survey(managed.seen, managed.playset, time.time(), only), only).reason
 
 
@@ -188,6 +201,6 @@ def _warn(text: str) -> None:
     click.echo(escape(text), err=True)
 
 
-def _show(error: AuthorError) -> None:
+def _print_error(error: AuthorError) -> None:
     for diagnostic in error.diagnostics:
         _warn(render_text(diagnostic))

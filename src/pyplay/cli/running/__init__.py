@@ -1,1 +1,4 @@
-"""Code shared by commands that read plays and inventories: the session, the checks, the run, the screen."""
+"""Code shared by the commands that read playbooks and inventories. All of it runs in the controller, or in its forks.
+
+`session` builds a command's objects, `checks` validates the plays, `run` runs them, and `screen` handles the output.
+"""

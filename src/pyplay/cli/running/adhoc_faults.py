@@ -1,4 +1,7 @@
-"""Locate errors in an ad-hoc command's arguments within the text of `-a`."""
+"""Point errors of an ad-hoc command at the text of `-a`.
+
+An ad-hoc command runs a generated play that the user never sees, so a location in that play would be useless.
+"""
 
 from __future__ import annotations
 
@@ -19,30 +22,33 @@ ARGUMENTS = "<-a>"
 
 
 @contextmanager
-def placing(words: str) -> Generator[None]:
-    """Relocate any PlaybookError about the generated play to the arguments `words`."""
+def locating_errors(arguments: str) -> Generator[None]:
+    """Within the block, relocate any PlaybookError about the generated play to `arguments`, the text of `-a`."""
     try:
         yield
     except PlaybookError as error:
-        raise PlaybookError(placed(fault, words) for fault in error.diagnostics) from error
+        raise PlaybookError(locate_in_arguments(diagnostic, arguments) for diagnostic in error.diagnostics) from error
 
 
-def placed(fault: Diagnostic, words: str) -> Diagnostic:
-    """Return `fault` located in `words`: at its own position, at the argument concerned, or at the start.
+def locate_in_arguments(diagnostic: Diagnostic, arguments: str) -> Diagnostic:
+    """Return `diagnostic` with a location in `arguments`, the text of `-a`.
 
-    Without arguments, it has no location.
+    It keeps its position if it already has one in that text. Otherwise it points at the argument that it is about, or
+    at the start of the text. If `arguments` is empty, it gets no location.
     """
-    origin = fault.origin
+    origin = diagnostic.origin
     if origin is None or origin.path not in (AD_HOC, ARGUMENTS):
-        return fault
-    if not words:
-        return replace(fault, origin=None)
+        return diagnostic
+    if not arguments:
+        return replace(diagnostic, origin=None)
     if origin.path == ARGUMENTS and origin.line:
-        line, column, length = origin.line, origin.column, fault.length
+        line, column, length = origin.line, origin.column, diagnostic.length
     else:
-        match = re.search(rf"(?<![\w.]){re.escape(fault.key)}(?=['\"]?\s*[=:])", words) if fault.key else None
-        start, length = (match.start(), len(fault.key)) if match else (0, 0)
-        line = words.count("\n", 0, start) + 1
-        column = start - words.rfind("\n", 0, start)
-    source = words.split("\n")[line - 1]
-    return replace(fault, origin=Origin(ARGUMENTS, line, column), length=length, source=source)
+        match = (
+            re.search(rf"(?<![\w.]){re.escape(diagnostic.key)}(?=['\"]?\s*[=:])", arguments) if diagnostic.key else None
+        )
+        start, length = (match.start(), len(diagnostic.key)) if match else (0, 0)
+        line = arguments.count("\n", 0, start) + 1
+        column = start - arguments.rfind("\n", 0, start)
+    source = arguments.split("\n")[line - 1]
+    return replace(diagnostic, origin=Origin(ARGUMENTS, line, column), length=length, source=source)

@@ -1,4 +1,9 @@
-"""A callback plugin's side of the run, in its own fork of the controller."""
+"""The code that hosts one callback plugin, in a process forked from the controller.
+
+The fork inherits the plays and the inventory. The controller (`cli.running.callbacks`) then sends it each event,
+together with any tasks and secrets that are new. Variables are kept current by reading the log of variable changes, as
+workers do.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +27,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from pyplay.cli.running.session import Session
-    from pyplay.cli.running.variables import LateVariables
+    from pyplay.cli.running.variables import LazyVariables
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.report.callbacks.run_access import RunAccess
     from pyplay.templating.plugins.class_plugins import PluginFile
@@ -31,8 +36,15 @@ if TYPE_CHECKING:
     from pyplay.workers.processes.wire import Define
 
 
-class News(NamedTuple):
-    """An event for the reporters' method `name`, with new tasks, new secrets, and the position in the log."""
+class EventMessage(NamedTuple):
+    """One event, as the controller sends it to a plugin's process.
+
+    Attributes:
+        name: The name of the `Reporter` method to call with `event`.
+        definition: The tasks that were loaded since the last message, if any.
+        secrets: The secrets that were found since the last message.
+        position: How far to read the log of variable changes before handling the event.
+    """
 
     name: str
     event: Any
@@ -49,16 +61,19 @@ class _WarningsToController(Reporter):
         self._warn(event.diagnostic)
 
 
-class Guest:
-    """Loads the plugin `file`, and hands it the events. `log` is the file descriptor of the variables' log."""
+class CallbackHost:
+    """Loads the plugin in `file` and passes events to it. `log` is the file descriptor of the log of variable changes.
 
-    def __init__(  # noqa: PLR0917  # what it inherits from the controller
-        self, file: PluginFile, session: Session, run: RunAccess, variables: LateVariables, known: SharedTasks,
+    The controller calls `load` and `take` by name, through a `PluginProcess`.
+    """
+
+    def __init__(  # noqa: PLR0917  # the state inherited from the controller
+        self, file: PluginFile, session: Session, run: RunAccess, variables: LazyVariables, shared_tasks: SharedTasks,
         log: int, parent: Parent,
     ) -> None:  # fmt: skip
-        self._session, self._run, self._variables, self._known = session, run, variables, known
+        self._session, self._run, self._variables, self._shared_tasks = session, run, variables, shared_tasks
         screen, warn = session.screen, partial(parent.tell, "warning")
-        screen.leave_progress()
+        screen.detach_progress_line()
         screen.reporter = Fanout([_WarningsToController(warn)])
         session.store.follow(LogReader(log))
         self._display = session.plugins.plugin_env().display
@@ -66,11 +81,11 @@ class Guest:
         self._console = Console(screen.unlogged_output, session.settings, partial(parent.tell, "log"))
         self._warnings = DisplayWarnings(screen.output, self._display)
         redirect(self._display, warn, self._console)
-        register_modules(session.plugins, self._console, run, _arguments(session), self._warnings.of_result)
+        register_modules(session.plugins, self._console, run, _cli_args(session), self._warnings.of_result)
         self._file, self._callback, self._reporter = file, Callback(file, run, warn), Fanout()
 
     def load(self, named: bool, stdout: bool) -> bool:  # noqa: FBT001  # sent by position
-        """Return whether the plugin wants to run. Raises AuthorError."""
+        """Load the plugin, and return whether it should run. Raises AuthorError."""
         if not self._callback.load(self._session.plugins.classes, named=named, stdout=stdout):
             return False
         self._reporter.add(CallbackReporter(self._callback, self._run))
@@ -81,17 +96,21 @@ class Guest:
         return True
 
     def take(self, encoded: bytes) -> None:
-        """Catch up with the controller, and report the event. Raises AuthorError if the plugin cannot continue."""
-        news: News = self._known.codec.decode(encoded)
-        for text in news.secrets:
+        """Decode an `EventMessage`, update this process's state from it, and pass its event to the plugin.
+
+        Raises AuthorError if the plugin cannot continue.
+        """
+        message: EventMessage = self._shared_tasks.codec.decode(encoded)
+        for text in message.secrets:
             self._session.secrets.add(text)
-        if news.definition is not None:
-            self._known.learn(news.definition)
-            for path in dict.fromkeys(task.role.path for task in news.definition.tasks if task.role):
+        if message.definition is not None:
+            self._shared_tasks.learn(message.definition)
+            for path in dict.fromkeys(task.role.path for task in message.definition.tasks if task.role):
                 self._add_role(path)
-        self._session.store.advance(news.position)
-        with contain_errors(self._file, f"the event {news.name}", 0):  # it may have patched what our own code uses
-            getattr(self._reporter, news.name)(news.event)
+        self._session.store.advance(message.position)
+        # pyplay's own code may fail here too, if the plugin has patched a library that it uses.
+        with contain_errors(self._file, f"the event {message.name}", 0):
+            getattr(self._reporter, message.name)(message.event)
 
     def _add_role(self, path: str) -> None:
         self._session.plugins.add_base_directory(path)
@@ -99,8 +118,8 @@ class Guest:
             self._variables.add_vars_plugins(folder)
 
 
-def _arguments(session: Session) -> dict[str, Any]:
-    """Return `ansible.context.CLIARGS`, without secrets. Source of the names: observed with ansible-core 2.21."""
+def _cli_args(session: Session) -> dict[str, Any]:
+    """Return the value of `ansible.context.CLIARGS`, with secrets masked. Source: observed with ansible-core 2.21."""
     options, words, settings = session.options, session.words, session.settings
     arguments: dict[str, Any] = {
         **command_line(options, settings),

@@ -1,6 +1,8 @@
-"""Adds the callback plugins of users and collections to the reporters of a run.
+"""Run the callback plugins of users and collections as reporters.
 
-Each runs in a fork of the controller. It gets one event at a time, and follows variables and tasks as workers do.
+Each plugin runs in its own fork of the controller, so that it cannot damage the run. This module is the controller's
+side, which sends the forks one event at a time and waits until they have handled it. `callback_guest` is the other
+side.
 """
 
 from __future__ import annotations
@@ -11,7 +13,7 @@ from functools import partial, partialmethod
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Self
 
-from pyplay.cli.running.callback_guest import Guest, News
+from pyplay.cli.running.callback_guest import CallbackHost, EventMessage
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.report.callbacks.reporter import CallbackReporter
 from pyplay.report.callbacks.run_access import RunAccess
@@ -27,19 +29,19 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.cli.running.session import Session
-    from pyplay.cli.running.variables import LateVariables
+    from pyplay.cli.running.variables import LazyVariables
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.templating.plugins.class_plugins import PluginFile
     from pyplay.variables.log import LogWriter
 
-_WITHOUT = "the run continues without it"
+_CONTINUES_WITHOUT = "the run continues without it"
 
 
 def add_callbacks(
-    session: Session, playbooks: Sequence[LoadedPlaybook], variables: LateVariables, log: LogWriter
+    session: Session, playbooks: Sequence[LoadedPlaybook], variables: LazyVariables, log: LogWriter
 ) -> CallbackProcesses | None:
-    """Start the plugins that the settings name and those that run automatically. Return them if there are any."""
+    """Start the plugins that the settings enable and those that need no enabling. Return None if there are none."""
     screen, classes = session.screen, session.plugins.classes
     callbacks = CallbackProcesses(session, playbooks, variables, log)
     local = {file.name: file for file in classes.local("callback", session.automatic_folders("callback"))}
@@ -65,10 +67,13 @@ def add_callbacks(
 
 
 class CallbackProcesses(Reporter):
-    """Hands each event to the plugins, in the order in which they were added. Leaving its block ends them."""
+    """A reporter that sends each event to the plugins' processes, in the order in which they were added.
+
+    Use it as a context manager, which stops the processes on exit.
+    """
 
     def __init__(
-        self, session: Session, playbooks: Sequence[LoadedPlaybook], variables: LateVariables, log: LogWriter
+        self, session: Session, playbooks: Sequence[LoadedPlaybook], variables: LazyVariables, log: LogWriter
     ) -> None:
         self._session, self._variables, self._log, loader = session, variables, log, session.loader
         self._run = RunAccess(
@@ -81,11 +86,11 @@ class CallbackProcesses(Reporter):
             mask=session.secrets.mask,
         )
         codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
-        self._known = SharedTasks(loader.tasks, loader.plays, codec)
+        self._shared_tasks = SharedTasks(loader.tasks, loader.plays, codec)
         self._tasks_sent, self._secrets_sent = len(loader.tasks), len(session.secrets)
         self.processes: list[PluginProcess] = []
         self._stdout: PluginProcess | None = None
-        self._seen: set[str] = set()
+        self._seen_paths: set[str] = set()
         self._warnings: list[Diagnostic] = []
 
     def __enter__(self) -> Self:
@@ -99,42 +104,45 @@ class CallbackProcesses(Reporter):
         self._show_warnings()
 
     def add_named(self, name: str, *, stdout: bool) -> bool:
-        """Add the plugin that a setting names, and return whether that worked. A failure is only a warning."""
+        """Start the plugin `name` from the settings, and return whether it runs. A failure is reported as a warning."""
         warn = self._session.warn
         try:
             file = self._session.plugins.classes.find("callback", name)
         except AuthorError as error:
-            warn(as_warning(error, _WITHOUT))
+            warn(as_warning(error, _CONTINUES_WITHOUT))
             return False
         for notice in file.notices if file else [missing_callback_warning(name, stdout=stdout)]:
             warn(notice)
         return file is not None and self.add(file, named=True, stdout=stdout)
 
     def add(self, file: PluginFile, *, named: bool = False, stdout: bool = False) -> bool:
-        """Add a plugin if its class wants to run, and return whether it was added."""
-        if file.path in self._seen:
+        """Start the plugin in `file`, and return whether it runs.
+
+        It does not if it needs enabling and is not `named`.
+        """
+        if file.path in self._seen_paths:
             return False
-        self._seen.add(file.path)
-        session, runs, process = self._session, False, None
-        make = partial(Guest, file, session, self._run, self._variables, self._known, self._log.fd)
+        self._seen_paths.add(file.path)
+        session, should_run, process = self._session, False, None
+        make_host = partial(CallbackHost, file, session, self._run, self._variables, self._shared_tasks, self._log.fd)
         may_print = stdout or not session.screen.is_for_programs
         try:
-            process = PluginProcess(file, session.plugins.plugin_env(), make, may_print=may_print)
+            process = PluginProcess(file, session.plugins.plugin_env(), make_host, may_print=may_print)
             process.served = self
-            runs = process.call("its setup", "load", named, stdout, seconds=session.settings.plugin_timeout)
+            should_run = process.call("its setup", "load", named, stdout, seconds=session.settings.plugin_timeout)
         except AuthorError as error:
-            self.warning(as_warning(error, _WITHOUT))
-        if process is not None and runs:
+            self.warning(as_warning(error, _CONTINUES_WITHOUT))
+        if process is not None and should_run:
             self.processes.append(process)
             process.close_at_exit()
             self._stdout = process if stdout else self._stdout
         elif process is not None:
             process.close(EXIT_SECONDS)
         self._show_warnings()
-        return runs
+        return should_run
 
     def warning(self, diagnostic: Diagnostic) -> None:
-        """Keep a warning from a plugin's process until all plugins have had the current event."""
+        """Store a warning from a plugin's process. It is shown once all plugins have handled the current event."""
         self._warnings.append(diagnostic)
 
     def log(self, text: str) -> None:
@@ -143,35 +151,35 @@ class CallbackProcesses(Reporter):
 
     def _send(self, name: str, event: Any) -> None:
         screen, seconds = self._session.screen, self._run.settings.plugin_timeout
-        news = self._news(name, event)
+        message = self._encode_event(name, event)
         with screen.live.hidden() if screen.live else nullcontext():
             sys.stdout.flush()
             for process in list(self.processes):
                 try:
-                    process.call(f"the event {name}", "take", news, seconds=seconds)
+                    process.call(f"the event {name}", "take", message, seconds=seconds)
                 except AuthorError as error:
-                    self.warning(as_warning(error, _WITHOUT))
+                    self.warning(as_warning(error, _CONTINUES_WITHOUT))
                     self.processes.remove(process)
                     self._remove(process, EXIT_SECONDS)
         self._show_warnings()
 
-    def _news(self, name: str, event: Any) -> bytes:
-        """Return an event, with the tasks and secrets that the processes do not have yet."""
-        tasks, secrets, known = self._run.tasks, self._session.secrets, self._known
+    def _encode_event(self, name: str, event: Any) -> bytes:
+        """Encode an event for the plugins' processes, with the tasks and secrets that they do not have yet."""
+        tasks, secrets, shared_tasks = self._run.tasks, self._session.secrets, self._shared_tasks
         definition, texts = None, []
         if len(tasks) > self._tasks_sent:
-            definition = known.announce(tuple(islice(tasks.values(), self._tasks_sent, None)))
+            definition = shared_tasks.announce(tuple(islice(tasks.values(), self._tasks_sent, None)))
         if len(secrets) > self._secrets_sent:
             texts = list(secrets)[self._secrets_sent :]
         self._tasks_sent, self._secrets_sent = len(tasks), len(secrets)
-        news = known.codec.encode(News(name, event, definition, texts, self._log.position))
+        message = shared_tasks.codec.encode(EventMessage(name, event, definition, texts, self._log.position))
         if definition is not None:
-            known.learn(definition)
-        return news
+            shared_tasks.learn(definition)
+        return message
 
     def _remove(self, process: PluginProcess, seconds: float) -> None:
         process.close(seconds)
-        if process is self._stdout:  # it has shown the warnings so far
+        if process is self._stdout:  # this plugin printed the warnings, so another reporter must take over
             self._session.screen.reporter.insert(1, QuietReporter(self._session.screen.output))
 
     def _show_warnings(self) -> None:

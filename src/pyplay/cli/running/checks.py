@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.actions.checks.plays import EarlyCheck
 from pyplay.actions.tables import OptionTables
 from pyplay.cli.running.route_hints import suspected_hosts
-from pyplay.cli.running.variables import LateVariables
+from pyplay.cli.running.variables import LazyVariables
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.diagnostics.model import Severity
@@ -32,29 +32,30 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
     from pyplay.templating.inspection import Inspector
 
-_ASKED = 200  # the maximum number of hosts whose variables are checked
-_HERE = ("localhost", "127.", "::1")
+_MAX_CHECKED_HOSTS = 200  # the maximum number of hosts whose variables are checked
+_LOCAL_ADDRESS_PREFIXES = ("localhost", "127.", "::1")
 
 
 def check_plays(session: Session, plays: Sequence[Play], variables: Variables, *, run: bool) -> None:
-    """Warn about possible problems in `plays`, and raise PlaybookError for the certain ones.
+    """Check `plays`: show warnings for possible problems, and raise PlaybookError for definite ones.
 
-    `run` means that they are about to run. A play without hosts is then checked less strictly, and templates are
-    checked when they are rendered.
+    `run` is true if the plays are about to run, and false for `--syntax-check`. Before a run, a play without hosts is
+    checked less strictly, and templates are not checked, because rendering them will reveal their errors.
     """
     if run:
-        places = [*session.directories, *(role.path for role in session.loader.roles.values())]
-        for warning in unused_plugins(dict.fromkeys(places)):
+        directories = [*session.directories, *(role.path for role in session.loader.roles.values())]
+        for warning in unused_plugins(dict.fromkeys(directories)):
             session.warn(warning)
-    faults = _faults(session, plays, variables, run=run, routes=run)
+    problems = _find_problems(session, plays, variables, run=run, routes=run)
     if _may_have_dependencies(session, plays):
-        from pyplay.cli.running.dependencies import dependency_faults  # noqa: PLC0415  # the package `graph`
+        # imports the whole `graph` package
+        from pyplay.cli.running.dependencies import dependency_problems  # noqa: PLC0415
 
-        faults += dependency_faults(session, plays, variables)
-    errors = [fault for fault in faults if fault.severity is Severity.ERROR]
-    for fault in faults:
-        if fault.severity is not Severity.ERROR:
-            session.warn(fault)
+        problems += dependency_problems(session, plays, variables)
+    errors = [problem for problem in problems if problem.severity is Severity.ERROR]
+    for problem in problems:
+        if problem.severity is not Severity.ERROR:
+            session.warn(problem)
     if errors:
         raise PlaybookError(errors)
 
@@ -67,49 +68,54 @@ def _may_have_dependencies(session: Session, plays: Sequence[Play]) -> bool:
     return any(task.depends_on or (task.lifecycle and task.lifecycle.replace_triggered_by) for task in tasks)
 
 
-def with_later_faults(session: Session, error: PlaybookError, *, run: bool) -> PlaybookError:
-    """Return the parse `error`, extended with the errors in the tasks that could be parsed.
+def with_check_errors(session: Session, error: PlaybookError, *, run: bool) -> PlaybookError:
+    """Return the parse `error`, extended with the errors that the checks find in the tasks that could be parsed.
 
-    This reports everything at once. Errors that may only follow from the first ones are omitted.
+    The user then sees all errors at once. Errors that may only be a consequence of the parse error are left out.
     """
     _refuse_plan_files(session.words.playbooks or ())
     plays = [play for play in session.loader.plays.values() if play.flush_points]  # only fully parsed plays
     session.services.add_role_plugins()
     try:
-        faults = _faults(session, plays, LateVariables(session, plays), run=run)
+        problems = _find_problems(session, plays, LazyVariables(session, plays), run=run)
     except AuthorError:
         return error  # the inventory is invalid too; that is reported once the playbooks parse
-    more = [fault for fault in faults if fault.severity is Severity.ERROR and fault.code in _OF_ONE_TASK]
-    return PlaybookError(dict.fromkeys([*error.diagnostics, *more]))
+    extra_errors = [
+        problem for problem in problems if problem.severity is Severity.ERROR and problem.code in _SELF_CONTAINED_CODES
+    ]
+    return PlaybookError(dict.fromkeys([*error.diagnostics, *extra_errors]))
 
 
-_OF_ONE_TASK = frozenset({
+_SELF_CONTAINED_CODES = frozenset({
     "unknown-option", "bad-choice", "wrong-type", "missing-option", "unknown-filter", "unknown-test", "template-syntax",
 })  # fmt: skip
-"""Faults that do not depend on other tasks, or on variables."""
+"""The codes of errors that do not depend on other tasks or on variables."""
 
 
-def _faults(
+def _find_problems(
     session: Session, plays: Sequence[Play], variables: Variables, *, run: bool, routes: bool = False
 ) -> list[Diagnostic]:
-    """Return the faults of `plays`; with `routes` also refused connections, for which the inventory is read."""
+    """Return the warnings and errors in `plays`.
+
+    With `routes`, also check for unsupported connections and become methods, which requires reading the inventory.
+    """
     templates = None
     if not run:
-        templates = _Templates(session)
-    around = _Plays(session, variables, run=run)
+        templates = _TemplateChecker(session)
+    play_info = _PlayInfo(session, variables, run=run)
     checker = EarlyCheck(
         OptionTables(session.search),
         session.options,
-        around,
+        play_info,
         missing_handlers_fail=session.settings.error_on_missing_handler,
         templates=templates,
-        refusal=lambda task: _refusal(session, task) if run else None,
-        unreachable=around.route_check(plays) if routes else None,
+        refusal=lambda task: _plugin_refusal(session, task) if run else None,
+        unreachable=play_info.route_check(plays) if routes else None,
     )
     return checker.check(plays)
 
 
-def _refusal(session: Session, task: Task) -> Diagnostic | None:
+def _plugin_refusal(session: Session, task: Task) -> Diagnostic | None:
     plugin = session.search.action_plugin(task)
     if plugin is None:
         return None
@@ -118,11 +124,14 @@ def _refusal(session: Session, task: Task) -> Diagnostic | None:
     return diagnose_unsupported("action", plugin.name, task.origin)
 
 
-class _Templates:
-    """Checks templates and conditions. The template engine is loaded for the first one that has no common form."""
+class _TemplateChecker:
+    """Checks the syntax of templates and conditions.
+
+    Simple forms such as `{{ name }}` are recognised without Jinja, which is loaded only for the first other template.
+    """
 
     def __init__(self, session: Session) -> None:
-        from pyplay.templating import common_forms  # noqa: PLC0415  # runs check templates when they render them
+        from pyplay.templating import common_forms  # noqa: PLC0415  # only needed for --syntax-check
 
         self._session = session
         self._is_common_template = cache(common_forms.is_common_template)
@@ -136,7 +145,7 @@ class _Templates:
         return Inspector(self._session.environment)
 
     def of_value(self, value: Any) -> Iterable[Diagnostic]:
-        """Return the faults of all templates in a raw value."""
+        """Return the errors in all templates within an unrendered `value`."""
         if isinstance(value, str):
             is_valid = not has_template(value) or self._is_common_template(value)
             return () if is_valid else self._inspector.of_template(value)
@@ -144,17 +153,17 @@ class _Templates:
             return ()
         container = cast("Iterable[Any]", value)
         members = container.values() if is_map(container) else container
-        return [fault for member in members for fault in self.of_value(member)]
+        return [problem for member in members for problem in self.of_value(member)]
 
     def of_condition(self, condition: Any) -> Iterable[Diagnostic]:
-        """Return the faults of one condition."""
+        """Return the errors in one condition."""
         if not isinstance(condition, str) or (not has_template(condition) and self._is_common_expression(condition)):
             return ()
         return self._inspector.of_condition(condition)
 
 
-class _Plays:
-    """Answers the checker's questions about plays from the inventory and the variables."""
+class _PlayInfo:
+    """Provides the checker with information about plays that needs the inventory or the variables."""
 
     def __init__(self, session: Session, variables: Variables, *, run: bool) -> None:
         self._session, self._variables, self._run = session, variables, run
@@ -165,45 +174,48 @@ class _Plays:
         return not self._run or bool(self._hosts_of(play))
 
     def runs_here(self, play: Play) -> bool:
-        """Whether a host of the play is, or may be, this machine."""
+        """Whether any host of the play is, or may be, the controller itself."""
         hosts = self._hosts_of(play)
-        return not hosts or any(self._is_here(host, play) for host in hosts)
+        return not hosts or any(self._is_controller(host, play) for host in hosts)
 
     def search_path(self, play: Play, task: Task) -> Sequence[str]:
-        """Return where files that the task names are searched."""
+        """Return the directories that are searched for the files of `task`."""
         return search_path(play, task)
 
     def has_variable(self, play: Play, task: Task, name: str) -> bool:
-        """Whether variable `name` is, or may be, defined for `task` on a host of the play before it begins."""
+        """Whether the variable `name` may be defined for `task` on any host of the play, before the play starts."""
         hosts = self._hosts_of(play)
-        if not hosts or len(hosts) > _ASKED:
+        if not hosts or len(hosts) > _MAX_CHECKED_HOSTS:
             return True  # unknown or unchecked: any error is reported when the role is reached
         return any(self._variables.templar(host.name, play, task).scope.get(name) is not MISSING for host in hosts)
 
     def route_check(self, plays: Sequence[Play]) -> Callable[[Play, Task], Diagnostic | None] | None:
-        """Return the check for refused connections and become methods; None if no host of `plays` can have one."""
+        """Return a function that checks a task for an unsupported connection or become method.
+
+        Returns None if no host of `plays` can have one.
+        """
         suspects = suspected_hosts(self._session, plays)
         if not suspects:
             return None
-        from pyplay.cli.running.connections import RouteCheck  # noqa: PLC0415  # few runs name one
+        from pyplay.cli.running.connections import RouteCheck  # noqa: PLC0415  # few runs need this check
 
         def hosts_of(play: Play) -> list[str]:
             return [host.name for host in self._hosts_of(play) if host.name in suspects]
 
-        return RouteCheck(self._session, self._variables, hosts_of).fault
+        return RouteCheck(self._session, self._variables, hosts_of).check
 
     def _hosts_of(self, play: Play) -> list[Host]:
         if play.id not in self._hosts:
             session = self._session
             try:
                 pattern = flattened(Renderer(self._variables, play).value(play.hosts))
-                chosen = select(session.inventory, ",".join(map(str, pattern)), limit=session.options.limit)
+                hosts = select(session.inventory, ",".join(map(str, pattern)), limit=session.options.limit)
             except AuthorError:
-                chosen = []  # reported or resolved when the play starts
-            self._hosts[play.id] = chosen
+                hosts = []  # reported or resolved when the play starts
+            self._hosts[play.id] = hosts
         return self._hosts[play.id]
 
-    def _is_here(self, host: Host, play: Play) -> bool:
+    def _is_controller(self, host: Host, play: Play) -> bool:
         try:
             templar = self._variables.templar(host.name, play)
             connection: Any = variable(templar, "ansible_connection") or play.keywords.get("connection")
@@ -211,11 +223,11 @@ class _Plays:
         except AuthorError:
             return True
         connection = connection or self._session.options.connection or "ssh"
-        return str(connection) not in LOGIN_KINDS or address.startswith(_HERE)
+        return str(connection) not in LOGIN_KINDS or address.startswith(_LOCAL_ADDRESS_PREFIXES)
 
 
 def _refuse_plan_files(paths: Sequence[str]) -> None:
-    """Raise AuthorError if one of the playbooks, which could not be read, is a saved plan."""
+    """Raise AuthorError if any of `paths`, which failed to parse as playbooks, is a saved plan."""
     from pyplay.plan.archive import is_plan_file, plan_file_error  # noqa: PLC0415  # only needed for errors
 
     for path in filter(is_plan_file, paths):

@@ -1,4 +1,8 @@
-"""Finds hosts with a connection or become method that is not supported, before any host is touched."""
+"""Detect unsupported connections and become methods before any host is contacted.
+
+A task's *route* is the connection and become method with which it reaches its host. `route_hints` first narrows down
+the hosts to check, because evaluating the variables of every host would be slow.
+"""
 
 from __future__ import annotations
 
@@ -25,60 +29,63 @@ _VARIABLES = ("ansible_connection", "ansible_become", "ansible_become_method")
 
 
 class RouteCheck:
-    """Checks how tasks reach the hosts that `hosts_of` returns for a play. Templates are left to the task."""
+    """Checks the routes of tasks to the hosts that `hosts_of` returns for a play.
+
+    A value that contains a template is not checked until the task runs.
+    """
 
     def __init__(self, session: Session, variables: Variables, hosts_of: Callable[[Play], Iterable[str]]) -> None:
         self._session, self._variables, self._hosts_of = session, variables, hosts_of
         self._checked: set[str] = set()
 
-    def fault(self, play: Play, task: Task) -> Diagnostic | None:
-        """Return the error for the first host on which `task` is sure to need something that is refused."""
-        row, route = traits_of(task.resolved_action), _route(play, task)
-        if route in self._checked or not row.talks or row.statement or task.delegate_to or task.run_once:
+    def check(self, play: Play, task: Task) -> Diagnostic | None:
+        """Return the error for the first host on which `task` is certain to use an unsupported route, or None."""
+        traits, route = traits_of(task.resolved_action), _route_key(play, task)
+        if route in self._checked or not traits.talks or traits.statement or task.delegate_to or task.run_once:
             return None
         if self._session.search.action_plugin(task) or _is_decided_later(play):
             return None
         self._checked.add(route)
-        return next(filter(None, (self._of_host(host, play, task) for host in self._hosts_of(play))), None)
+        return next(filter(None, (self._check_host(host, play, task) for host in self._hosts_of(play))), None)
 
-    def _of_host(self, host: str, play: Play, task: Task) -> Diagnostic | None:
+    def _check_host(self, host: str, play: Play, task: Task) -> Diagnostic | None:
         options, settings = self._session.options, self._session.settings
         try:
             connection, become, method = map(self._variables.templar(host, play, task).scope.get, _VARIABLES)
         except AuthorError:
             return None
-        connection = _first(connection, task.connection, options.connection, settings.transport)
+        connection = _first_defined(connection, task.connection, options.connection, settings.transport)
         if self._is_refused("connection", connection, task) and (hint := hint_for(connection)):
             message = f"{host}: connection '{connection}' is not supported"
             return Diagnostic("connection-unknown", message, origin_of(connection) or play.origin, help=hint)
-        become = _first(become, task.become, options.become or None, settings.become)
-        method = _first(method, task.become_method, options.become_method, settings.become_method)
+        become = _first_defined(become, task.become, options.become or None, settings.become)
+        method = _first_defined(method, task.become_method, options.become_method, settings.become_method)
         if read_boolean(become) and self._is_refused("become", method, task):
             return diagnose_unsupported("become", method, origin_of(method) or task.origin, installed=False)
         return None
 
     def _is_refused(self, kind: str, name: object, task: Task) -> bool:
-        """Whether `name` means a refused plugin, and not a user's own of the same name."""
+        """Whether `name` refers to an unsupported plugin. A user's own plugin of the same name is supported."""
         if not isinstance(name, str) or has_template(name) or not unsupported_reason(kind, name, installed=False):
             return False
         file = self._session.plugins.classes.find(kind, name, task.collections)
         return file is None or bool(unsupported_reason(kind, file.name))
 
 
-def _route(play: Play, task: Task) -> str:
-    """Return a key that tasks share if they reach their hosts in the same way."""
+def _route_key(play: Play, task: Task) -> str:
+    """Return a key that is equal for tasks that reach their hosts in the same way."""
     layers = (task.vars, *task.block_vars, *((task.role.vars, task.role.defaults) if task.role else ()))
-    written = [(name, layer[name]) for layer in layers for name in _VARIABLES if name in layer]
-    return str((play.id, task.connection, task.become, task.become_method, written))
+    assignments = [(name, layer[name]) for layer in layers for name in _VARIABLES if name in layer]
+    return str((play.id, task.connection, task.become, task.become_method, assignments))
 
 
 def _is_decided_later(play: Play) -> bool:
-    """Whether an answer or a result may still change the hosts of the play, or their variables."""
-    hosts, asked = str(play.hosts), {str(prompt.get("name")) for prompt in play.vars_prompt}
-    if has_template(hosts) and (asked or "hostvars" in f"{hosts}{play.vars}"):
+    """Whether the play's hosts or connection variables may depend on a prompt or on the results of earlier plays."""
+    hosts, prompted_names = str(play.hosts), {str(prompt.get("name")) for prompt in play.vars_prompt}
+    if has_template(hosts) and (prompted_names or "hostvars" in f"{hosts}{play.vars}"):
         return True
-    return has_template(str(play.vars_files)) or not asked.isdisjoint(_VARIABLES)
+    return has_template(str(play.vars_files)) or not prompted_names.isdisjoint(_VARIABLES)
 
 
-def _first(*values: Any) -> Any:
+def _first_defined(*values: Any) -> Any:
     return next((value for value in values if value is not MISSING and value is not None), None)

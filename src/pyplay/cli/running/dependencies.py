@@ -1,10 +1,13 @@
-"""Task dependencies of a command's plays. Plain runs do not load this."""
+"""Analyse the dependencies between the tasks of a command's plays.
+
+Only runs that use the graph strategy, `depends_on`, `--target` or similar features import this module.
+"""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.cli.running.variables import LateVariables
+from pyplay.cli.running.variables import LazyVariables
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.graph.survey import PlaySurvey
 
@@ -17,13 +20,13 @@ if TYPE_CHECKING:
 
 
 def survey_of(session: Session, plays: Sequence[Play], variables: Variables | None = None) -> PlaySurvey:
-    """Return the survey of `plays`."""
-    variables = variables or LateVariables(session, plays)
+    """Return the object that analyses the task dependencies in `plays`."""
+    variables = variables or LazyVariables(session, plays)
     return PlaySurvey(plays, variables, session.inventory, session.options, session.settings.strategy)
 
 
-def dependency_faults(session: Session, plays: Sequence[Play], variables: Variables) -> Iterator[Diagnostic]:
-    """Yield unknown names in `depends_on`, cycles, and a warning if `--parallelism` bounds nothing."""
+def dependency_problems(session: Session, plays: Sequence[Play], variables: Variables) -> Iterator[Diagnostic]:
+    """Yield errors for unknown names in `depends_on` and for cycles, and a warning if `--parallelism` has no effect."""
     survey = survey_of(session, plays, variables)
     yield from survey.check_dependencies()
     if session.options.parallelism and not any(map(survey.uses_graph, plays)):
@@ -37,6 +40,6 @@ def target_selector(session: Session) -> Callable[[Task], bool]:
     """Return a predicate for whether `--target` selects a task. Raises AuthorError."""
     from pyplay.engine.graph.targets import Targets  # noqa: PLC0415  # only with --target
 
-    loader = session.new_loader()  # opening an include changes its play
+    loader = session.new_loader()  # a separate loader, because loading includes changes their plays
     plays = [play for _, each in session.load_plays(loader) for play in each]
     return Targets(survey_of(session, plays), loader).selector(session.options.targets, session.warn)

@@ -1,4 +1,4 @@
-"""`-e`: key=value words, JSON or YAML text, or @FILE."""
+"""Parse `-e` (`--extra-vars`), whose value is `key=value` pairs, JSON or YAML text, or `@FILE`."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
 
 PLACE = "<extra vars>"
-_FORMS = "write -e 'name=value other=2', -e '{\"name\": 1}', or -e @file.yml"
+_SYNTAX_HINT = "write -e 'name=value other=2', -e '{\"name\": 1}', or -e @file.yml"
 UNSAFE, VAULT = "__ansible_unsafe", "__ansible_vault"
 
 
@@ -38,32 +38,32 @@ def parse_extra_vars(
     AuthorError for a missing one.
     """
     variables = SourceMap()
-    tell = on_warning or _pass_over
+    warn = on_warning or _ignore_warning
     for word in words:
-        add_vars(variables, _parse(word, vault, tell), merging=merging)
+        add_vars(variables, _parse(word, vault, warn), merging=merging)
     generated = variables.get("playset_parameters")  # a playset's generators chose these names, not the user
-    chosen = {name: value for name, value in variables.items() if not (is_map(generated) and name in generated)}
-    for warning in reserved_variables(chosen):
-        tell(warning)
+    user_variables = {name: value for name, value in variables.items() if not (is_map(generated) and name in generated)}
+    for warning in reserved_variables(user_variables):
+        warn(warning)
     return variables
 
 
-def _revived(value: Any, vault: VaultSecrets | None) -> Any:
+def _decode_markers(value: Any, vault: VaultSecrets | None) -> Any:
     """Convert the JSON markers for unsafe and encrypted strings in `value` to their real types."""
-    revived: Any = value
+    decoded: Any = value
     if is_list(value):
-        revived[:] = [_revived(item, vault) for item in revived]
+        decoded[:] = [_decode_markers(item, vault) for item in decoded]
     elif is_map(value):
-        if set(revived) == {UNSAFE} and isinstance(revived[UNSAFE], str):
-            return str.__str__(revived[UNSAFE])
-        if set(revived) == {VAULT} and isinstance(revived[VAULT], str):
-            return VaultText(revived[VAULT], Origin(PLACE), vault)
-        for key, item in revived.items():
-            revived[key] = _revived(item, vault)
-    return revived
+        if set(decoded) == {UNSAFE} and isinstance(decoded[UNSAFE], str):
+            return str.__str__(decoded[UNSAFE])
+        if set(decoded) == {VAULT} and isinstance(decoded[VAULT], str):
+            return VaultText(decoded[VAULT], Origin(PLACE), vault)
+        for key, item in decoded.items():
+            decoded[key] = _decode_markers(item, vault)
+    return decoded
 
 
-def _pass_over(_warning: Diagnostic) -> None:
+def _ignore_warning(_warning: Diagnostic) -> None:
     """Discard a warning."""
 
 
@@ -71,9 +71,9 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
     if not word.strip():  # `-e "$NOTHING"`
         return {}
     if word.startswith("@"):
-        value = load_file(outside.named_by_user(_existing(word[1:])), vault=vault)
+        value = load_file(outside.named_by_user(_require_file(word[1:])), vault=vault)
     elif word.lstrip()[:1] in ("{", "["):
-        value = _revived(load_text(word, PLACE, vault=vault), vault)
+        value = _decode_markers(load_text(word, PLACE, vault=vault), vault)
     else:
         value = parse_kv(Trusted(word, Origin(PLACE, 1, 1)))
         stray = value.pop("_raw_params", None)
@@ -86,18 +86,21 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
     if value is None and word.startswith("@"):
         return {}
     if not isinstance(value, dict):
-        fault = Diagnostic(
+        diagnostic = Diagnostic(
             "extra-vars",
             f"-e {word} does not set a variable",
-            help=f"write -e @{word} to read that file" if outside.is_file(word) else _FORMS,
+            help=f"write -e @{word} to read that file" if outside.is_file(word) else _SYNTAX_HINT,
         )
-        raise OptionsError([fault])
+        raise OptionsError([diagnostic])
     variables = {str(key): item for key, item in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # YAML gives any type
     return SourceMap(variables, None, value.key_origins if isinstance(value, SourceMap) else None)
 
 
-def _existing(path: str) -> str:
-    """Return `path` if it exists. As in core, a missing vars file is a distinct kind of error."""
-    if not outside.exists(path):  # a pipe will do, too
+def _require_file(path: str) -> str:
+    """Return `path` if it exists.
+
+    Otherwise raise AuthorError, which has the exit code that ansible-core uses for this.
+    """
+    if not outside.exists(path):  # not `is_file`, because a pipe is allowed
         raise AuthorError.of("missing-extra-vars", f"extra variables file {path} not found")
     return path

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.running.variables import LateVariables
+from pyplay.cli.running.variables import LazyVariables
 from pyplay.engine.listing import as_text, check_plays, list_plays
 
 if TYPE_CHECKING:
@@ -20,16 +20,16 @@ def listing_text(session: Session, params: Mapping[str, Any], plays: Sequence[Lo
 
 
 def _lines(session: Session, params: Mapping[str, Any], plays: Sequence[LoadedPlaybook]) -> Iterator[str]:
-    what = {"hosts": params["list_hosts"], "tasks": params["list_tasks"], "tags": params["list_tags"]}
-    everything = [play for _, each in plays for play in each]
-    variables = LateVariables(session, everything)
-    check_plays(everything, variables)
+    sections = {"hosts": params["list_hosts"], "tasks": params["list_tasks"], "tags": params["list_tags"]}
+    all_plays = [play for _, each in plays for play in each]
+    variables = LazyVariables(session, all_plays)
+    check_plays(all_plays, variables)
     if params["syntax_check"]:
-        from pyplay.cli.running import checks  # noqa: PLC0415  # it reads every module's options
+        from pyplay.cli.running import checks  # noqa: PLC0415  # slow, and only needed for --syntax-check
 
-        checks.check_plays(session, everything, variables, run=False)
+        checks.check_plays(session, all_plays, variables, run=False)
     for playbook, each in plays:
         yield f"\nplaybook: {playbook}\n"
-        if any(what.values()):
+        if any(sections.values()):
             for listed in list_plays(each, session.inventory, variables, session.options):
-                yield "\n" + as_text(listed, **what, addresses=session.options.verbosity > 0)
+                yield "\n" + as_text(listed, **sections, addresses=session.options.verbosity > 0)

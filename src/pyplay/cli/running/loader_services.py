@@ -1,4 +1,7 @@
-"""Answers to the playbook loader's questions, from the modules and plugins that are installed."""
+"""Look up installed modules, plugins and collections for the playbook loader.
+
+The `playbook` package may not import the code that finds these, so the loader gets it through `LoaderServices`.
+"""
 
 from __future__ import annotations
 
@@ -22,13 +25,13 @@ T = TypeVar("T")
 
 
 class InstalledServices:
-    """Implements `LoaderServices`. Roles are searched only for names that are found nowhere else."""
+    """The implementation of `LoaderServices`. Roles' own modules and plugins are searched only as a last resort."""
 
     def __init__(self, installed: PluginServices, warn: Callable[[Diagnostic], None]) -> None:
         self._installed, self._warn = installed, warn
         self._roles: dict[str, None] = {}
         self._overridden: set[str] = set()
-        self._note_overrides(*installed.action_folders)
+        self._record_overrides(*installed.action_folders)
 
     @property
     def collections(self) -> Collections:
@@ -42,19 +45,19 @@ class InstalledServices:
     def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Return `value` with its templates rendered against plain variables."""
         from pyplay.templating.scope import MapScope  # noqa: PLC0415  # most listings need no template engine
-        from pyplay.templating.templar import Templar  # noqa: PLC0415  # as above
+        from pyplay.templating.templar import Templar  # noqa: PLC0415
 
         return Templar(self._installed.environment, MapScope(variables)).resolve(value)
 
     def add_playbook(self, directory: str) -> None:
-        """Search the plugins and modules in `directory`, too."""
+        """Add the plugins and modules in the playbook directory `directory` to the search paths."""
         self._installed.add_playbook(directory)
-        self._note_overrides(f"{directory}/action_plugins")
+        self._record_overrides(f"{directory}/action_plugins")
 
     def add_role(self, directory: str) -> None:
-        """Remember the role for names that are not found otherwise."""
+        """Remember a role's directory, to search it for modules and lookups that are not found elsewhere."""
         self._roles[directory] = None
-        self._note_overrides(f"{directory}/action_plugins")
+        self._record_overrides(f"{directory}/action_plugins")
 
     def add_role_plugins(self) -> None:
         """Register the plugins of all roles that were read so far."""
@@ -84,17 +87,17 @@ class InstalledServices:
         return name.removeprefix(LEGACY_PREFIX) in self._overridden
 
     def runs_once(self, task: Task) -> bool:
-        """Whether the action plugin of `task` asks to run once for all hosts. Its code is not run for this."""
+        """Whether the action plugin of `task` sets `BYPASS_HOST_LOOP`. Its source is searched, and not executed."""
         plugin = None if traits_of(task.resolved_action).name else self._installed.search.action_plugin(task)
         return bool(plugin and plugin.path and b"\n    BYPASS_HOST_LOOP = True" in outside.read_bytes(plugin.path))
 
-    def _note_overrides(self, *folders: str) -> None:
+    def _record_overrides(self, *folders: str) -> None:
         for folder in filter(outside.is_dir, folders):
-            names = (name for name, row in SHORT_NAMES.items() if not row.statement)
+            names = (name for name, traits in SHORT_NAMES.items() if not traits.statement)
             self._overridden.update(name for name in names if outside.is_file(f"{folder}/{name}.py"))
 
     def check_group(self, name: str) -> None:
-        """Raise PlaybookError if there is no such group of modules."""
+        """Raise PlaybookError if `name` is not an action group that `module_defaults` can use."""
         self._installed.search.in_group("", name)
 
     def find_lookup(self, name: str) -> bool:

@@ -1,4 +1,4 @@
-"""Retry files: the hosts that a playbook left failed or unreachable, for `--limit @FILE`.
+"""Write retry files, which list the hosts that failed or were unreachable, for use with `--limit @FILE`.
 
 Source: the settings retry_files_enabled and retry_files_save_path; name and form observed with ansible-core 2.21.
 """
@@ -17,12 +17,14 @@ if TYPE_CHECKING:
 
 
 class RetryFiles:
-    """Writes the retry file of each playbook, if enabled. `say` shows a line, `warn` a warning."""
+    """Writes the retry file of each playbook, if the settings enable retry files."""
 
-    def __init__(self, settings: Settings, say: Callable[[str], object], warn: Callable[[Diagnostic], object]) -> None:
-        self._settings, self._say, self._warn = settings, say, warn
+    def __init__(
+        self, settings: Settings, print_text: Callable[[str], object], warn: Callable[[Diagnostic], object]
+    ) -> None:
+        self._settings, self._print_text, self._warn = settings, print_text, warn
 
-    def keep(self, playbook: str, hosts: Sequence[str]) -> None:
+    def write(self, playbook: str, hosts: Sequence[str]) -> None:
         """Write `hosts` to the retry file of `playbook`, one per line. Warn if it cannot be written."""
         if not self._settings.retry_files_enabled or not hosts:
             return
@@ -36,8 +38,8 @@ class RetryFiles:
             hint = "set retry_files_save_path to another directory"
             self._warn(Diagnostic("retry-file", message, severity=Severity.WARNING, help=hint))
         else:
-            self._say(f"\tto retry, use: --limit @{path}\n")
+            self._print_text(f"\tto retry, use: --limit @{path}\n")
 
     def _path(self, playbook: str) -> str:
-        beside, name = os.path.split(os.path.abspath(playbook))  # noqa: PTH100  # str paths
-        return os.path.join(self._settings.retry_files_save_path or beside, f"{os.path.splitext(name)[0]}.retry")  # noqa: PTH118, PTH122  # plain text
+        directory, name = os.path.split(os.path.abspath(playbook))  # noqa: PTH100  # str paths
+        return os.path.join(self._settings.retry_files_save_path or directory, f"{os.path.splitext(name)[0]}.retry")  # noqa: PTH118, PTH122  # str paths

@@ -1,6 +1,10 @@
-"""Finds the hosts that may have a refused connection or become method. Every run does this, so it parses no files."""
+"""Find the hosts that may have an unsupported connection or become method, for `connections` to check properly.
 
-# ruff: noqa: PTH123, PTH208  # only hints, which a plan need not record
+Every run does this, so it must be cheap. It only looks for the unsupported names in variables that are already loaded,
+and in the raw text of `group_vars` and `host_vars` files. False positives are harmless.
+"""
+
+# ruff: noqa: PTH123, PTH208  # these reads only give hints, so a plan need not record them
 
 from __future__ import annotations
 
@@ -30,27 +34,31 @@ _ASSIGNMENT = late_pattern(rf"(?:{_CONNECTION}|{_METHOD})\W+[\w.]*(?:{'|'.join(_
 
 
 def suspected_hosts(session: Session, plays: Sequence[Play]) -> set[str]:
-    """Return the hosts of `plays` for which such a name is written anywhere. No other host's files are opened."""
-    inventory, targets = session.inventory, cache(partial(_targets, session, plays))  # most runs need no selection
-    if _named_for_all(session, plays):
+    """Return the hosts of `plays` for which an unsupported connection or become method is mentioned anywhere.
+
+    The `host_vars` files of hosts outside `plays` are not opened.
+    """
+    # lazy: most runs never need it
+    inventory, targets = session.inventory, cache(partial(_target_hosts, session, plays))
+    if _is_mentioned_globally(session, plays):
         return targets()
-    groups = [name for name, group in inventory.groups.items() if _named_in(group.vars)]
-    groups += _named_in_files(session, "group_vars", inventory.groups.keys)
-    suspects = {host.name for host in inventory.hosts.entries() if type(host) is Host and _named_in(host.vars)}
-    suspects.update(_named_in_files(session, "host_vars", targets), *map(inventory.hosts_in, groups))
+    groups = [name for name, group in inventory.groups.items() if _mentions_refused(group.vars)]
+    groups += _owners_with_mention(session, "group_vars", inventory.groups.keys)
+    suspects = {host.name for host in inventory.hosts.entries() if type(host) is Host and _mentions_refused(host.vars)}
+    suspects.update(_owners_with_mention(session, "host_vars", targets), *map(inventory.hosts_in, groups))
     return suspects and suspects & targets()
 
 
-def _targets(session: Session, plays: Sequence[Play]) -> set[str]:
+def _target_hosts(session: Session, plays: Sequence[Play]) -> set[str]:
     hosts: set[str] = set()
     for pattern in {",".join(map(str, flattened(play.hosts))) for play in plays}:
-        widest = "all" if has_template(pattern) else pattern
+        safe_pattern = "all" if has_template(pattern) else pattern
         with suppress(AuthorError):  # reported when the play starts
-            hosts.update(select_names(session.inventory, widest, limit=session.options.limit))
+            hosts.update(select_names(session.inventory, safe_pattern, limit=session.options.limit))
     return hosts
 
 
-def _named_for_all(session: Session, plays: Sequence[Play]) -> bool:
+def _is_mentioned_globally(session: Session, plays: Sequence[Play]) -> bool:
     options, settings, loader = session.options, session.settings, session.loader
     names: list[Any] = [options.connection, options.become_method, settings.transport, settings.become_method]
     variables: list[Mapping[str, Any]] = [session.extra_vars, *(play.vars for play in plays)]
@@ -59,33 +67,33 @@ def _named_for_all(session: Session, plays: Sequence[Play]) -> bool:
         variables += task.vars, *task.block_vars
     for role in loader.roles.values():
         variables += role.vars, role.defaults
-    return any(_looks_refused(name) for name in names if name) or any(map(_named_in, filter(None, variables)))
+    return any(_looks_refused(name) for name in names if name) or any(map(_mentions_refused, filter(None, variables)))
 
 
 def _looks_refused(name: object) -> bool:
     return isinstance(name, str) and name.endswith(_REFUSED)
 
 
-def _named_in(variables: Mapping[str, Any]) -> bool:
+def _mentions_refused(variables: Mapping[str, Any]) -> bool:
     return _looks_refused(variables.get(_CONNECTION)) or _looks_refused(variables.get(_METHOD))
 
 
-def _named_in_files(session: Session, folder: str, owners: Callable[[], Collection[str]]) -> Iterator[str]:
-    """Yield the hosts or groups among `owners()` whose files in `folder` have such a name."""
-    for home in {*session.directories, *(files.basedir for files in session.inventory.vars_files)}:
+def _owners_with_mention(session: Session, folder: str, owners: Callable[[], Collection[str]]) -> Iterator[str]:
+    """Yield the hosts or groups in `owners()` whose files in `folder` mention an unsupported name."""
+    for directory in {*session.directories, *(files.basedir for files in session.inventory.vars_files)}:
         try:
-            entries = set(os.listdir(f"{home}/{folder}"))
+            entries = set(os.listdir(f"{directory}/{folder}"))
         except OSError:
             continue
         for suffix in ("", *session.settings.yaml_valid_extensions):
             for owner in owners():
-                if owner + suffix in entries and _named_at(f"{home}/{folder}/{owner}{suffix}"):
+                if owner + suffix in entries and _file_mentions_refused(f"{directory}/{folder}/{owner}{suffix}"):
                     yield owner
 
 
-def _named_at(path: str) -> bool:
+def _file_mentions_refused(path: str) -> bool:
     if not is_file(path):
-        return any(_named_at(f"{top}/{file}") for top, _, files in os.walk(path) for file in files)
+        return any(_file_mentions_refused(f"{top}/{file}") for top, _, files in os.walk(path) for file in files)
     text = ""
     with suppress(OSError), open(path, "rb", buffering=0) as file:
         text = file.read().decode("latin-1")

@@ -1,4 +1,8 @@
-"""Run a session's playbooks by wiring together the pool, the variables and the engine."""
+"""Run a session's playbooks: start the workers, connect them to the engine, and run the engine.
+
+Every kind of run goes through `run_playbooks`: playbooks, ad-hoc commands, plans, applies and visits. The workers are
+forked by the *zygote*, a process that imports their modules while the controller is still parsing.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +10,7 @@ import gc
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.running.variables import LateVariables, ask_vars_plugins
+from pyplay.cli.running.variables import LazyVariables, preload_vars_plugins
 from pyplay.startup.dataclass import replace
 from pyplay.variables.codec import Codec
 from pyplay.variables.log import LogWriter
@@ -45,7 +49,7 @@ def run_playbooks(
     """
     _check_settings(session)
     if session.vars_plugins is not None:
-        ask_vars_plugins(session, [play for _, plays in playbooks for play in plays])
+        preload_vars_plugins(session, [play for _, plays in playbooks for play in plays])
     loader, log, terminal = session.loader, LogWriter(), session.screen.terminal
     inputs = WorkerInputs(
         options=session.options,
@@ -65,18 +69,19 @@ def run_playbooks(
         vars_plugins=session.vars_plugins,
     )
     codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
-    known = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_base_directory)
-    pool = LookAheadPool(known, session.secrets, terminal=terminal, progress=inputs.progress)
-    if early is not None and session.plugins.may_have_run:  # values may use plugin classes that the early zygote lacks
+    shared_tasks = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_base_directory)
+    pool = LookAheadPool(shared_tasks, session.secrets, terminal=terminal, progress=inputs.progress)
+    # the inputs may hold objects of plugin classes that this zygote has not loaded
+    if early is not None and session.plugins.may_have_run:
         early.close()
         early = None
     zygote = send_inputs(inputs, log.fd, early)
-    gc.freeze()  # with `unfreeze`, this makes the loaded objects old, so that no collection goes through them now
+    gc.freeze()  # freeze + unfreeze moves all objects to the oldest generation, which is rarely scanned
     gc.unfreeze()
     relax_garbage_collection()
     try:
         pool.start(zygote)
-        return _walked(session, playbooks, log, pool, observer, follower=follower)
+        return _run_plays(session, playbooks, log, pool, observer, follower=follower)
     finally:
         pool.close()
         log.close()
@@ -84,13 +89,13 @@ def run_playbooks(
 
 
 def _check_settings(session: Session) -> None:
-    """Raise OptionsError for settings that the zygote could not use."""
+    """Raise OptionsError for invalid fact cache or Jinja extension settings, before the zygote fails on them."""
     _ = session.store
     if session.settings.jinja2_extensions:
         _ = session.environment
 
 
-def _walked(
+def _run_plays(
     session: Session,
     playbooks: Sequence[LoadedPlaybook],
     log: LogWriter,
@@ -99,14 +104,14 @@ def _walked(
     *,
     follower: Follower | None,
 ) -> int:
-    """Check the plays and walk the hosts through them.
+    """Check the plays, run them in the engine, and return the exit code.
 
-    The controller imports its code for this while the zygote imports the workers'.
+    The engine is imported only here, so that the controller imports it while the zygote is importing the workers' code.
     """
-    from pyplay.actions.tables import OptionTables  # noqa: PLC0415  # see above
+    from pyplay.actions.tables import OptionTables  # noqa: PLC0415  # see the docstring
     from pyplay.cli.running.checks import check_plays  # noqa: PLC0415
     from pyplay.cli.running.retry_files import RetryFiles  # noqa: PLC0415
-    from pyplay.cli.running.signals import reporting_before_the_end  # noqa: PLC0415
+    from pyplay.cli.running.signals import unwinding_on_signals  # noqa: PLC0415
     from pyplay.engine.announcer import Announcer  # noqa: PLC0415
     from pyplay.engine.changes import InventoryChanges  # noqa: PLC0415
     from pyplay.engine.context import Observer, RunContext  # noqa: PLC0415
@@ -115,8 +120,8 @@ def _walked(
     from pyplay.engine.run import PlaybookRun  # noqa: PLC0415
 
     plays = [play for _, each in playbooks for play in each]
-    variables = LateVariables(session, plays)
-    if _shows_templates(session.loader.tasks.values()):
+    variables = LazyVariables(session, plays)
+    if _has_templated_names(session.loader.tasks.values()):
         variables.load()
     callbacks = _add_callbacks(session, playbooks, variables, log)
     check_plays(session, plays, variables, run=True)
@@ -139,21 +144,21 @@ def _walked(
         encrypt=hash_answer,
         read_file=loader.read_file,
         finishes=OptionTables(session.search).finishes,
-        targeted=_targeted(session),
+        targeted=_target_filter(session),
         add_vars_plugins=variables.add_vars_plugins,
         find_strategy_plugin=lambda name: getattr(session.plugins.classes.find("strategy", name), "path", None),
         beat=session.screen.beat,
         observer=observer or Observer(),
-        playbook_ended=RetryFiles(session.settings, session.screen.add, session.warn).keep,
+        playbook_ended=RetryFiles(session.settings, session.screen.add, session.warn).write,
     )
-    with reporting_before_the_end(), callbacks or nullcontext():
+    with unwinding_on_signals(), callbacks or nullcontext():
         if follower is None:
             return PlaybookRun(context).run(playbooks)
-        with follower.following(context.observer) as both:
-            return PlaybookRun(replace(context, observer=both)).run(playbooks)
+        with follower.following(context.observer) as combined_observer:
+            return PlaybookRun(replace(context, observer=combined_observer)).run(playbooks)
 
 
-def _targeted(session: Session) -> Callable[[Task], bool] | None:
+def _target_filter(session: Session) -> Callable[[Task], bool] | None:
     if not session.options.targets:
         return None
     from pyplay.cli.running.dependencies import target_selector  # noqa: PLC0415  # only with --target
@@ -162,10 +167,10 @@ def _targeted(session: Session) -> Callable[[Task], bool] | None:
 
 
 def _add_callbacks(
-    session: Session, playbooks: Sequence[LoadedPlaybook], variables: LateVariables, log: LogWriter
+    session: Session, playbooks: Sequence[LoadedPlaybook], variables: LazyVariables, log: LogWriter
 ) -> CallbackProcesses | None:
     """Start the run's callback plugins, and return them if there are any."""
-    from pyplay.report.names import LOOKALIKES, has_builtin_reporter  # noqa: PLC0415  # as above
+    from pyplay.report.names import LOOKALIKES, has_builtin_reporter  # noqa: PLC0415  # keeps start-up fast
 
     names = session.screen.choice.names
     if not names or (
@@ -179,9 +184,9 @@ def _add_callbacks(
     return add_callbacks(session, playbooks, variables, log)
 
 
-def _shows_templates(tasks: Iterable[Task]) -> bool:
-    """Whether any banner name is a template, in which case the template engine is loaded in advance."""
-    from pyplay.templating.syntax import is_template  # noqa: PLC0415  # as above
+def _has_templated_names(tasks: Iterable[Task]) -> bool:
+    """Whether any task's name is a template. The controller then needs the template engine for its banners."""
+    from pyplay.templating.syntax import is_template  # noqa: PLC0415  # keeps start-up fast
 
     return any(is_template(task.name) for task in tasks)
 

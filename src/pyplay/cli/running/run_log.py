@@ -1,7 +1,8 @@
-"""The output log (`log_path`), in ansible-core's format.
+"""Write the log file that the setting `log_path` names, in ansible-core's format.
 
-A record begins `2026-01-31 12:00:00,123 p=4711 u=root n=ansible INFO| text`, further lines of the text follow as they
-are. Source: observed with ansible-core 2.21.
+A record looks like `2026-01-31 12:00:00,123 p=4711 u=root n=ansible INFO| text`. Further lines of the text have no
+prefix.
+Source: observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ LEVELS = (
 class RunLog:
     """Appends whole records to the file at `path`, so that runs can share it. The constructor raises OSError.
 
-    `mask` removes secrets; `now` returns the local time. `on_fault` receives the first write error, after which nothing
+    `mask` removes secrets; `now` returns the local time. `on_error` receives the first write error, after which nothing
     more is written.
     """
 
@@ -35,16 +36,16 @@ class RunLog:
         mask: Callable[[str], str] = str,
         now: Callable[[], datetime] = datetime.now,
         *,
-        on_fault: Callable[[OSError], None],
+        on_error: Callable[[OSError], None],
     ) -> None:
         self._file = os.open(path, os.O_WRONLY | os.O_APPEND | os.O_CREAT | os.O_CLOEXEC, 0o666)
-        self._mask, self._now, self._on_fault = mask, now, on_fault
-        self._open = True
+        self._mask, self._now, self._on_error = mask, now, on_error
+        self._is_writable = True
         self._who = f"p={os.getpid()} u={_user()} n=ansible"
 
     def add(self, text: str) -> None:
         """Write `text`, without its colours, as one record; blank text is skipped."""
-        plain = self._mask(COLOUR.sub("", text)).strip("\n") if self._open else ""
+        plain = self._mask(COLOUR.sub("", text)).strip("\n") if self._is_writable else ""
         if not plain.strip():
             return
         level = next((name for name, form in LEVELS if form.match(plain)), "INFO")
@@ -55,17 +56,17 @@ class RunLog:
             while data:
                 data = data[os.write(self._file, data) :]
         except OSError as error:  # a full disk: the run continues without its log
-            self._open = False
-            self._on_fault(error)
+            self._is_writable = False
+            self._on_error(error)
 
-    def along(self, write: Callable[[str], object]) -> Callable[[str], None]:
+    def tee(self, write: Callable[[str], object]) -> Callable[[str], None]:
         """Return a wrapper of `write` that also logs the text."""
 
-        def both(text: str) -> None:
+        def write_and_log(text: str) -> None:
             write(text)
             self.add(text)
 
-        return both
+        return write_and_log
 
 
 def _user() -> str:

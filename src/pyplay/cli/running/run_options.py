@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class CommandValues:
-    """The command line's values, as parsed by click."""
+    """The command line's options as attributes. An option that the command does not have is None."""
 
     params: Mapping[str, Any]
 
@@ -36,12 +36,13 @@ def run_options(
     secrets: SecretTexts,
     earlier: RunOptions | None = None,
 ) -> RunOptions:
-    """Return the run's options from the command line, falling back to the settings.
+    """Return the run's options from the command line, falling back to the settings. Raises OptionsError.
 
-    Prompts for requested passwords unless `earlier` has them, and adds them to `secrets`. Raises OptionsError.
+    Requested passwords are read and added to `secrets`. If `earlier` is given, its passwords are reused, so that the
+    user is not prompted twice.
     """
-    tags = _tags(words.tags) or tuple(settings.tags_run)
-    skip_tags = _tags(words.skip_tags) or tuple(settings.tags_skip)
+    tags = _split_tags(words.tags) or tuple(settings.tags_run)
+    skip_tags = _split_tags(words.skip_tags) or tuple(settings.tags_skip)
     return RunOptions(
         check=bool(words.check),
         planning=bool(words.planning),
@@ -53,7 +54,7 @@ def run_options(
         tags=tags or (("all", "never") if words.list_tags and not skip_tags else ("all",)),
         skip_tags=skip_tags,
         extra_vars=extra_vars,
-        inventory_sources=tuple(words.inventory or _existing(settings)),
+        inventory_sources=tuple(words.inventory or _configured_inventory(settings)),
         connection=words.connection,
         user=words.user,
         private_key_file=words.private_key,
@@ -69,7 +70,7 @@ def run_options(
         step=bool(words.step),
         verbosity=max(words.verbose or 0, settings.verbosity),
         module_path=tuple(part for path in words.module_path or () for part in path.split(os.pathsep)),
-        **(_passwords(words, settings, secrets) if earlier is None else _passwords_of(earlier)),
+        **(_read_passwords(words, settings, secrets) if earlier is None else _passwords_of(earlier)),
     )
 
 
@@ -77,7 +78,7 @@ def _passwords_of(options: RunOptions) -> dict[str, Any]:
     return {"connection_password": options.connection_password, "become_password": options.become_password}
 
 
-def _passwords(words: CommandValues, settings: Settings, secrets: SecretTexts) -> dict[str, str | None]:
+def _read_passwords(words: CommandValues, settings: Settings, secrets: SecretTexts) -> dict[str, str | None]:
     """Read the requested passwords. An empty answer for the become password selects the login password."""
     login_file = words.connection_password_file or settings.connection_password_file
     become_file = words.become_password_file or settings.become_password_file
@@ -85,23 +86,23 @@ def _passwords(words: CommandValues, settings: Settings, secrets: SecretTexts) -
     login = read_password(asks_login, login_file, "SSH password: ")
     prompt = f"BECOME password{'[defaults to SSH password]' if asks_login else ''}: "
     become = read_password(bool(words.ask_become_pass or settings.become_ask_pass), become_file, prompt)
-    settled = (getattr(settings, row.name) for row in SETTINGS if row.secret)
-    for text in (login, become, *settled):
+    secret_settings = (getattr(settings, row.name) for row in SETTINGS if row.secret)
+    for text in (login, become, *secret_settings):
         if text:
             secrets.add(text)
     return {"connection_password": login, "become_password": login if become == "" else become}
 
 
-def _existing(settings: Settings) -> Sequence[str]:
-    """Return the inventory sources of the settings; the default source only if it exists."""
+def _configured_inventory(settings: Settings) -> Sequence[str]:
+    """Return the inventory sources from the settings. The built-in default is included only if it exists."""
     if "inventory" in settings.origins:
         return settings.inventory
     return [source for source in settings.inventory if outside.exists(source)]
 
 
-def _tags(words: Sequence[str] | None) -> tuple[str, ...]:
-    """Return the tags that an option names.
+def _split_tags(words: Sequence[str] | None) -> tuple[str, ...]:
+    """Split the comma-separated values of `--tags` or `--skip-tags`.
 
-    As in core, an empty tag name selects nothing.
+    Empty names are kept. As in ansible-core, `--tags ""` therefore selects nothing.
     """
     return tuple(tag.strip() for word in words or () for tag in word.split(","))

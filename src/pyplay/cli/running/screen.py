@@ -1,4 +1,4 @@
-"""Terminal output: reporters, the progress line and prompts."""
+"""A command's terminal output: its reporters, the progress line, prompts and the log file."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ class Screen:
 
     @cached_property
     def choice(self) -> ReporterChoice:
-        """Which reporters the command has."""
+        """The names of the command's reporters."""
         from pyplay.report.names import select_reporters  # noqa: PLC0415  # listings have nothing to report
 
         settings = self._settings
@@ -62,19 +62,19 @@ class Screen:
 
     @cached_property
     def reporter(self) -> Fanout:
-        """The reporters of this command, as one."""
+        """The reporter that forwards each event to all of the command's reporters."""
         from pyplay.report.assembly import ReporterFactory, display_options_of  # noqa: PLC0415  # listings have nothing to report
-        from pyplay.report.events import Fanout  # noqa: PLC0415  # as above
-        from pyplay.report.output import Flusher  # noqa: PLC0415  # as above
+        from pyplay.report.events import Fanout  # noqa: PLC0415
+        from pyplay.report.output import Flusher  # noqa: PLC0415
 
-        fanout = Fanout(prepare=self._masked)
-        look = display_options_of(self._settings, self.output, check=self._options.check)
-        assembly = ReporterFactory(self.output, look, self._settings, fanout.warn)
-        shows = self.choice.stdout
-        self._reporters[shows] = assembly.make(shows)
-        self._reporters |= {name: assembly.for_additional(shows).make(name) for name in self.choice.additional}
+        fanout = Fanout(prepare=self._mask_event)
+        display_options = display_options_of(self._settings, self.output, check=self._options.check)
+        factory = ReporterFactory(self.output, display_options, self._settings, fanout.warn)
+        stdout_name = self.choice.stdout
+        self._reporters[stdout_name] = factory.make(stdout_name)
+        self._reporters |= {name: factory.for_additional(stdout_name).make(name) for name in self.choice.additional}
         fanout.add(*self._reporters.values())
-        fanout.add(Flusher(_let_out) if self.live is None else self.live)
+        fanout.add(Flusher(_flush_stdout) if self.live is None else self.live)
         for warning in self.choice.warnings:
             fanout.warn(warning)
         return fanout
@@ -83,22 +83,29 @@ class Screen:
         """Stop one of the chosen reporters, because a callback plugin takes its place."""
         self.reporter.remove(self._reporters.pop(name))
 
-    def leave_progress(self) -> None:
-        """Write past the progress line from now on: this is a fork, and the controller keeps the line."""
+    def detach_progress_line(self) -> None:
+        """Stop managing the progress line.
+
+        A callback plugin's process calls this, because the controller draws the line.
+        """
         self.live = None
 
     @property
     def unlogged_output(self) -> Output:
-        """`output` for callback plugins, which decide themselves what goes to `log`."""
-        return replace(self.output, out=self._complain if self.is_for_programs else self._tell, err=self._complain)
+        """A variant of `output` that does not write to the log. Callback plugins decide for themselves what to log."""
+        return replace(
+            self.output,
+            out=self._write_stderr if self.is_for_programs else self._write_buffered,
+            err=self._write_stderr,
+        )
 
     def log(self, text: str) -> None:
-        """Write `text` into the log, if one is kept."""
+        """Write `text` to the log file, if there is one."""
         if self._log is not None:
             self._log.add(text)
 
-    def _masked(self, value: Any) -> Any:
-        """Return a value of an event without secrets, if there are any."""
+    def _mask_event(self, value: Any) -> Any:
+        """Return the event `value` with its secrets masked."""
         if not self._secrets:
             return value
         from pyplay.report.masking import mask_event  # noqa: PLC0415  # few runs have secrets
@@ -107,20 +114,20 @@ class Screen:
 
     @cached_property
     def output(self) -> Output:
-        """Where the reporters' text goes; the progress line makes room for it."""
-        from pyplay.report.output import Output  # noqa: PLC0415  # as above
+        """The streams that reporters write to. Their text is also logged, and appears above the progress line."""
+        from pyplay.report.output import Output  # noqa: PLC0415  # keeps start-up fast
 
         return Output(
-            self._logged(self._tell),
-            self._logged(self._complain),
-            colour=self.coloured(sys.stdout),
-            colour_err=self.coloured(sys.stderr),
+            self._with_logging(self._write_buffered),
+            self._with_logging(self._write_stderr),
+            colour=self.is_coloured(sys.stdout),
+            colour_err=self.is_coloured(sys.stderr),
             exact=not sys.stdout.isatty(),
             exact_err=not sys.stderr.isatty(),
             verbosity=self._options.verbosity,
             width=_columns(),
             mask=self._mask,
-            muted=_muted(self._settings),
+            muted=_muted_warnings(self._settings),
             palette=_palette(self._settings),
             diff_context=max(0, self._settings.diff_context),
             core_form=self._core_form,
@@ -129,33 +136,36 @@ class Screen:
 
     def say(self, text: str) -> None:
         """Write finished text to standard output, and into the log."""
-        self._logged(self._write)(text)
+        self._with_logging(self._write_flushed)(text)
 
     def add(self, text: str) -> None:
-        """Write text in addition to the reporters' output; to standard error if programs read that output."""
-        self._logged(self._complain if self.is_for_programs else self._write)(text)
+        """Write text that accompanies the reporters' output, such as a summary.
+
+        It goes to standard error if standard output is machine-readable.
+        """
+        self._with_logging(self._write_stderr if self.is_for_programs else self._write_flushed)(text)
 
     @property
     def is_for_programs(self) -> bool:
-        """Whether programs read the reporters' output, in which case everything else goes to standard error."""
+        """Whether standard output is reserved for JSON or a plan, so that other text must go to standard error."""
         from pyplay.report.names import MACHINE_READABLE  # noqa: PLC0415  # listings have nothing to report
 
         return self.choice.stdout in MACHINE_READABLE or self._options.planning
 
     @contextmanager
     def keeping_faults(self) -> Generator[None]:
-        """Log an error that ends the command; the code that catches it displays it."""
+        """Write any error that leaves the block to the log file, and re-raise it. `cli.edge` prints it."""
         try:
             yield
         except AuthorError as error:
             for diagnostic in error.diagnostics:
-                self._keep(diagnostic)
+                self._log_diagnostic(diagnostic)
             raise
         except PyplayError as error:
-            self._keep(Diagnostic("error", str(error)))
+            self._log_diagnostic(Diagnostic("error", str(error)))
             raise
 
-    def _keep(self, diagnostic: Diagnostic) -> None:
+    def _log_diagnostic(self, diagnostic: Diagnostic) -> None:
         """Write a diagnostic into the log."""
         if self._log is not None:
             from pyplay.diagnostics.render import render_text  # noqa: PLC0415  # only needed for errors
@@ -168,42 +178,42 @@ class Screen:
         path = self._settings.log_path
         if not path:
             return None
-        from pyplay.cli.running.run_log import RunLog  # noqa: PLC0415  # seldom wanted
+        from pyplay.cli.running.run_log import RunLog  # noqa: PLC0415  # few runs have a log file
 
         try:
             return RunLog(
                 path,
                 self._mask,
-                on_fault=lambda error: self._tell_no_log(f"logging has stopped: cannot write {path}", error),
+                on_error=lambda error: self._warn_log_failed(f"logging has stopped: cannot write {path}", error),
             )
         except OSError as error:
-            self._tell_no_log(f"logging is disabled: cannot write {path}", error)
+            self._warn_log_failed(f"logging is disabled: cannot write {path}", error)
             return None
 
-    def _tell_no_log(self, message: str, error: OSError) -> None:
+    def _warn_log_failed(self, message: str, error: OSError) -> None:
         from pyplay.report.colour import paint  # noqa: PLC0415  # only needed for errors
-        from pyplay.report.warner import warning_text  # noqa: PLC0415  # as above
+        from pyplay.report.warner import warning_text  # noqa: PLC0415
 
         message += f": {error.strerror}"
-        fault = Diagnostic("log-path", message, severity=Severity.WARNING, help="check the setting log_path")
-        text, colour = warning_text(fault, core_form=self._core_form), _palette(self._settings)["warn"]
-        self._complain((paint(text, colour) if self.coloured(sys.stderr) else text) + "\n")
+        warning = Diagnostic("log-path", message, severity=Severity.WARNING, help="check the setting log_path")
+        text, colour = warning_text(warning, core_form=self._core_form), _palette(self._settings)["warn"]
+        self._write_stderr((paint(text, colour) if self.is_coloured(sys.stderr) else text) + "\n")
 
-    def _logged(self, write: Callable[[str], None]) -> Callable[[str], None]:
-        return write if self._log is None else self._log.along(write)
+    def _with_logging(self, write: Callable[[str], None]) -> Callable[[str], None]:
+        return write if self._log is None else self._log.tee(write)
 
-    def _tell(self, text: str) -> None:
+    def _write_buffered(self, text: str) -> None:
         """Write a reporter's text. Without a progress line, it is flushed once all pending events are reported."""
         if self.live is not None:
             self.live.write(text)
         else:
             sys.stdout.write(text)
 
-    def _write(self, text: str) -> None:
-        self._tell(text)
-        _let_out()
+    def _write_flushed(self, text: str) -> None:
+        self._write_buffered(text)
+        _flush_stdout()
 
-    def _complain(self, text: str) -> None:
+    def _write_stderr(self, text: str) -> None:
         if self.live is None:
             _write_err(text)
             return
@@ -217,7 +227,7 @@ class Screen:
             return None
         from pyplay.report.reporters.progress import LiveLine  # noqa: PLC0415  # only on a terminal
 
-        return LiveLine(coloured=self.coloured(sys.stdout))
+        return LiveLine(coloured=self.is_coloured(sys.stdout))
 
     @property
     def beat(self) -> float | None:
@@ -232,7 +242,7 @@ class Screen:
     def terminal(self) -> Terminal:
         """The terminal for prompts, which hides the progress line while asking."""
         from pyplay.cli.running.terminal import QuietTerminal  # noqa: PLC0415  # listings ask nothing
-        from pyplay.workers.contract.terminal import ControllerTerminal  # noqa: PLC0415  # as above
+        from pyplay.workers.contract.terminal import ControllerTerminal  # noqa: PLC0415
 
         return ControllerTerminal(aside=self.is_for_programs) if self.live is None else QuietTerminal(self.live)
 
@@ -241,32 +251,35 @@ class Screen:
         _write_err(f"{self._mask(text)}\n")
 
     def close(self) -> None:
-        """Leave the terminal as it was."""
+        """Remove the progress line."""
         if self.live is not None:
             self.live.close()
 
     @property
     def is_live(self) -> bool:
         """Whether to show a progress line: only on a capable terminal that a person is watching."""
-        wanted = self._settings.progress
-        if wanted == "never" or not sys.stdout.isatty() or os.environ.get("TERM", "dumb") == "dumb":
+        setting = self._settings.progress
+        if setting == "never" or not sys.stdout.isatty() or os.environ.get("TERM", "dumb") == "dumb":
             return False
-        if wanted == "auto" and not _KEPT_BY.isdisjoint(os.environ):
+        if setting == "auto" and not _CI_VARIABLES.isdisjoint(os.environ):
             return False
-        from pyplay.report.names import PROGRESS_LINE_REPORTERS, has_builtin_reporter  # noqa: PLC0415  # as above
+        from pyplay.report.names import PROGRESS_LINE_REPORTERS, has_builtin_reporter  # noqa: PLC0415
 
         return (
             self.choice.stdout in PROGRESS_LINE_REPORTERS and all(map(has_builtin_reporter, self.choice.names[:1]))
         ) or self._options.planning
 
-    def coloured(self, stream: Any) -> bool:
-        """Whether text to `stream` is coloured: forced, forbidden, or a terminal."""
+    def is_coloured(self, stream: Any) -> bool:
+        """Whether to colour the text written to `stream`.
+
+        The settings may force or forbid it; otherwise terminals get it.
+        """
         if self._settings.force_color:
             return True
         return not self._settings.nocolor and stream.isatty()
 
 
-_KEPT_BY = frozenset({
+_CI_VARIABLES = frozenset({
     "CI", "CONTINUOUS_INTEGRATION", "BUILD_ID", "BUILD_NUMBER", "GITHUB_ACTIONS", "GITLAB_CI", "JENKINS_URL",
     "TF_BUILD", "TEAMCITY_VERSION", "BUILDKITE", "CIRCLECI", "TRAVIS", "DRONE", "BITBUCKET_BUILD_NUMBER",
     "CODEBUILD_BUILD_ID", "AWX_ISOLATED_DATA_DIR", "RUNNER_OMIT_EVENTS", "RUNNER_ONLY_FAILED_EVENTS",
@@ -275,26 +288,26 @@ _KEPT_BY = frozenset({
 """Environment variables of programs that provide a terminal but record its output: CI services, ansible-runner."""
 
 
-def _muted(settings: Settings) -> frozenset[str]:
+def _muted_warnings(settings: Settings) -> frozenset[str]:
     """Return the codes and severities of the warnings that the settings turn off."""
     switches = {
         "task-warning": settings.action_warnings,
         Severity.DEPRECATION.value: settings.deprecation_warnings,
         "unsafe-config": settings.system_warnings,
     }
-    return frozenset(code for code, wanted in switches.items() if not wanted)
+    return frozenset(code for code, is_enabled in switches.items() if not is_enabled)
 
 
-_KINDS = {"diff-": "diff_remove", "diff+": "diff_add", "diff@": "diff_lines"}
+_COLOUR_SETTING_NAMES = {"diff-": "diff_remove", "diff+": "diff_add", "diff@": "diff_lines"}
 
 
 def _palette(settings: Settings) -> Mapping[str, str]:
-    """Return the colours; most runs take them as they are."""
+    """Return the colour palette, with any `color_*` settings applied."""
     from pyplay.report.colour import PALETTE, palette  # noqa: PLC0415  # listings have nothing to report
 
-    names = {kind: f"color_{_KINDS.get(kind, kind)}" for kind in PALETTE}
-    named = {kind: getattr(settings, name) for kind, name in names.items() if name in settings.origins}
-    return palette(named) if named else PALETTE
+    names = {kind: f"color_{_COLOUR_SETTING_NAMES.get(kind, kind)}" for kind in PALETTE}
+    overrides = {kind: getattr(settings, name) for kind, name in names.items() if name in settings.origins}
+    return palette(overrides) if overrides else PALETTE
 
 
 def _columns() -> int:
@@ -303,7 +316,7 @@ def _columns() -> int:
     return max(79, os.get_terminal_size(sys.stdout.fileno()).columns - 1)
 
 
-def _let_out() -> None:
+def _flush_stdout() -> None:
     sys.stdout.flush()
 
 

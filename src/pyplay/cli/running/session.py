@@ -1,4 +1,8 @@
-"""Building the objects of one command, in the order in which they need each other."""
+"""The `Session`, which builds the objects that one command needs: settings, inventory, plugins, playbooks and output.
+
+Files and the environment are read through `source.outside`, so that a plan can record those reads and an apply can
+replay them.
+"""
 
 from __future__ import annotations
 
@@ -42,15 +46,19 @@ if TYPE_CHECKING:
     from pyplay.templating.plugins.vars_plugins import VarsPlugins
     from pyplay.variables.store import Store
 
-_SKIPPED = "ansible_display_skipped_hosts"
-"""The only output setting that a variable can set, and only an extra variable. Source: observed in core 2.21."""
+_DISPLAY_SKIPPED_VARIABLE = "ansible_display_skipped_hosts"
+"""The only output setting that can be set by a variable, and only with `-e`.
+
+Source: observed with ansible-core 2.21.
+"""
 
 
 class Session:
-    """The objects of one command, each created on first use.
+    """The objects of one command. Most are created on first use.
 
-    `params` are the command's options, `choose_reporters` says which reporters it has (see `Screen`).
-    An `earlier` session of the same command passes on its passwords, and its warnings are not repeated.
+    `params` are the command's options, and `choose_reporters` selects its reporters (see `Screen`). One command may
+    need several sessions, such as one to plan and one to apply. A later session takes its passwords from the `earlier`
+    one, and does not repeat its warnings.
     """
 
     def __init__(
@@ -64,7 +72,9 @@ class Session:
         environ = dict(os.environ) if outside.view().is_live else outside.environ()  # a dict is faster to query
         self.settings: Settings = load_settings(environ, outside.getcwd())
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
-        self._place: Callable[[Diagnostic], Diagnostic] = lambda fault: fault  # relocates warnings before display
+        self._relocate: Callable[[Diagnostic], Diagnostic] = lambda diagnostic: (
+            diagnostic
+        )  # relocates warnings before display
         warnings = [*self.settings.warnings, *deprecations(params)]
         self.vault: VaultSecrets = (
             earlier.vault if earlier else vault_secrets(self.words, self.settings, warnings.append)
@@ -76,8 +86,8 @@ class Session:
         )
         if self.options.planning:
             self.settings = self.settings.changed(send_ahead=False, retry_files_enabled=False)
-        if _SKIPPED in self.extra_vars:
-            shown = bool(read_boolean(self.extra_vars[_SKIPPED]))
+        if _DISPLAY_SKIPPED_VARIABLE in self.extra_vars:
+            shown = bool(read_boolean(self.extra_vars[_DISPLAY_SKIPPED_VARIABLE]))
             self.settings = self.settings.changed(display_skipped_hosts=shown)
         self.screen = Screen(
             self.settings, self.options, self.secrets, choose_reporters, core_form=running_program().is_ansible
@@ -117,17 +127,17 @@ class Session:
 
     @property
     def plugins(self) -> UserPlugins:
-        """Users' own filters, tests and lookups."""
+        """The plugins of users and collections."""
         return self._installed.plugins
 
     @property
     def search(self) -> ModuleSearch:
-        """Where modules are found."""
+        """The search path for modules."""
         return self._installed.search
 
     @property
     def collections(self) -> Collections:
-        """The collections beside the playbooks, and those that are installed."""
+        """The collections in the playbook directories and in the configured paths."""
         return self._installed.collections
 
     @cached_property
@@ -165,8 +175,11 @@ class Session:
     def vars_plugins(self) -> VarsPlugins | None:
         """The vars plugins of users and collections, or None if there are none. Raises AuthorError."""
         sources = [outside.abspath(outside.expanduser(each)) for each in self.options.inventory_sources]
-        beside = [f"{os.path.dirname(path) if outside.is_file(path) else path}/vars_plugins" for path in sources]  # noqa: PTH120  # plain text
-        folders = [*self.automatic_folders("vars"), *filter(outside.is_dir, beside)]
+        inventory_folders = [
+            f"{os.path.dirname(path) if outside.is_file(path) else path}/vars_plugins"  # noqa: PTH120
+            for path in sources
+        ]
+        folders = [*self.automatic_folders("vars"), *filter(outside.is_dir, inventory_folders)]
         if not folders and all(short_name(name) == "host_group_vars" for name in self.settings.vars_plugins_enabled):
             return None
         from pyplay.templating.plugins.vars_plugins import VarsPlugins  # noqa: PLC0415  # only if there are plugins
@@ -174,15 +187,24 @@ class Session:
         return VarsPlugins(self.plugins, folders, self.settings, vault=self.vault, on_warning=self.warn)
 
     def automatic_folders(self, kind: str) -> list[str]:
-        """Return the directories whose `kind` plugins run automatically; the current one only if explicitly named."""
+        """Return the directories whose plugins of `kind` run without being enabled.
+
+        `./KIND_plugins` is included only if the working directory is also a playbook directory, or the settings name
+        it.
+        """
         folders = self.plugins.folders(kind)
         if not folders:
             return []
-        homes = [play.basedir for play in self.loader.plays.values()] if self.words.playbooks else []
-        homes += [self.directory] if self.words.playbook_dir or self.settings.playbook_dir else []
-        homes += [os.path.dirname(outside.abspath(path)) for path in self.words.playbooks or ()]  # noqa: PTH120  # plain text
-        named = {*(f"{home}/{kind}_plugins" for home in homes), *getattr(self.settings, f"{kind}_plugins")}
-        return [folder for folder in folders if folder in named or folder != f"{outside.getcwd()}/{kind}_plugins"]
+        playbook_directories = [play.basedir for play in self.loader.plays.values()] if self.words.playbooks else []
+        playbook_directories += [self.directory] if self.words.playbook_dir or self.settings.playbook_dir else []
+        playbook_directories += [os.path.dirname(outside.abspath(path)) for path in self.words.playbooks or ()]  # noqa: PTH120  # str paths
+        explicit_folders = {
+            *(f"{directory}/{kind}_plugins" for directory in playbook_directories),
+            *getattr(self.settings, f"{kind}_plugins"),
+        }
+        return [
+            folder for folder in folders if folder in explicit_folders or folder != f"{outside.getcwd()}/{kind}_plugins"
+        ]
 
     @cached_property
     def loader(self) -> PlaybookLoader:
@@ -202,7 +224,7 @@ class Session:
     def store(self) -> Store:
         """The controller's variable store, backed by the fact cache."""
         from pyplay.variables.fact_cache import fact_cache  # noqa: PLC0415  # listings have no facts
-        from pyplay.variables.store import Store  # noqa: PLC0415  # as above
+        from pyplay.variables.store import Store  # noqa: PLC0415
 
         cache = fact_cache(self.settings, self.warn, self.plugins)
         if cache is not None and self.options.flush_cache:
@@ -212,32 +234,44 @@ class Session:
 
     @cached_property
     def directories(self) -> list[str]:
-        """The playbook directories and the working directory; without a playbook, `--playbook-dir` if it is set.
+        """The directories that provide modules and plugins: those of the playbooks, and the working directory.
 
-        A directory that other users control provides no plugins or modules, unless it was named explicitly.
+        The working directory is left out if other users control it, unless it also holds a playbook. A command without
+        a playbook uses only `--playbook-dir`, if that is set.
         """
         playbooks: Sequence[str] = [path for path in self.words.playbooks or () if not _is_full_name(path)]
-        beside = [os.path.dirname(outside.abspath(path)) for path in playbooks]  # noqa: PTH120  # links stay as written
-        if not beside and (self.words.playbook_dir or self.settings.playbook_dir):
+        # keep symlinks
+        playbook_directories = [os.path.dirname(outside.abspath(path)) for path in playbooks]  # noqa: PTH120
+        if not playbook_directories and (self.words.playbook_dir or self.settings.playbook_dir):
             return [self.directory]
-        here = outside.getcwd()
-        return list(dict.fromkeys([*beside, *([here] if here in beside or self._is_ours(here) else ())]))
+        cwd = outside.getcwd()
+        return list(
+            dict.fromkeys(
+                [
+                    *playbook_directories,
+                    *([cwd] if cwd in playbook_directories or self._is_trusted_directory(cwd) else ()),
+                ]
+            )
+        )
 
     @property
     def all_directories(self) -> Sequence[str]:
         """The `directories`, plus the directories of the playbooks imported so far."""
         return self._installed.directories
 
-    def _is_ours(self, directory: str) -> bool:
-        """Whether to trust the plugins and modules of an implicit directory. Warns if any are ignored."""
+    def _is_trusted_directory(self, directory: str) -> bool:
+        """Whether to load plugins and modules from `directory`, which the user did not name.
+
+        Warns if any are ignored.
+        """
         owner = outside.constant(("owner", directory), lambda: other_owner(directory, os.environ))
         if owner is None and not is_world_writable(directory):
             return True
         if any(name == "library" or name.endswith("_plugins") for name in outside.listdir(directory)):
-            why = f"it belongs to another user, {owner}" if owner else "it is world-writable"
+            reason = f"it belongs to another user, {owner}" if owner else "it is world-writable"
             self.warn(
                 Diagnostic(
-                    "unsafe-directory", f"plugins and modules in {directory} are ignored: {why}", Origin(directory),
+                    "unsafe-directory", f"plugins and modules in {directory} are ignored: {reason}", Origin(directory),
                     help="put them beside the playbook, or name the directory explicitly (--playbook-dir, "
                     "ANSIBLE_LIBRARY …)",
                     severity=Severity.WARNING,
@@ -248,43 +282,43 @@ class Session:
     @property
     def directory(self) -> str:
         """The playbook directory of a command that has no playbook."""
-        named = self.words.playbook_dir or self.settings.playbook_dir or ""
-        return outside.abspath(outside.expanduser(named))
+        path = self.words.playbook_dir or self.settings.playbook_dir or ""
+        return outside.abspath(outside.expanduser(path))
 
     def load_plays(self, loader: PlaybookLoader | None = None) -> list[tuple[str, list[Play]]]:
-        """Return the plays of each playbook that the command names, in that order.
+        """Return the plays of each playbook on the command line, in order.
 
-        Raises AuthorError with the faults of all of them.
+        Raises AuthorError with the errors of all the playbooks.
         """
         paths = {path: self._playbook_path(path) for path in self.words.playbooks}
-        missing = [_no_playbook(path) for path in paths.values() if not outside.can_be_read(path)]
+        missing = [_missing_playbook_error(path) for path in paths.values() if not outside.can_be_read(path)]
         if missing:
             raise AuthorError(missing)
-        faults: list[Diagnostic] = []
+        errors: list[Diagnostic] = []
         plays: list[tuple[str, list[Play]]] = []
         for path in self.words.playbooks:
             try:
                 plays.append((path, (loader or self.loader).load_playbook(paths[path])))
             except PlaybookError as error:
-                faults += error.diagnostics
-        if faults:
-            raise PlaybookError(dict.fromkeys(faults))  # a playbook may be named twice
+                errors += error.diagnostics
+        if errors:
+            raise PlaybookError(dict.fromkeys(errors))  # a playbook may be named twice
         self.services.add_role_plugins()
         return plays
 
-    def _playbook_path(self, written: str) -> str:
+    def _playbook_path(self, name: str) -> str:
         """Return the path of a playbook that may be named as `namespace.collection.playbook`."""
-        parts = split_name(written) if _is_full_name(written) else None
+        parts = split_name(name) if _is_full_name(name) else None
         collection = self.collections.find(parts[0]) if parts else None
         if parts is None or collection is None:
-            return written
+            return name
         base = os.path.join(collection.directory("playbooks"), *parts[1].split("."))  # noqa: PTH118  # str paths
-        return next((base + end for end in (".yml", ".yaml") if outside.is_file(base + end)), written)
+        return next((base + end for end in (".yml", ".yaml") if outside.is_file(base + end)), name)
 
     def check_hosts(self, pattern: str = "all") -> None:
-        """Warn if there is no host for `pattern` but the implicit localhost."""
-        named = pattern in LOCALHOST_NAMES
-        if self.settings.localhost_warning and not named and not self.inventory.hosts:
+        """Warn if the inventory is empty, unless `pattern` names the implicit localhost."""
+        is_localhost = pattern in LOCALHOST_NAMES
+        if self.settings.localhost_warning and not is_localhost and not self.inventory.hosts:
             message = (
                 "the inventory has no hosts: only the implicit localhost is available, and 'all' does not match it"
             )
@@ -302,13 +336,13 @@ class Session:
         """Return `value` with its templates rendered against plain variables."""
         return self.services.render(value, variables)
 
-    def place_warnings(self, place: Callable[[Diagnostic], Diagnostic]) -> None:
-        """Relocate all further warnings with `place`."""
-        self._place = place
+    def relocate_warnings(self, relocate: Callable[[Diagnostic], Diagnostic]) -> None:
+        """Pass all further warnings through `relocate`, which may change their location."""
+        self._relocate = relocate
 
     def warn(self, diagnostic: Diagnostic) -> None:
         """Show a warning."""
-        self.screen.reporter.warn(self._place(diagnostic))
+        self.screen.reporter.warn(self._relocate(diagnostic))
 
 
 def _is_full_name(playbook: str) -> bool:
@@ -316,7 +350,7 @@ def _is_full_name(playbook: str) -> bool:
     return split_name(playbook) is not None and not outside.is_file(playbook)
 
 
-def _no_playbook(path: str) -> Diagnostic:
+def _missing_playbook_error(path: str) -> Diagnostic:
     """Return the error for a playbook that is missing or is not a file."""
-    there = outside.exists(path)
-    return Diagnostic("missing-playbook", f"the playbook {path} {'is not a file' if there else 'was not found'}")
+    path_exists = outside.exists(path)
+    return Diagnostic("missing-playbook", f"the playbook {path} {'is not a file' if path_exists else 'was not found'}")

@@ -1,4 +1,4 @@
-"""Handle terminating signals: report the work done so far, then die by the signal."""
+"""Handle SIGTERM and SIGHUP: report the work done so far, then exit by the same signal."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ if TYPE_CHECKING:
     from collections.abc import Generator
     from types import FrameType
 
-ENDING = (signal.SIGTERM, signal.SIGHUP)
+TERMINATING_SIGNALS = (signal.SIGTERM, signal.SIGHUP)
 """The signals sent by a supervisor or a closing terminal. Python handles Ctrl-C itself."""
 
 
-class Ended(KeyboardInterrupt):
+class Terminated(KeyboardInterrupt):
     """A terminating signal arrived; the message is its name."""
 
     def __init__(self, number: int) -> None:
@@ -25,27 +25,28 @@ class Ended(KeyboardInterrupt):
 
 
 @contextmanager
-def reporting_before_the_end() -> Generator[None]:
-    """Raise Ended in the body for a signal of `ENDING`; when the body has exited, the process ends by that signal.
+def unwinding_on_signals() -> Generator[None]:
+    """Within the block, a terminating signal raises `Terminated`. After the block, the process dies by that signal.
 
-    A second signal ends it at once. A signal that is ignored (`nohup`) stays ignored.
+    This lets the run report its results and clean up first. A second signal ends the process at once. A signal that was
+    being ignored, as under `nohup`, stays ignored.
     """
     caught: list[int] = []
-    taken = [number for number in ENDING if signal.getsignal(number) == signal.SIG_DFL]
+    handled = [number for number in TERMINATING_SIGNALS if signal.getsignal(number) == signal.SIG_DFL]
 
-    def end(number: int, frame: FrameType | None) -> None:
+    def handle_signal(number: int, frame: FrameType | None) -> None:
         del frame
         caught.append(number)
-        for each in taken:
+        for each in handled:
             signal.signal(each, signal.SIG_DFL)
-        raise Ended(number)
+        raise Terminated(number)
 
-    for number in taken:
-        signal.signal(number, end)
+    for number in handled:
+        signal.signal(number, handle_signal)
     try:
         yield
     finally:
-        for number in taken:
+        for number in handled:
             signal.signal(number, signal.SIG_DFL)
         if caught:
             with suppress(OSError):

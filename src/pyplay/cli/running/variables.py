@@ -18,21 +18,25 @@ if TYPE_CHECKING:
     from pyplay.variables.manager import VariableManager
 
 
-class LateVariables:
-    """The variables of `plays`: the template engine is loaded for the first template.
+class LazyVariables:
+    """Provides the variables of `plays`, and loads the template engine only when a template must be rendered.
 
-    Most playbooks have none in the values that are listed or that the controller evaluates.
+    Workers render task arguments. The controller renders only values such as play names and host patterns, and in most
+    playbooks these contain no templates.
     """
 
     def __init__(self, session: Session, plays: Sequence[Play]) -> None:
         self._session, self._plays = session, plays
 
     def templar(self, host: str | None, play: Play, task: Task | None = None, *, connected: bool = True) -> Templar:
-        """Return the templar of a host, a play and perhaps a task. Without a host: extra vars and the play's vars."""
+        """Return the templar for `host` in `play`, and optionally for `task`.
+
+        If `host` is None, only extra variables and the play's variables are available.
+        """
         return self._manager.templar(host, play, task, connected=connected)
 
     def add_vars_plugins(self, folder: str) -> None:
-        """Ask the vars plugins in `folder` from now on, too. Raises AuthorError."""
+        """Start using the vars plugins in `folder` too. Raises AuthorError."""
         self._manager.add_vars_plugins(folder, self._session.plugins, self._session.warn)
 
     def load(self) -> None:
@@ -41,25 +45,28 @@ class LateVariables:
 
     @cached_property
     def _manager(self) -> VariableManager:
-        return _variables_of(self._session, self._plays)
+        return _make_manager(self._session, self._plays)
 
 
-def ask_vars_plugins(session: Session, plays: Sequence[Play]) -> None:
-    """Ask vars plugins about the hosts of `plays` now, so that all workers inherit the answers. Raises AuthorError."""
+def preload_vars_plugins(session: Session, plays: Sequence[Play]) -> None:
+    """Run the vars plugins for the hosts of `plays` now, so that all workers inherit the results.
+
+    Raises AuthorError.
+    """
     from pyplay.engine.render import Renderer, flattened  # noqa: PLC0415  # only if there are plugins
 
-    variables = _variables_of(session, plays)
+    variables = _make_manager(session, plays)
     for play in plays:
         try:
             pattern = ",".join(map(str, flattened(Renderer(variables, play).value(play.hosts))))
             hosts = select_names(session.inventory, pattern, limit=session.options.limit)
         except AuthorError:
-            continue  # its hosts are known later, and are asked about then
+            continue  # the plugins run later, once the play's hosts are known
         for host in hosts:
             variables.scope(host, play)
 
 
-def _variables_of(session: Session, plays: Sequence[Play]) -> VariableManager:
+def _make_manager(session: Session, plays: Sequence[Play]) -> VariableManager:
     load_quickly("jinja2")
     from pyplay.variables.manager import VariableManager  # noqa: PLC0415  # the template engine
 

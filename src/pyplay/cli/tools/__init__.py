@@ -1,1 +1,1 @@
-"""The work behind commands that run no play: config, doc, install, module, vault."""
+"""The implementation of the commands that run no playbook: `config`, `doc`, `install`, `module` and `vault`."""

@@ -18,46 +18,46 @@ OTHER_SECTIONS = re.compile(
     r"(galaxy_server\.|callback_|inventory_plugin|vars_).*|.*_(lookup|become_plugin|connection|callback)"
     r"|tags|powershell|winrm|profile_tasks|inventory_plugins"
 )
-"""Sections for plugins that are not known here, and those with keys of any name."""
+"""Sections that are not checked: they belong to plugins that pyplay does not know, or may have keys of any name."""
 OTHER_VARIABLES = re.compile(
     r"ANSIBLE_(GALAXY_SERVER|TEST|LOOKUP|CALLBACK|INVENTORY_PLUGIN|VARS_PLUGIN|RUNAS|PSRP|WINRM)_.*"
 )
-"""The environment variables that correspond to those sections."""
+"""The environment variables that correspond to `OTHER_SECTIONS`, and are not checked either."""
 
 
 def unknown_in_file(path: str) -> list[Diagnostic]:
-    """Return the faults of the configuration file at `path`: sections and keys that name no setting."""
-    known: dict[str, set[str]] = {OWN_SECTION: set()}
+    """Return an error for each unknown section or key in the configuration file at `path`."""
+    known_keys: dict[str, set[str]] = {OWN_SECTION: set()}
     for row in all_rows():
         if row.own:
-            known[OWN_SECTION].add(row.name)
+            known_keys[OWN_SECTION].add(row.name)
         for section, key in row.ini:
-            known.setdefault(section, set()).add(key)
-    faults: list[Diagnostic] = []
+            known_keys.setdefault(section, set()).add(key)
+    errors: list[Diagnostic] = []
     for section, values in read_config(path).items():
-        if section not in known:
+        if section not in known_keys:
             if not OTHER_SECTIONS.fullmatch(section):
-                hint = did_you_mean(section, known)
-                faults.append(Diagnostic("unknown-section", f"unknown section [{section}]", Origin(path), help=hint))
+                hint = did_you_mean(section, known_keys)
+                errors.append(Diagnostic("unknown-section", f"unknown section [{section}]", Origin(path), help=hint))
             continue
-        unknown = [key for key in values if key not in known[section]]
-        faults += [_unknown_key(path, section, key, known[section]) for key in unknown]
-    return faults
+        unknown = [key for key in values if key not in known_keys[section]]
+        errors += [_unknown_key(path, section, key, known_keys[section]) for key in unknown]
+    return errors
 
 
-def _unknown_key(path: str, section: str, key: str, known: set[str]) -> Diagnostic:
-    place, length = find_key(path, section, key)
+def _unknown_key(path: str, section: str, key: str, known_keys: set[str]) -> Diagnostic:
+    origin, length = find_key(path, section, key)
     message = f"[{section}] has no setting '{key}'"
-    return Diagnostic("unknown-setting", message, place, length=length, help=did_you_mean(key, known))
+    return Diagnostic("unknown-setting", message, origin, length=length, help=did_you_mean(key, known_keys))
 
 
 def unknown_variables(environ: Mapping[str, str]) -> list[Diagnostic]:
     """Return an error for each environment variable that looks like a setting but is not one."""
-    known = {"ANSIBLE_CONFIG", "PYPLAY_CONFIG"}
+    known_names = {"ANSIBLE_CONFIG", "PYPLAY_CONFIG"}
     for row in all_rows():
-        known |= {*row.env, *([row.own_env] if row.own else [])}
+        known_names |= {*row.env, *([row.own_env] if row.own else [])}
     return [
-        Diagnostic("unknown-variable", f"{name} is not a known setting", help=did_you_mean(name, known))
+        Diagnostic("unknown-variable", f"{name} is not a known setting", help=did_you_mean(name, known_names))
         for name in sorted(environ)
-        if name.startswith(("ANSIBLE_", "PYPLAY_")) and name not in known and not OTHER_VARIABLES.fullmatch(name)
+        if name.startswith(("ANSIBLE_", "PYPLAY_")) and name not in known_names and not OTHER_VARIABLES.fullmatch(name)
     ]

@@ -33,14 +33,17 @@ _SECRET_WORDS = ("pass", "secret", "token", "key", "jwt")
 
 
 def plugin_options(kind: str, names: Sequence[str], settings: Settings, directory: str) -> Sequence[PluginOption]:
-    """Return the options of the plugins `names` of `kind`, or of all. Raises OptionsError for an unknown one."""
+    """Return the options of the `kind` plugins called `names`, or of all `kind` plugins if `names` is empty.
+
+    Raises OptionsError for an unknown name.
+    """
     files = DocFiles(settings, directory)
     builtin = [option for option in PLUGIN_OPTIONS if option.type == kind]
     paths = files.paths(kind)
     options: list[PluginOption] = []
     for name in names or dict.fromkeys([*(option.plugin for option in builtin), *paths]):
-        if own := [option for option in builtin if option.plugin == short_name(name)]:
-            options += own
+        if builtin_options := [option for option in builtin if option.plugin == short_name(name)]:
+            options += builtin_options
         elif name in paths:
             rows = [_setting(key, declared) for key, declared in files.options(paths[name]).items()]
             options += [PluginOption(kind, name, row.name, (row,), row.variables) for row in rows]

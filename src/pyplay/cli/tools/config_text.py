@@ -1,4 +1,7 @@
-"""The output of `pyplay config`, as values and as text."""
+"""Build the output of `pyplay config list`, `dump` and `init`.
+
+`type_` is the value of `--type`: `base`, `all` or a type of plugin. A `row` is one entry in the table of settings.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ if TYPE_CHECKING:
 
 ALL = "all"
 BASE_TYPE = "base"
-LISTS = (SettingKind.LIST, SettingKind.PATHS, SettingKind.PATH_LIST)
+LIST_KINDS = (SettingKind.LIST, SettingKind.PATHS, SettingKind.PATH_LIST)
 TYPES = {
     SettingKind.BOOL: "boolean",
     SettingKind.INT: "integer",
@@ -42,20 +45,22 @@ def _types(type_: str) -> tuple[str, ...]:
 # -- list --------------------------------------------------------------------------------------------------------------
 
 
-def described(type_: str, plugins: Sequence[PluginOption]) -> dict[str, Any]:
-    """Return every setting of a type with its kind, default, description and the names that it is set by."""
-    descriptions = {ansible_name(row): _described(row) for row in BASE_SETTINGS} if type_ in (BASE_TYPE, ALL) else {}
+def describe_settings(type_: str, plugins: Sequence[PluginOption]) -> dict[str, Any]:
+    """Describe each setting of `type_`: its value type, default, and the ini keys and variables that set it."""
+    descriptions = (
+        {ansible_name(row): _describe_setting(row) for row in BASE_SETTINGS} if type_ in (BASE_TYPE, ALL) else {}
+    )
     options: dict[str, Any] = {}
     for option in plugins:
         if option.type in _types(type_):
-            entry = _described(option.rows[-1])
+            entry = _describe_setting(option.rows[-1])
             if option.variables:
                 entry["vars"] = [{"name": name} for name in option.variables]
             options.setdefault(option.type, {}).setdefault(option.plugin, {})[option.name] = entry
     return descriptions | ({"PLUGINS": options} if type_ != BASE_TYPE else {})
 
 
-def _described(row: Setting) -> dict[str, Any]:
+def _describe_setting(row: Setting) -> dict[str, Any]:
     own = [row.own_env] if row.own else []
     description: dict[str, Any] = {
         "name": row.name,
@@ -80,10 +85,13 @@ def _described(row: Setting) -> dict[str, Any]:
 # -- dump --------------------------------------------------------------------------------------------------------------
 
 
-def dumped(
+def dump_settings(
     catalogue: Catalogue, type_: str, plugins: Sequence[PluginOption], *, config_file: str | None, only_changed: bool
 ) -> list[Any]:
-    """Return name, value and origin of every setting of a type; with `only_changed` only non-default ones."""
+    """Return the name, value and origin of each setting of `type_`.
+
+    With `only_changed`, skip those at their default.
+    """
     entries: list[Any] = []
     if type_ in (BASE_TYPE, ALL):
         if config_file or not only_changed:
@@ -121,8 +129,8 @@ def _entries(entries: Iterable[SettingValue], *, only_changed: bool) -> list[Any
     return records
 
 
-def dumped_text(entries: Sequence[Any]) -> str:
-    """Format `dumped` as `NAME(origin) = value` lines under plugin names, noting why a setting has no effect."""
+def format_dump(entries: Sequence[Any]) -> str:
+    """Format the result of `dump_settings` as `NAME(origin) = value` lines, grouped by plugin."""
     lines: list[str] = []
     for entry in entries:
         if "name" in entry:
@@ -130,24 +138,24 @@ def dumped_text(entries: Sequence[Any]) -> str:
             continue
         for name, contents in entry.items():
             if isinstance(contents, dict):
-                lines += ["", f"{name}:", "", *_of_servers(contents)]  # type: ignore[arg-type]  # any
+                lines += ["", f"{name}:", "", *_server_lines(contents)]  # type: ignore[arg-type]  # any
             elif name.endswith("_PLUGINS"):
                 title = f"{name.removesuffix('_PLUGINS')}:"
                 lines += ["", title, "=" * (len(title) - 1)]
-                lines += [line for plugin in contents for line in _of_plugin(plugin)]
+                lines += [line for plugin in contents for line in _plugin_lines(plugin)]
             else:
-                lines += _of_plugin(entry)
+                lines += _plugin_lines(entry)
     return "".join(f"{line}\n" for line in lines)
 
 
-def _of_servers(servers: dict[str, Any]) -> list[str]:
+def _server_lines(servers: dict[str, Any]) -> list[str]:
     lines: list[str] = []
     for name, entries in servers.items():
         lines += ["", name, "=" * len(name), *map(_line, sorted(entries, key=lambda entry: entry["name"]))]
     return lines
 
 
-def _of_plugin(plugin: dict[str, Any]) -> list[str]:
+def _plugin_lines(plugin: dict[str, Any]) -> list[str]:
     (name, entries), *_ = plugin.items()
     return ["", f"{name}:", "_" * len(name), *map(_line, entries)]
 
@@ -160,19 +168,19 @@ def _line(entry: Any) -> str:
 # -- init --------------------------------------------------------------------------------------------------------------
 
 
-def initial(form: str, type_: str, plugins: Sequence[PluginOption], *, disabled: bool) -> str:
-    """Return every setting at its default: as an ini file, as variables of the environment, or as YAML."""
+def default_config(form: str, type_: str, plugins: Sequence[PluginOption], *, disabled: bool) -> str:
+    """Return a configuration with every setting at its default. `form` is `ini`, `env` or `vars` (YAML)."""
     rows = _rows(type_, plugins)
     if form == "ini":
-        return _ini(rows, disabled=disabled)
-    sign = "#" if disabled else ""
+        return _format_ini(rows, disabled=disabled)
+    comment_mark = "#" if disabled else ""
     lines: list[str] = []
     for row in rows:
         comment = f"# {row.name}({TYPES[row.kind]}): {row.doc}"
         if form == "env" and row.env:
-            lines += [comment, f"{sign}{row.env[-1]}={_text(row)}", ""]
+            lines += [comment, f"{comment_mark}{row.env[-1]}={_default_as_text(row)}", ""]
         elif form == "vars" and (row.own or row.variables):
-            lines += [comment, f"{sign}{(row.variables or (row.name,))[-1]}: {_yaml(row)}", ""]
+            lines += [comment, f"{comment_mark}{(row.variables or (row.name,))[-1]}: {_default_as_yaml(row)}", ""]
     return "\n".join(lines)
 
 
@@ -181,11 +189,11 @@ def _rows(type_: str, plugins: Sequence[PluginOption]) -> list[Setting]:
         return list(all_rows())
     if type_ == BASE_TYPE:
         return list(BASE_SETTINGS)
-    chosen = [option for option in plugins if option.type == type_]
-    return list({(row.name, row.env): row for option in chosen for row in option.rows}.values())
+    options_of_type = [option for option in plugins if option.type == type_]
+    return list({(row.name, row.env): row for option in options_of_type for row in option.rows}.values())
 
 
-def _ini(rows: Sequence[Setting], *, disabled: bool) -> str:
+def _format_ini(rows: Sequence[Setting], *, disabled: bool) -> str:
     sections: dict[str, list[str]] = {}
     written: set[tuple[str, str]] = set()
     for row in rows:
@@ -195,30 +203,34 @@ def _ini(rows: Sequence[Setting], *, disabled: bool) -> str:
             continue
         written.add(name)
         comment = f"# ({TYPES[row.kind]}) {row.doc}"
-        sections.setdefault(name[0], []).append(f"{comment}\n{';' if disabled else ''}{name[1]}={_text(row)}\n")
+        sections.setdefault(name[0], []).append(
+            f"{comment}\n{';' if disabled else ''}{name[1]}={_default_as_text(row)}\n"
+        )
     return "\n".join(f"[{section}]\n" + "\n".join(entries) for section, entries in sections.items())
 
 
-def _text(row: Setting) -> str:
-    """Return the default as a configuration file spells it; the user's home is written as ~."""
+def _default_as_text(row: Setting) -> str:
+    """Return the default of a setting as it is written in a configuration file."""
     if row.default is None:
         return ""
-    if row.kind in LISTS:
-        return (":" if row.kind is SettingKind.PATHS else ", ").join(_home(str(part)) for part in row.default)
-    return _home(str(row.default))
+    if row.kind in LIST_KINDS:
+        return (":" if row.kind is SettingKind.PATHS else ", ").join(
+            _expand_ansible_home(str(part)) for part in row.default
+        )
+    return _expand_ansible_home(str(row.default))
 
 
-def _home(text: str) -> str:
+def _expand_ansible_home(text: str) -> str:
     return text.replace("{{ANSIBLE_HOME}}", "~/.ansible")
 
 
-def _yaml(row: Setting) -> str:
-    import yaml  # noqa: PLC0415  # only for this form
+def _default_as_yaml(row: Setting) -> str:
+    import yaml  # noqa: PLC0415  # only needed for YAML
 
     value = row.default
-    if row.kind in LISTS and value is not None:
-        value = [_home(str(part)) for part in value]
+    if row.kind in LIST_KINDS and value is not None:
+        value = [_expand_ansible_home(str(part)) for part in value]
     elif isinstance(value, str):
-        value = _home(value)
+        value = _expand_ansible_home(value)
     write: Any = yaml.safe_dump
     return write(value, default_flow_style=True, width=10_000).removesuffix("\n...\n").strip()

@@ -27,7 +27,10 @@ _BUILT_IN: Mapping[str, tuple[Collection[str], str]] = {
 
 
 def builtin_entries(kind: str) -> dict[str, DocEntry]:
-    """Return the built-in plugins of `kind` by name, with the options that settings decide."""
+    """Return the descriptions of the built-in plugins of `kind` by name.
+
+    Their options come from the table of settings.
+    """
     names, page = _BUILT_IN.get(kind, ((), ""))
     return {
         name: DocEntry(name, kind, f"Built in; see {page.format(name=name)}", options=_options(kind, name))

@@ -1,4 +1,4 @@
-"""Find documentation files for `pyplay doc`: user and collection modules and plugins, and roles with specs."""
+"""Find the files that `pyplay doc` can describe: modules and plugins of users and collections, and role specs."""
 
 from __future__ import annotations
 
@@ -7,7 +7,13 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.spec import options_in
 from pyplay.actions.tables import read_table
-from pyplay.cli.tools.doc_foreign import DOCUMENTS, declared_options, describes_itself, foreign_entry, role_entries
+from pyplay.cli.tools.doc_foreign import (
+    SIDECAR_SUFFIXES,
+    declared_options,
+    foreign_entry,
+    has_documentation,
+    role_entries,
+)
 from pyplay.cli.tools.doc_text import module_entry
 from pyplay.shipping.search import USERS_MODULES
 from pyplay.source.collections import Collections
@@ -19,16 +25,17 @@ if TYPE_CHECKING:
     from pyplay.source.collections import Collection
     from pyplay.source.settings import Settings
 
-_MODULES = ("", ".py", ".sh", ".pl", ".rb", ".ps1")
-_IN_FILES = ("filter", "test")
-"""Kinds of which one file may hold several."""
-_SPECS = ("argument_specs.yml", "argument_specs.yaml", "main.yml", "main.yaml")
+_MODULE_SUFFIXES = ("", ".py", ".sh", ".pl", ".rb", ".ps1")
+_MULTI_PLUGIN_KINDS = ("filter", "test")
+"""The kinds of plugin for which one file may define several plugins."""
+_ROLE_SPEC_FILES = ("argument_specs.yml", "argument_specs.yaml", "main.yml", "main.yaml")
 
 
 class DocFiles:
     """Finds the files that contain documentation.
 
-    `directory` counts as the playbook's; `module_path` and `roles_path` come before the configured paths.
+    `directory` is searched like a playbook's directory. `module_path` and `roles_path` come before the configured
+    paths.
     """
 
     def __init__(
@@ -46,30 +53,30 @@ class DocFiles:
     def paths(self, kind: str) -> dict[str, Path]:
         """Return all files of `kind` by name, using full names for collections."""
         by_name: dict[str, Path] = {}
-        for name, path in self._users(kind):
+        for name, path in self._user_files(kind):
             by_name.setdefault(name, path)
         for collection in self._collections.installed().values():
-            for name, path in _of_collection(collection, kind):
+            for name, path in _collection_files(collection, kind):
                 by_name.setdefault(f"{collection.name}.{name}", path)
         return dict(sorted(by_name.items()))
 
-    def entry(self, kind: str, name: str, path: Path, point: str = "main") -> DocEntry | None:
-        """Describe the file `path`. For a role, describe the entry point `point`, or return None if it is missing."""
+    def entry(self, kind: str, name: str, path: Path, entry_point: str = "main") -> DocEntry | None:
+        """Describe the module, plugin or role in the file `path`. Return None for a role that lacks `entry_point`."""
         if kind == "role":
-            return role_entries(name, path).get(point)
-        if kind == "action" and not describes_itself(path):  # the module of the same name has the documentation
+            return role_entries(name, path).get(entry_point)
+        if kind == "action" and not has_documentation(path):  # the module of the same name has the documentation
             modules = (path.parent.with_name(folder) / path.name for folder in ("modules", "library"))
             path = next((module for module in modules if module.is_file()), path)
         table = read_table(path, builtin=False) if kind == "module" else None
         if table is not None:
             return module_entry(name, path, table, options_in(table))
-        return foreign_entry(name, kind, path, self._fragment)
+        return foreign_entry(name, kind, path, self._find_fragment)
 
     def options(self, path: Path) -> dict[str, dict[str, Any]]:
         """Return the options that the plugin in the file `path` declares."""
-        return declared_options(path, self._fragment)
+        return declared_options(path, self._find_fragment)
 
-    def _users(self, kind: str) -> Iterator[tuple[str, Path]]:
+    def _user_files(self, kind: str) -> Iterator[tuple[str, Path]]:
         if kind == "role":
             for folder in (self._directory / "roles", *map(Path, (*self._roles_path, *self._settings.roles_path))):
                 yield from _roles(folder)
@@ -88,14 +95,14 @@ class DocFiles:
         yield self._directory / f"{kind}_plugins"
         yield from map(Path, getattr(self._settings, f"{kind}_plugins", ()))
 
-    def _fragment(self, name: str) -> tuple[Path, str] | None:
+    def _find_fragment(self, name: str) -> tuple[Path, str] | None:
         words = name.strip().split(".")
         collection = self._collections.find(".".join(words[:2])) if len(words) > 2 else None
         path = collection.plugins("doc_fragments").get(words[2]) if collection else None
         return (Path(path), ".".join(words[3:]) or "DOCUMENTATION") if path else None
 
 
-def _of_collection(collection: Collection, kind: str) -> Iterator[tuple[str, Path]]:
+def _collection_files(collection: Collection, kind: str) -> Iterator[tuple[str, Path]]:
     if kind == "role":
         yield from _roles(Path(collection.directory("roles")))
     elif kind == "module":
@@ -105,23 +112,32 @@ def _of_collection(collection: Collection, kind: str) -> Iterator[tuple[str, Pat
 
 
 def _plugins(folder: Path, kind: str) -> Iterator[tuple[str, Path]]:
-    """Yield the modules or plugins in a directory. Filter and test files count only if they document their name."""
+    """Yield the name and path of each module or plugin in `folder`.
+
+    A Python file of filters or tests is included only if it has a DOCUMENTATION string.
+    """
     if not folder.is_dir():
         return
-    suffixes = _MODULES if kind == "module" else (*DOCUMENTS, ".py") if kind in _IN_FILES else (".py",)
+    suffixes = (
+        _MODULE_SUFFIXES
+        if kind == "module"
+        else (*SIDECAR_SUFFIXES, ".py")
+        if kind in _MULTI_PLUGIN_KINDS
+        else (".py",)
+    )
     for path in sorted(folder.iterdir()):
         if path.suffix in suffixes and path.is_file() and not path.name.startswith((".", "__")):
-            if kind in _IN_FILES and path.suffix == ".py" and not describes_itself(path):
+            if kind in _MULTI_PLUGIN_KINDS and path.suffix == ".py" and not has_documentation(path):
                 continue
             yield path.stem, path
 
 
 def _roles(folder: Path) -> Iterator[tuple[str, Path]]:
-    """Yield the roles in a directory that describe their entry points, with the file that does."""
+    """Yield the name of each role in `folder` that has `argument_specs`, and the file that contains them."""
     if not folder.is_dir():
         return
     for role in sorted(folder.iterdir()):
-        for file in (role / "meta" / name for name in _SPECS):
+        for file in (role / "meta" / name for name in _ROLE_SPEC_FILES):
             if file.is_file() and role_entries(role.name, file):
                 yield role.name, file
                 break

@@ -18,18 +18,19 @@ if TYPE_CHECKING:
 
     FindFragment = Callable[[str], "tuple[Path, str] | None"]
 
-DOCUMENTS = (".yml", ".yaml")
-_KEPT = ("type", "elements", "required", "default", "choices", "aliases")
+SIDECAR_SUFFIXES = (".yml", ".yaml")
+_OPTION_KEYS = ("type", "elements", "required", "default", "choices", "aliases")
 _PARTS = ("DOCUMENTATION", "EXAMPLES", "RETURN")
 
 
 def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment) -> DocEntry:
-    """Describe the third-party plugin or module in the file `path`; the description may be empty.
+    """Describe the third-party plugin or module in the file `path`. The description is empty if the file has none.
 
-    `find_fragment` gives the file of a documentation fragment by its full name, and the part of it that is meant.
+    `find_fragment` takes the full name of a documentation fragment, and returns its file and the attribute that holds
+    it.
     """
-    parts = _parts(path)
-    doc = _mapping(parts.get("DOCUMENTATION"))
+    parts = _read_documentation(path)
+    doc = _as_mapping(parts.get("DOCUMENTATION"))
     options, missing = _with_fragments(doc, find_fragment)
     facts = {"file": str(path)}
     if reason := unsupported_reason(kind, name):
@@ -40,77 +41,81 @@ def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment)
         name,
         kind,
         plain_text(doc.get("short_description")),
-        "\n".join(plain_text(line) for line in _lines(doc.get("description"))),
+        "\n".join(plain_text(line) for line in _as_list(doc.get("description"))),
         facts,
         _options(options),
         examples=str(parts.get("EXAMPLES") or "").strip("\n"),
-        returns=_mapping(parts.get("RETURN")),
+        returns=_as_mapping(parts.get("RETURN")),
     )
 
 
 def declared_options(path: Path, find_fragment: FindFragment) -> dict[str, dict[str, Any]]:
     """Return the options that the plugin file `path` declares, including its fragments' options."""
-    options, _ = _with_fragments(_mapping(_parts(path).get("DOCUMENTATION")), find_fragment)
-    return {str(name): _mapping(option) for name, option in options.items()}
+    options, _ = _with_fragments(_as_mapping(_read_documentation(path).get("DOCUMENTATION")), find_fragment)
+    return {str(name): _as_mapping(option) for name, option in options.items()}
 
 
 def _with_fragments(doc: Mapping[str, Any], find_fragment: FindFragment) -> tuple[dict[str, Any], list[str]]:
     """Return the options of `doc` and of its fragments, and the names of fragments that are missing."""
     options: dict[str, Any] = {}
     missing: list[str] = []
-    for fragment in _words(doc.get("extends_documentation_fragment")):
-        place = find_fragment(fragment)
+    for fragment in _as_names(doc.get("extends_documentation_fragment")):
+        location = find_fragment(fragment)
         if built_in := builtin_fragment(fragment):
-            _add(options, built_in)
-        elif place is None:
+            _merge_options(options, built_in)
+        elif location is None:
             missing.append(fragment)
         else:
-            _add(options, _mapping(_load(_fragment(*place))).get("options"))
-    _add(options, doc.get("options"))
+            _merge_options(options, _as_mapping(_parse_yaml(_fragment(*location))).get("options"))
+    _merge_options(options, doc.get("options"))
     return options, missing
 
 
-def _add(options: dict[str, Any], more: Any) -> None:
-    """Merge `more` into `options`: one fragment may describe an option, and another say where it is set."""
-    for name, option in _mapping(more).items():
-        options[name] = {**options.get(name, {}), **_mapping(option)}
+def _merge_options(options: dict[str, Any], more: Any) -> None:
+    """Merge `more` into `options`, key by key. One fragment may describe an option, and another list its variables."""
+    for name, option in _as_mapping(more).items():
+        options[name] = {**options.get(name, {}), **_as_mapping(option)}
 
 
 def role_entries(name: str, file: Path) -> dict[str, DocEntry]:
-    """Describe the entry points of a role by the specification in `file`."""
-    specs = _mapping(_mapping(_load(file.read_text(encoding="utf-8"))).get("argument_specs"))
+    """Describe each entry point of a role, from the `argument_specs` in `file`."""
+    specs = _as_mapping(_as_mapping(_parse_yaml(file.read_text(encoding="utf-8"))).get("argument_specs"))
     entries: dict[str, DocEntry] = {}
-    for point, spec in specs.items():
-        fields = _mapping(spec)
-        text = "\n".join(plain_text(line) for line in _lines(fields.get("description")))
-        facts = {"entry point": str(point), "file": str(file)}
+    for entry_point, spec in specs.items():
+        fields = _as_mapping(spec)
+        text = "\n".join(plain_text(line) for line in _as_list(fields.get("description")))
+        facts = {"entry point": str(entry_point), "file": str(file)}
         summary = plain_text(fields.get("short_description"))
-        entries[str(point)] = DocEntry(name, "role", summary, text, facts, _options(_mapping(fields.get("options"))))
+        entries[str(entry_point)] = DocEntry(
+            name, "role", summary, text, facts, _options(_as_mapping(fields.get("options")))
+        )
     return entries
 
 
-def describes_itself(path: Path) -> bool:
-    """Whether the Python file `path` documents the plugin that it is named after."""
-    return bool(_mapping(_load(_assigned(path).get("DOCUMENTATION", ""))))
+def has_documentation(path: Path) -> bool:
+    """Whether the Python file `path` has a valid DOCUMENTATION string."""
+    return bool(_as_mapping(_parse_yaml(_string_assignments(path).get("DOCUMENTATION", ""))))
 
 
-def _parts(path: Path) -> dict[str, Any]:
-    """Return DOCUMENTATION, EXAMPLES and RETURN of a plugin: from the document beside it, else from its own text."""
-    for file in (path, *(path.with_suffix(suffix) for suffix in DOCUMENTS)):
-        if file.suffix in DOCUMENTS and file.is_file():
-            return _mapping(_load(file.read_text(encoding="utf-8", errors="replace")))
-    texts = _assigned(path)
-    return {name: text if name == "EXAMPLES" else _load(text) for name, text in texts.items() if name in _PARTS}
+def _read_documentation(path: Path) -> dict[str, Any]:
+    """Return a plugin's DOCUMENTATION, EXAMPLES and RETURN, from its YAML sidecar file or else from its source."""
+    for file in (path, *(path.with_suffix(suffix) for suffix in SIDECAR_SUFFIXES)):
+        if file.suffix in SIDECAR_SUFFIXES and file.is_file():
+            return _as_mapping(_parse_yaml(file.read_text(encoding="utf-8", errors="replace")))
+    texts = _string_assignments(path)
+    return {name: text if name == "EXAMPLES" else _parse_yaml(text) for name, text in texts.items() if name in _PARTS}
 
 
-def _assigned(path: Path, owner: str = "") -> dict[str, str]:
-    """Return the texts assigned to names in a Python file, those in the class `owner` where one is named."""
+def _string_assignments(path: Path, class_name: str = "") -> dict[str, str]:
+    """Return the string constants that a Python file assigns at its top level, or in the class `class_name`."""
     try:
         body: list[ast.stmt] = ast.parse(path.read_bytes()).body
     except (OSError, SyntaxError, ValueError):
         return {}
-    if owner:
-        body = [each for node in body if isinstance(node, ast.ClassDef) and node.name == owner for each in node.body]
+    if class_name:
+        body = [
+            each for node in body if isinstance(node, ast.ClassDef) and node.name == class_name for each in node.body
+        ]
     return {
         target.id: node.value.value
         for node in body
@@ -121,14 +126,14 @@ def _assigned(path: Path, owner: str = "") -> dict[str, str]:
 
 
 def _fragment(path: Path, part: str) -> str:
-    return _assigned(path, "ModuleDocFragment").get(part.upper(), "")
+    return _string_assignments(path, "ModuleDocFragment").get(part.upper(), "")
 
 
-def _load(text: str) -> Any:
+def _parse_yaml(text: str) -> Any:
     import yaml  # noqa: PLC0415  # only for third-party documentation
 
     try:
-        value: Any = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # noqa: S506  # safe
+        value: Any = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # noqa: S506  # a safe loader
     except yaml.YAMLError:
         return None
     return value
@@ -138,21 +143,21 @@ def _options(options: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     """Convert third-party option descriptions to our format."""
     by_name: dict[str, dict[str, Any]] = {}
     for name, option in options.items():
-        fields = dict(_mapping(option))
-        text = " ".join(plain_text(line) for line in _lines(fields.pop("description", None)))
-        inner = _options(_mapping(fields.pop("suboptions", None) or fields.pop("options", None)))
-        kept = {key: fields[key] for key in _KEPT if key in fields}
-        by_name[str(name)] = {**kept, **({"doc": text} if text else {}), **({"options": inner} if inner else {})}
+        fields = dict(_as_mapping(option))
+        text = " ".join(plain_text(line) for line in _as_list(fields.pop("description", None)))
+        inner = _options(_as_mapping(fields.pop("suboptions", None) or fields.pop("options", None)))
+        copied = {key: fields[key] for key in _OPTION_KEYS if key in fields}
+        by_name[str(name)] = {**copied, **({"doc": text} if text else {}), **({"options": inner} if inner else {})}
     return by_name
 
 
-def _lines(value: Any) -> list[Any]:
+def _as_list(value: Any) -> list[Any]:
     return cast("list[Any]", value) if isinstance(value, list) else [value] if value else []
 
 
-def _words(value: Any) -> list[str]:
-    return [str(each) for each in (value.split(",") if isinstance(value, str) else _lines(value))]
+def _as_names(value: Any) -> list[str]:
+    return [str(each) for each in (value.split(",") if isinstance(value, str) else _as_list(value))]
 
 
-def _mapping(value: Any) -> dict[str, Any]:
+def _as_mapping(value: Any) -> dict[str, Any]:
     return cast("dict[str, Any]", value) if isinstance(value, dict) else {}

@@ -23,14 +23,15 @@ if TYPE_CHECKING:
 WIDTH = 100
 _LINK = re.compile(r"\b(?:L|R)\(([^,()]*),[^()]*\)")
 _MARK = re.compile(r"\b(?:RV|[A-Z])\(([^()]*)\)")
-_HIDDEN = "_"  # the prefix of internal options that an action passes to its module
+_INTERNAL_PREFIX = "_"  # the prefix of internal options that an action passes to its module
 
 
 @dataclass(frozen=True, slots=True)
 class DocEntry:
-    """The description of one keyword, plugin, module or role. `options` are as in a module's OPTIONS.
+    """The description of one keyword, plugin, module or role.
 
-    `examples` is YAML text, `returns` the return values by name, as Ansible's documentation has them.
+    `facts` are short labelled values, such as the file or check mode support. `options` have the format of a module's
+    OPTIONS table. `examples` is YAML text, and `returns` has the format of Ansible's RETURN.
     """
 
     name: str
@@ -43,7 +44,7 @@ class DocEntry:
     returns: Mapping[str, Any] = field(default_factory=dict[str, Any])
 
     def as_data(self) -> dict[str, Any]:
-        """Return the description for programs."""
+        """Return the description as data for `--json`, without its empty fields."""
         return {key: value for key, value in asdict(self).items() if value or key == "summary"}
 
     def as_core_data(self) -> dict[str, Any]:
@@ -67,8 +68,8 @@ class DocEntry:
 
 def _core_option(option: Mapping[str, Any]) -> dict[str, Any]:
     fields = {key: value for key, value in option.items() if key not in ("doc", "options")}
-    below: Mapping[str, Mapping[str, Any]] = option.get("options") or {}
-    inner = {name: _core_option(each) for name, each in below.items()}
+    suboptions: Mapping[str, Mapping[str, Any]] = option.get("options") or {}
+    inner = {name: _core_option(each) for name, each in suboptions.items()}
     return {"description": [str(option.get("doc", ""))], **fields, **({"suboptions": inner} if inner else {})}
 
 
@@ -91,14 +92,14 @@ def keyword_entries() -> dict[str, DocEntry]:
 def function_entry(name: str, kind: str, function: Callable[..., Any]) -> DocEntry:
     """Describe a filter, test or lookup by the docstring of its function and its parameters."""
     summary, _, text = (inspect.getdoc(function) or "").partition("\n")
-    facts = {"usage": _call(name, kind, function)}
+    facts = {"usage": _usage(name, kind, function)}
     return DocEntry(name, kind, summary, text.strip(), facts)
 
 
-def _call(name: str, kind: str, function: Callable[..., Any]) -> str:
+def _usage(name: str, kind: str, function: Callable[..., Any]) -> str:
     try:
         all_parameters = list(inspect.signature(function).parameters.values())
-    except (TypeError, ValueError):  # written in C
+    except (TypeError, ValueError):  # a function written in C has no signature
         all_parameters = []
     shown = [_parameter(each) for each in all_parameters[(2 if kind == "lookup" else 1) :]]
     words = ", ".join(word for word in shown if word)
@@ -108,7 +109,7 @@ def _call(name: str, kind: str, function: Callable[..., Any]) -> str:
 
 
 def _parameter(parameter: inspect.Parameter) -> str:
-    if parameter.name.startswith(_HIDDEN):
+    if parameter.name.startswith(_INTERNAL_PREFIX):
         return ""
     if parameter.kind in (inspect.Parameter.VAR_POSITIONAL, inspect.Parameter.VAR_KEYWORD):
         return "…"
@@ -119,7 +120,10 @@ def _parameter(parameter: inspect.Parameter) -> str:
 def module_entry(
     name: str, path: Path, table: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]], examples: str = ""
 ) -> DocEntry:
-    """Describe a module by its `table`, whose options are `options`, and its `doc`, else the docstring of the file."""
+    """Describe a module from its OPTIONS `table` and the `options` in it.
+
+    The text comes from the table's `doc`, or else from the docstring of the file `path`.
+    """
     summary, _, text = (table.get("doc") or _docstring(path)).removeprefix(f"{name}: ").partition("\n")
     facts = {
         "check mode": str(table.get("check_mode", "none")),
@@ -127,7 +131,7 @@ def module_entry(
         "platforms": str(table.get("platforms", "")),
     }
     returns = table.get("returns")
-    shown = {key: option for key, option in options.items() if not key.startswith(_HIDDEN)}
+    shown = {key: option for key, option in options.items() if not key.startswith(_INTERNAL_PREFIX)}
     return DocEntry(
         name,
         "module",
@@ -153,39 +157,39 @@ def _docstring(path: Path) -> str:
         return ""
 
 
-def rendered(entry: DocEntry) -> str:
+def format_entry(entry: DocEntry) -> str:
     """Return the description as text."""
-    parts = [f"{entry.name} ({entry.kind})", _wrapped(entry.summary)]
+    parts = [f"{entry.name} ({entry.kind})", _wrap(entry.summary)]
     if entry.text:
         parts.append("\n" + indent(entry.text, "  "))
     if entry.facts:
         parts.append("")
         parts += [f"  {name}: {fact}" for name, fact in entry.facts.items()]
     if entry.options:
-        parts += ["", "OPTIONS (= is required)", *_options(entry.options, "  ")]
+        parts += ["", "OPTIONS (= is required)", *_option_lines(entry.options, "  ")]
     if entry.examples:
         parts += ["", "EXAMPLES", indent(entry.examples, "  ")]
     if entry.returns:
-        parts += ["", "RETURN", *_returns(entry.returns, "  ")]
+        parts += ["", "RETURN", *_return_lines(entry.returns, "  ")]
     return "\n".join(parts) + "\n"
 
 
-def _returns(values: Mapping[str, Any], lead: str) -> Iterable[str]:
+def _return_lines(values: Mapping[str, Any], margin: str) -> Iterable[str]:
     for name, value in values.items():
         fields: Mapping[str, Any] = value if is_map(value) else {"description": value}
-        yield f"{lead}- {name}" + (f": {_type(fields)}" if "type" in fields else "")
+        yield f"{margin}- {name}" + (f": {_type(fields)}" if "type" in fields else "")
         text = fields.get("description")
         if text:
-            yield _wrapped(plain_text(" ".join(map(str, text)) if is_list(text) else text), lead + "    ")
+            yield _wrap(plain_text(" ".join(map(str, text)) if is_list(text) else text), margin + "    ")
         for key in ("returned", "sample"):
             if key in fields:
-                yield _wrapped(f"{key}: {plain_text(str(fields[key]))}", lead + "    ")
+                yield _wrap(f"{key}: {plain_text(str(fields[key]))}", margin + "    ")
         if is_map(members := fields.get("contains")):
-            yield from _returns(members, lead + "    ")
+            yield from _return_lines(members, margin + "    ")
 
 
 def plain_text(text: object) -> str:
-    """Return text without the marks of Ansible's documentation, such as C(x) and L(x,url)."""
+    """Remove the markup of Ansible's documentation from `text`: `C(x)` → `x`, and `L(x,url)` → `x`."""
     return _MARK.sub(r"\1", _LINK.sub(r"\1", str(text or ""))).strip()
 
 
@@ -195,39 +199,39 @@ def snippet(entry: DocEntry) -> str:
         return f"{entry.facts['usage']}\n"
     if entry.kind == "inventory":
         lines = [f"plugin: {entry.name}"]
-        lead = ""
+        margin = ""
     else:
         lines = [f"- name: {entry.summary}", f"  {entry.name}:"]
-        lead = " " * 6
+        margin = " " * 6
     for name in sorted(entry.options, key=lambda each: (not entry.options[each].get("required"), each)):
         option = entry.options[name]
         comment = f"{'(required) ' if option.get('required') else ''}{option.get('doc', '')}".strip()
-        lines.append(f"{lead}{name + ':':<22} # {shorten(comment, 70)}" if comment else f"{lead}{name}:")
+        lines.append(f"{margin}{name + ':':<22} # {shorten(comment, 70)}" if comment else f"{margin}{name}:")
     return "\n".join(lines) + "\n"
 
 
-def filed(paths: Mapping[str, Path]) -> str:
-    """Return one line per name: its file."""
+def format_file_list(paths: Mapping[str, Path]) -> str:
+    """Return the output of `--list_files`: one line with the name and path of each file."""
     width = max(map(len, paths), default=0)
     return "".join(f"{name:<{width}}  {path}\n" for name, path in paths.items())
 
 
-def _wrapped(text: str, lead: str = "  ") -> str:
-    return fill(text, WIDTH, initial_indent=lead, subsequent_indent=lead)
+def _wrap(text: str, margin: str = "  ") -> str:
+    return fill(text, WIDTH, initial_indent=margin, subsequent_indent=margin)
 
 
-def _options(options: Mapping[str, Mapping[str, Any]], lead: str) -> Iterable[str]:
+def _option_lines(options: Mapping[str, Mapping[str, Any]], margin: str) -> Iterable[str]:
     for name in sorted(options):
         option = options[name]
-        yield f"{lead}{'=' if option.get('required') else '-'} {name}: {_type(option)}"
+        yield f"{margin}{'=' if option.get('required') else '-'} {name}: {_type(option)}"
         if option.get("doc"):
-            yield _wrapped(str(option["doc"]), lead + "    ")
+            yield _wrap(str(option["doc"]), margin + "    ")
         for key in ("choices", "aliases"):
             if option.get(key):
-                yield f"{lead}    {key}: {', '.join(map(str, option[key]))}"
+                yield f"{margin}    {key}: {', '.join(map(str, option[key]))}"
         if option.get("default") is not None:
-            yield f"{lead}    default: {option['default']}"
-        yield from _options(option.get("options") or {}, lead + "    ")
+            yield f"{margin}    default: {option['default']}"
+        yield from _option_lines(option.get("options") or {}, margin + "    ")
 
 
 def _type(option: Mapping[str, Any]) -> str:
@@ -235,7 +239,7 @@ def _type(option: Mapping[str, Any]) -> str:
     return f"{kind} of {option['elements']}" if option.get("elements") else kind
 
 
-def listed(entries: Mapping[str, DocEntry]) -> str:
-    """Return one line per description: its name and what it does."""
+def format_summary_list(entries: Mapping[str, DocEntry]) -> str:
+    """Return the output of `--list`: one line with the name and summary of each entry."""
     width = max(map(len, entries), default=0)
     return "".join(f"{name:<{width}}  {entry.summary}".rstrip() + "\n" for name, entry in entries.items())

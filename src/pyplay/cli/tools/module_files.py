@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 
 FAILED = 2
 _SHEBANG = b"#!/usr/bin/env python3\n"
-_HERE = "localhost"
+_LOCALHOST = "localhost"
 
 
 def run_module(params: Mapping[str, Any]) -> int:
@@ -53,7 +53,7 @@ def run_module(params: Mapping[str, Any]) -> int:
 
 
 def pack_module(params: Mapping[str, Any]) -> int:
-    """Write the module as a file that Python runs, print its path, and return 0. Raises AuthorError."""
+    """Write the module as an executable zip file, print its path, and return 0. Raises AuthorError."""
     module = find_module(params, _settings())
     if module.style not in ("pyplay", "python"):
         message = f"'{module.name}' is not a Python module, so there is nothing to pack"
@@ -74,11 +74,14 @@ def _settings() -> Settings:
 
 
 def find_module(params: Mapping[str, Any], settings: Settings) -> BuiltModule:
-    """Return the module that a command names, by its path or as tasks find it. Raises AuthorError."""
+    """Build the module on the command line, which is a path or a name that is searched as in a task.
+
+    Raises AuthorError.
+    """
     directory = Path(params["playbook_dir"] or settings.playbook_dir or ".").expanduser().absolute()
-    places = [part for path in params["module_path"] for part in path.split(os.pathsep)]
+    module_path = [part for path in params["module_path"] for part in path.split(os.pathsep)]
     collections = Collections.of(settings, [str(directory)])
-    search = ModuleSearch(settings, [str(directory)], module_path=places, collections=collections)
+    search = ModuleSearch(settings, [str(directory)], module_path=module_path, collections=collections)
     name: str = params["module"]
     is_path = "/" in name or (name.endswith(".py") and Path(name).is_file())
     roles = sorted(str(role) for role in directory.glob("roles/*") if (role / "library").is_dir())
@@ -88,35 +91,35 @@ def find_module(params: Mapping[str, Any], settings: Settings) -> BuiltModule:
     except PlaybookError as error:
         if find_action(name) is None:
             raise
-        raise _only_action(name) from error
+        raise _controller_only_error(name) from error
     if module.action_plugin or (module.builtin and find_action(name) is not None):
-        raise _only_action(name)
+        raise _controller_only_error(name)
     return module
 
 
-def _only_action(name: str) -> OptionsError:
+def _controller_only_error(name: str) -> OptionsError:
     """Return the error for a module that runs partly or entirely on the controller."""
     message = f"'{name}' runs on the controller, so it cannot be run or packed as a module"
     return OptionsError.of("no-module", message, help=f"run it as a task: pyplay adhoc localhost -c local -m {name}")
 
 
-def read_arguments(name: str, words: str) -> dict[str, Any]:
-    """Parse `words` as the arguments of module `name`. Raises AuthorError."""
-    if words.startswith("@"):
+def read_arguments(name: str, text: str) -> dict[str, Any]:
+    """Parse `text` as the arguments of module `name`. Raises AuthorError."""
+    if text.startswith("@"):
         try:
-            words = Path(words[1:]).expanduser().read_text(encoding="utf-8")
+            text = Path(text[1:]).expanduser().read_text(encoding="utf-8")
         except OSError as error:
-            message = f"cannot read {words[1:]}: {error.strerror}"
+            message = f"cannot read {text[1:]}: {error.strerror}"
             raise OptionsError.of("module-args", message, help="-a @FILE takes a JSON file") from error
-        return _json_arguments(words)
-    if words.lstrip().startswith("{"):
-        return _json_arguments(words)
+        return _json_arguments(text)
+    if text.lstrip().startswith("{"):
+        return _json_arguments(text)
     options = RAW_OPTIONS if takes_command_line(name) else None
-    return {key: str(value) for key, value in parse_kv(Trusted(words), raw_options=options).items()}
+    return {key: str(value) for key, value in parse_kv(Trusted(text), raw_options=options).items()}
 
 
 def _json_arguments(text: str) -> dict[str, Any]:
-    """Parse `text` as a JSON mapping, unwrapping the envelope that modules receive."""
+    """Parse `text` as a JSON mapping of arguments. An outer `ANSIBLE_MODULE_ARGS` key is removed."""
     try:
         value = json.loads(text)
     except ValueError as error:
@@ -131,11 +134,14 @@ def _json_arguments(text: str) -> dict[str, Any]:
 
 
 async def _call(module: BuiltModule, args: Mapping[str, Any], interpreter: str | None) -> dict[str, Any]:
-    """Run the module in a Runner on this machine, as a task with `connection: local` would. Raises PyplayError."""
+    """Run the module on this machine, as a task with `connection: local` would. Raises PyplayError.
+
+    It runs in a Runner, the helper process that executes modules on a host.
+    """
     connector = Connector()
     try:
-        connection = await connector.open(ConnectionOptions(kind="local", host=_HERE, address=_HERE))
-        runner = await RunnerClient.start(connection, None, interpreter, host=_HERE, address=_HERE)
+        connection = await connector.open(ConnectionOptions(kind="local", host=_LOCALHOST, address=_LOCALHOST))
+        runner = await RunnerClient.start(connection, None, interpreter, host=_LOCALHOST, address=_LOCALHOST)
         try:
             return parse_result(await runner.call(module, args))
         finally:

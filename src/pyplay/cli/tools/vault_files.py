@@ -21,26 +21,26 @@ if TYPE_CHECKING:
 
     from pyplay.source.vault import Unlocked, VaultSecret, VaultSecrets
 
-STANDARD = "-"
+STANDARD_STREAM = "-"
 
 
 class VaultFileError(AuthorError):
-    """A file cannot be read, written or edited, or is not what the command needs."""
+    """A file cannot be read, written or edited, or is encrypted when it must not be, or the reverse."""
 
 
 def read(name: str) -> bytes:
     """Return the contents of a file. Raises VaultFileError."""
-    if name == STANDARD:
+    if name == STANDARD_STREAM:
         return sys.stdin.buffer.read()
     try:
         return Path(name).expanduser().read_bytes()
     except OSError as error:
-        raise _failed(name, "cannot read", error) from error
+        raise _file_error(name, "cannot read", error) from error
 
 
 def write(name: str, data: bytes) -> None:
     """Write a file atomically, readable only by its owner. An existing file keeps its owner."""
-    if name == STANDARD:
+    if name == STANDARD_STREAM:
         sys.stdout.buffer.write(data)
         sys.stdout.buffer.flush()
         return
@@ -48,12 +48,12 @@ def write(name: str, data: bytes) -> None:
     try:
         _replace(path, data)
     except OSError as error:
-        raise _failed(name, "cannot write", error) from error
+        raise _file_error(name, "cannot write", error) from error
 
 
 def _replace(path: Path, data: bytes) -> None:
     before = path.stat() if path.exists() else None
-    if before is not None and not stat.S_ISREG(before.st_mode):  # a device or pipe is written to
+    if before is not None and not stat.S_ISREG(before.st_mode):  # a device or pipe cannot be replaced
         path.write_bytes(data)
         return
     handle, name = tempfile.mkstemp(prefix=f".{path.name}.", dir=path.parent)
@@ -68,23 +68,23 @@ def _replace(path: Path, data: bytes) -> None:
         raise
 
 
-def encrypted(data: bytes, secret: VaultSecret, *, name: str, salt: bytes | None) -> bytes:
-    """Return the contents `data` of file `name` encrypted. Raises VaultFileError if it already is."""
+def encrypt_contents(data: bytes, secret: VaultSecret, *, name: str, salt: bytes | None) -> bytes:
+    """Encrypt `data`, the contents of the file `name`. Raises VaultFileError if it is already encrypted."""
     if is_vault_text(data):
         raise VaultFileError.of(
-            "encrypted-already", f"{_shown(name)} is already encrypted", help="use rekey to change the password"
+            "encrypted-already", f"{_display_name(name)} is already encrypted", help="use rekey to change the password"
         )
     return encrypt(data, secret, salt=salt).encode()
 
 
-def opened(data: bytes, secrets: VaultSecrets, *, name: str) -> Unlocked:
+def decrypt_contents(data: bytes, secrets: VaultSecrets, *, name: str) -> Unlocked:
     """Decrypt the contents `data` of the file `name`. Raises AuthorError."""
     if not is_vault_text(data):
-        raise VaultFileError.of("not-encrypted", f"{_shown(name)} is not encrypted")
-    return unlock(data.decode("ascii", "replace"), secrets, Origin(_shown(name)))
+        raise VaultFileError.of("not-encrypted", f"{_display_name(name)} is not encrypted")
+    return unlock(data.decode("ascii", "replace"), secrets, Origin(_display_name(name)))
 
 
-def edited(data: bytes, editor: str, *, suffix: str = "") -> bytes:
+def edit_contents(data: bytes, editor: str, *, suffix: str = "") -> bytes:
     """Return `data` after the user has edited it in `editor`, using a private temporary file.
 
     Raises VaultFileError if the editor cannot be run or reports failure.
@@ -92,12 +92,12 @@ def edited(data: bytes, editor: str, *, suffix: str = "") -> bytes:
     with _private_file(data, suffix) as path:
         argv = [*shlex.split(editor), str(path)]
         try:
-            done = subprocess.run(argv, check=False)
+            completed = subprocess.run(argv, check=False)
         except OSError as error:
-            raise _failed(argv[0], "cannot run the editor", error) from error
-        if done.returncode:
+            raise _file_error(argv[0], "cannot run the editor", error) from error
+        if completed.returncode:
             raise VaultFileError.of(
-                "editor-failed", f"the editor {argv[0]} exited with status {done.returncode}; nothing was changed"
+                "editor-failed", f"the editor {argv[0]} exited with status {completed.returncode}; nothing was changed"
             )
         return path.read_bytes()
 
@@ -116,16 +116,16 @@ def _private_file(data: bytes, suffix: str) -> Generator[Path]:
                 path.write_bytes(os.urandom(path.stat().st_size))
 
 
-def _shown(name: str) -> str:
-    return "<stdin>" if name == STANDARD else name
+def _display_name(name: str) -> str:
+    return "<stdin>" if name == STANDARD_STREAM else name
 
 
-def _failed(name: str, what: str, error: OSError) -> VaultFileError:
-    return VaultFileError.of("vault-file", f"{what} {_shown(name)}: {error.strerror or error}", Origin(name))
+def _file_error(name: str, action: str, error: OSError) -> VaultFileError:
+    return VaultFileError.of("vault-file", f"{action} {_display_name(name)}: {error.strerror or error}", Origin(name))
 
 
-def one_output(names: tuple[str, ...], output: str | None) -> None:
-    """Raise OptionsError if several files are to go into one."""
+def check_single_output(names: tuple[str, ...], output: str | None) -> None:
+    """Raise OptionsError if `--output` is used with more than one input file."""
     if output and len(names) > 1:
         raise OptionsError.of(
             "one-output", "--output can be used with only one input file", help="run the command once per file"

@@ -31,7 +31,7 @@ class UnixyReporter(QuietReporter):
     def run_started(self, event: RunStart) -> None:
         """Write the playbooks' names."""
         for playbook in event.playbooks:
-            self.output.line(self.output.safe(f"Executing playbook {os.path.basename(playbook)}"))  # noqa: PTH119  # plain text
+            self.output.line(self.output.safe(f"Executing playbook {os.path.basename(playbook)}"))  # noqa: PTH119  # str paths
 
     def play_started(self, play: PlayStart) -> None:
         """Write the play's line."""

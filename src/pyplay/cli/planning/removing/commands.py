@@ -38,46 +38,47 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Claim, Document, Entry
 
-_TAKING_BACK = ("prune", "destroy", "undo")
+_REVERTING_OPERATIONS = ("prune", "destroy", "undo")
 
 
 def destroy(params: Mapping[str, Any]) -> int:
-    """Undo everything that a stack manages, and return the exit code. Raises AuthorError."""
-    with _opened(params) as (session, ledger):
+    """Revert every resource that a stack manages, and return the exit code. Raises AuthorError."""
+    with _open_session(params) as (session, ledger):
         stack, remover = stack_of(session), Remover(session, ledger)
         check_stack(session, ledger, stack, project_of(session))
         scopes = ledger.scopes(stack)
         if not scopes:
             stacks = sorted({str(each.body.get("stack")) for each in ledger.documents(RUN)} - {stack})
             hint = did_you_mean(stack, stacks)
-            remover.say(
+            remover.print_line(
                 f"Nothing to destroy: the ledger has no resources for the stack {stack}{f'; {hint}' if hint else '.'}"
             )
             return 0
 
-        def ends(entry: Entry, claim: Claim) -> bool:
-            shared = any(each.stack != stack and each.present for each in entry.claims)
-            protects = claim.unreadable or (shared and claim.lifecycle.get(RULE))
-            return claim.stack == stack and remover.covers(claim) and not protects
+        def is_ending(entry: Entry, claim: Claim) -> bool:
+            is_shared = any(each.stack != stack and each.present for each in entry.claims)
+            is_protected = claim.unreadable or (is_shared and claim.lifecycle.get(RULE))
+            return claim.stack == stack and remover.covers(claim) and not is_protected
 
-        with _locked(remover, scopes, stack, "destroy") as covered:
-            removals, faults = list[Removal](), list["Diagnostic"]()
+        with _lock_scopes(remover, scopes, stack, "destroy") as covered:
+            removals, errors = list[Removal](), list["Diagnostic"]()
             edges = edges_of(session)
             for entries in map(ledger.entries, covered):
                 decided = decide(
-                    entries.values(), ends, PlannedResources(), remover.rule, with_data=params["with_data"]
+                    entries.values(), is_ending, PlannedResources(), remover.rule, with_data=params["with_data"]
                 )
-                removals += map(_with_absence_shown, in_reverse(decided, edges) if edges else decided)
-                faults += check_removals(decided, entries, "destroy")
-            refuse(faults)
-            code = _show_and_do(remover, remover.probe(remover.unless_shared(removals)), stack, "destroy")
+                removals += map(_explain_absent_resource, in_reverse(decided, edges) if edges else decided)
+                errors += check_removals(decided, entries, "destroy")
+            refuse(errors)
+            code = _confirm_and_remove(remover, remover.probe(remover.spare_shared(removals)), stack, "destroy")
             if not code and not params["check"]:
                 hosts = {each.claim.host for each in removals} & read_owed(ledger, stack).keys()
                 write_owed(ledger, stack, {host: {} for host in hosts})
             return code
 
 
-def _with_absence_shown(removal: Removal) -> Removal:
+def _explain_absent_resource(removal: Removal) -> Removal:
+    """If a task deleted the resource of `removal`, show it as forgotten, with a note that it is not restored."""
     entry = removal.entry
     if removal.fate is Fate.RELEASE and entry.attributes is None and entry.original is not None:
         return replace(removal, fate=Fate.FORGET, reason="resources that a task removed are not restored")
@@ -86,27 +87,30 @@ def _with_absence_shown(removal: Removal) -> Removal:
 
 def undo(params: Mapping[str, Any]) -> int:
     """Undo the changes of one run, and return the exit code. Raises AuthorError."""
-    with _opened(params) as (session, ledger):
+    with _open_session(params) as (session, ledger):
         run = _find_run(ledger, params["run"])
         changes, stack = RunUndo(run.name, ledger.changes(run.name)), run.body["stack"]
         if params["run"] == "last":
             _check_own_run(ledger, run)
         remover = Remover(session, ledger, changes.settled)
-        with _locked(remover, changes.scopes, stack, "undo") as covered:
-            removals, faults = list[Removal](), list["Diagnostic"]()
+        with _lock_scopes(remover, changes.scopes, stack, "undo") as covered:
+            removals, errors = list[Removal](), list["Diagnostic"]()
             for scope in covered:
                 entries = ledger.entries(scope)
                 decided = changes.decide(scope, entries, remover.rule, with_data=params["with_data"])
                 decided = [each for each in decided if remover.covers(each.claim)]
                 removals += decided
-                faults += check_removals((each for each in decided if each.fate is Fate.REMOVE), entries, "undo")
-            refuse(faults)
-            remover.say(f"Run {run.name} of {stack}, by {run.body['who']}. Commands and handlers cannot be undone.")
-            probed = [  # a resource that stays on its host stays in the ledger, since the playbook still wants it
+                errors += check_removals((each for each in decided if each.fate is Fate.REMOVE), entries, "undo")
+            refuse(errors)
+            remover.print_line(
+                f"Run {run.name} of {stack}, by {run.body['who']}. Commands and handlers cannot be undone."
+            )
+            # the playbook still manages these resources, so keep them in the ledger if they stay on the host
+            probed = [
                 replace(each, fate=Fate.KEEP) if each.fate is Fate.FORGET and (each.former or not each.gone) else each
-                for each in remover.probe(remover.unless_shared(removals))
+                for each in remover.probe(remover.spare_shared(removals))
             ]
-            return _show_and_do(remover, probed, stack, "undo")
+            return _confirm_and_remove(remover, probed, stack, "undo")
 
 
 def _check_own_run(ledger: Ledger, run: Document) -> None:
@@ -118,29 +122,31 @@ def _check_own_run(ledger: Ledger, run: Document) -> None:
 
 def _find_run(ledger: Ledger, name: str) -> Document:
     runs = ledger.documents(RUN)
-    applies = [each for each in runs if each.body["operation"] not in _TAKING_BACK and each.body.get("changed", True)]
-    named = applies[-1:] if name == "last" else [each for each in runs if each.name.startswith(name)]
-    if len(named) != 1:
-        newest = ", ".join(each.name for each in reversed((named or applies)[-5:]))
+    applies = [
+        each for each in runs if each.body["operation"] not in _REVERTING_OPERATIONS and each.body.get("changed", True)
+    ]
+    matching = applies[-1:] if name == "last" else [each for each in runs if each.name.startswith(name)]
+    if len(matching) != 1:
+        newest = ", ".join(each.name for each in reversed((matching or applies)[-5:]))
         hint = (
             f"the most recent runs are {newest}"
             if newest
             else "only `pyplay apply` records runs by default; check --workspace"
         )
         raise OptionsError.of(
-            "unknown-run", f"the ledger has {'several runs' if named else 'no run'} '{name}'", help=hint
+            "unknown-run", f"the ledger has {'several runs' if matching else 'no run'} '{name}'", help=hint
         )
-    if (operation := named[0].body["operation"]) in _TAKING_BACK:
-        message = f"the {operation} of run {named[0].name} cannot be undone"
+    if (operation := matching[0].body["operation"]) in _REVERTING_OPERATIONS:
+        message = f"the {operation} of run {matching[0].name} cannot be undone"
         raise OptionsError.of("unknown-run", message, help="apply a playbook that declares those resources")
-    if named[0].body.get("replaced"):
-        message = f"run {named[0].name} cannot be undone: the resources that it replaced are gone"
+    if matching[0].body.get("replaced"):
+        message = f"run {matching[0].name} cannot be undone: the resources that it replaced are gone"
         raise OptionsError.of("unknown-run", message, help="apply the previous version of the playbook")
-    return named[0]
+    return matching[0]
 
 
 @contextmanager
-def _opened(params: Mapping[str, Any]) -> Generator[tuple[Session, Ledger]]:
+def _open_session(params: Mapping[str, Any]) -> Generator[tuple[Session, Ledger]]:
     if not params["check"]:
         flow.check_can_ask(params, "add --auto-approve, or use --check to preview the changes")
     session = Session(params, choose_reporters=lambda _: ReporterChoice("null"))
@@ -151,8 +157,8 @@ def _opened(params: Mapping[str, Any]) -> Generator[tuple[Session, Ledger]]:
 
 
 @contextmanager
-def _locked(remover: Remover, scopes: Iterable[str], stack: str, operation: str) -> Generator[list[str]]:
-    """Yield the `scopes` that the command covers. They are locked unless nothing will be changed."""
+def _lock_scopes(remover: Remover, scopes: Iterable[str], stack: str, operation: str) -> Generator[list[str]]:
+    """Lock and yield those of `scopes` in which `stack` has claims on the selected hosts. `--check` takes no locks."""
 
     def is_covered(scope: str) -> bool:
         claims = (claim for entry in remover.ledger.entries(scope).values() for claim in entry.claims)
@@ -165,16 +171,16 @@ def _locked(remover: Remover, scopes: Iterable[str], stack: str, operation: str)
         yield covered
 
 
-def _show_and_do(remover: Remover, removals: Sequence[Removal], stack: str, operation: str) -> int:
+def _confirm_and_remove(remover: Remover, removals: Sequence[Removal], stack: str, operation: str) -> int:
     session, removals = remover.session, with_actions(removals, undoing=operation == "undo")
     orphans = Orphans(removals=tuple(removals), prunes=True, notes=remover.notes())
     document = orphans_document(orphans, partial(mask_value, mask=session.secrets.mask))
     write_removals(session.screen.output, document)
     session.screen.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
     if session.words.check or not removals:
-        return FAILED if orphans.has_failures or (remover.unknown and not removals) else 0
+        return FAILED if orphans.has_failures or (remover.unknown_hosts and not removals) else 0
     if not flow.is_approved(session):
         return 1
     code, counts = remover.carry_out(removals, stack, operation)
-    remover.say(f"Done: {counts}.")
+    remover.print_line(f"Done: {counts}.")
     return code

@@ -1,6 +1,7 @@
-"""Idle tasks: the plan skips them, but the resources that they created are still wanted.
+"""Find *idle* tasks: tasks that a plan skips, but whose resources must not be pruned.
 
-`when: not installed.stat.exists` is false because the task has done its work, not because its author has turned it off.
+A task with `when: not installed.stat.exists` is skipped because it has already done its work, not because its author
+has turned it off. Pruning gets a placeholder step for each such task, which keeps the task's resources claimed.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ if TYPE_CHECKING:
 
     from pyplay.cli.running.session import Session
 
-_MEMBER = re.compile(r"ansible_facts\W{1,2}(\w+)")
+_FACT_NAME = re.compile(r"ansible_facts\W{1,2}(\w+)")
 _STATE_FACTS = (
     "getent_",
     *(
@@ -38,13 +39,13 @@ _STATE_FACTS = (
         for name in ("local", "mounts", "packages", "services", "swap", "lvm", "devices", "selinux")
     ),
 )
-_LOOKS_AT_DISK = re.compile(r"\bis (not )?(exists|file|directory|link|link_exists|mount)\b")
+_PATH_TEST = re.compile(r"\bis (not )?(exists|file|directory|link|link_exists|mount)\b")
 _DISK = "(disk)"  # a pseudo-variable for conditions that read the disk
 _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 
 
 class IdleTasks:
-    """Finds the idle tasks of `plan` among those that `session` has read."""
+    """Finds the tasks that are idle in `plan`, among all the tasks that `session` has loaded."""
 
     def __init__(self, session: Session, plan: Plan) -> None:
         self._session, self._plan, self._loader = session, plan, session.loader
@@ -53,32 +54,39 @@ class IdleTasks:
         self._variables: dict[int, PlayVariables] = {}
 
     def steps(self, host: str) -> list[Step]:
-        """Return a step without resources for each task that is idle on `host`, wholly or for some of its items."""
+        """Return a placeholder step for each task that is idle on `host`, entirely or for some of its loop items."""
         planned = self._plan.hosts.get(host, HostPlan())
-        reached = _reached(planned)
-        idle = [task for task in self._guarded if task.loop is not None]
-        idle += self._chosen_includes
-        idle += [task for task in (*self._guarded, *self._occasional) if stable_address(task.address) not in reached]
+        reached = _reached_addresses(planned)
+        idle = [task for task in self._state_dependent_tasks if task.loop is not None]
+        idle += self._state_dependent_includes
+        idle += [
+            task
+            for task in (*self._state_dependent_tasks, *self._occasional_tasks)
+            if stable_address(task.address) not in reached
+        ]
         plays = {number for number, play in self._loader.plays.items() if play.address in planned.plays}
         idle = [task for task in idle if task.play_id in plays or (task.run_once and task.delegate_to)]
-        idle += [task for task in self._regrouped if task.play_id not in plays]
+        idle += [task for task in self._tasks_after_regrouping if task.play_id not in plays]
         for task in idle:
             if task not in self._steps:
-                self._steps[task] = list(self._expanded(task))
+                self._steps[task] = list(self._expand(task))
         return [step for task in dict.fromkeys(idle) for step in self._steps[task]]
 
-    def _expanded(self, task: Task, around: tuple[str, ...] = ()) -> Iterator[Step]:
-        """Yield steps for `task` and everything it would include, since these may have had other addresses."""
-        yield _step(task)
-        if task.kind not in _INCLUDES or task.origin.shown in around:
-            return
-        included = self._included(task)
-        if included is None:
-            yield replace(_step(task), action=UNREAD_INCLUDE)
-        for each in included or ():
-            yield from self._expanded(each, (*around, task.origin.shown))
+    def _expand(self, task: Task, enclosing_includes: tuple[str, ...] = ()) -> Iterator[Step]:
+        """Yield a placeholder step for `task`, and if it is an include, for every task that it would include.
 
-    def _included(self, task: Task) -> list[Task] | None:
+        The included tasks need their own steps, because the ledger may have recorded them under other addresses.
+        """
+        yield _placeholder_step(task)
+        if task.kind not in _INCLUDES or task.origin.shown in enclosing_includes:
+            return
+        included = self._load_included(task)
+        if included is None:
+            yield replace(_placeholder_step(task), action=UNREAD_INCLUDE)
+        for each in included or ():
+            yield from self._expand(each, (*enclosing_includes, task.origin.shown))
+
+    def _load_included(self, task: Task) -> list[Task] | None:
         """Return the tasks of an include, or None if they cannot be read without running it."""
         args = task.args
         name = next((args[key] for key in ("file", "name", "role", "_raw_params") if key in args), None)
@@ -93,58 +101,62 @@ class IdleTasks:
             return None
 
     @cached_property
-    def _regrouped(self) -> list[Task]:
+    def _tasks_after_regrouping(self) -> list[Task]:
         """The tasks of the plays after a `group_by` or `add_host` that depends on a host's state."""
         regrouping = (task for task in self._tasks if traits_of(task.resolved_action).regroups)
-        plays = [task.play_id for task in regrouping if self._rests_on_state(task)]
+        plays = [task.play_id for task in regrouping if self._depends_on_state(task)]
         return [task for task in self._tasks if task.play_id > min(plays)] if plays else []
 
     @cached_property
-    def _chosen_includes(self) -> list[Task]:
+    def _state_dependent_includes(self) -> list[Task]:
         """The includes that choose their file or role by the state of a host."""
-        return [task for task in self._tasks if task.kind in _INCLUDES and self._rests_on_state(task)]
+        return [task for task in self._tasks if task.kind in _INCLUDES and self._depends_on_state(task)]
 
-    def _rests_on_state(self, task: Task) -> bool:
-        return _meets(self._reads(task, [task.loop, dict(task.args)]), self._results)
+    def _depends_on_state(self, task: Task) -> bool:
+        return _reads_host_state(self._reads(task, [task.loop, dict(task.args)]), self._result_variables)
 
     @cached_property
-    def _guarded(self) -> list[Task]:
+    def _state_dependent_tasks(self) -> list[Task]:
         """The tasks whose condition or loop depends on the state of a host."""
-        return [task for task in self._tasks if _meets(self._reads(task, task.loop), self._results)]
+        return [task for task in self._tasks if _reads_host_state(self._reads(task, task.loop), self._result_variables)]
 
     @cached_property
-    def _occasional(self) -> list[Task]:
-        """Tasks that run only sometimes: rescues, `never`, `run_once`, and any after a conditional `meta: end_host`."""
+    def _occasional_tasks(self) -> list[Task]:
+        """The tasks that run only sometimes.
+
+        These are rescue tasks, tasks tagged `never`, `run_once` tasks, and all tasks of a play that has a
+        state-dependent `meta: end_host` or similar.
+        """
         tasks = [*walk(self._loader.rescues), *(task for task in self._tasks if "never" in flattened(task.tags))]
-        for end in self._guarded:
+        for end in self._state_dependent_tasks:
             if end.kind is TaskKind.META and str(end.args.get("_raw_params")).startswith("end_"):
                 tasks += (task for task in self._tasks if task.play_id == end.play_id)
-        once = [task for task in self._tasks if task.run_once]
-        if once and not self._session.options.limit:
-            reached = {address for planned in self._plan.hosts.values() for address in _reached(planned)}
-            once = [task for task in once if stable_address(task.address) in reached]
-        return tasks + once
+        run_once_tasks = [task for task in self._tasks if task.run_once]
+        if run_once_tasks and not self._session.options.limit:
+            reached = {address for planned in self._plan.hosts.values() for address in _reached_addresses(planned)}
+            run_once_tasks = [task for task in run_once_tasks if stable_address(task.address) in reached]
+        return tasks + run_once_tasks
 
     @cached_property
-    def _results(self) -> set[str]:
+    def _result_variables(self) -> set[str]:
         """The registered variables, and the variables that `set_fact` derives from them."""
         names = {name for task in self._tasks if task.register for name in names_set_by(task)}
         setters = [task for task in self._tasks if names_set_by(task) and not task.register]
         waiting = {task: self._reads(task, [task.loop, dict(task.args)]) for task in setters}
-        while derived := [task for task, reads in waiting.items() if _meets(reads, names)]:
+        while derived := [task for task, reads in waiting.items() if _reads_host_state(reads, names)]:
             for task in derived:
                 names.update(names_set_by(task))
                 del waiting[task]
         return names
 
     def _reads(self, task: Task, value: Any) -> set[str]:
-        """Return the variables that the conditions of `task` and the raw `value` read, directly or not."""
+        """Return the variables that the conditions of `task` and the unrendered `value` read, even indirectly."""
         conditions = [each for each in task.when if isinstance(each, str)]
-        reads, members = Reads(), set[str]()
+        reads, fact_names = Reads(), set[str]()
         for text in (*conditions, *templates_in(value)):
             self._variables_of(task).follow(text, task, reads, bare=not is_template(text))
-            members.update(_MEMBER.findall(text), [_DISK] if _LOOKS_AT_DISK.search(text) else [])
-        return {*reads.names, *members, *(f"ansible_facts.{name}" for name in members)}
+            fact_names.update(_FACT_NAME.findall(text), [_DISK] if _PATH_TEST.search(text) else [])
+        return {*reads.names, *fact_names, *(f"ansible_facts.{name}" for name in fact_names)}
 
     def _variables_of(self, task: Task) -> PlayVariables:
         if task.play_id not in self._variables:
@@ -153,19 +165,24 @@ class IdleTasks:
         return self._variables[task.play_id]
 
 
-def _meets(reads: set[str], results: set[str]) -> bool:
+def _reads_host_state(reads: set[str], results: set[str]) -> bool:
+    """Whether the variables `reads` include a registered result, a fact about changeable state, or a path test."""
     return any(name in results or name == _DISK or name.startswith(_STATE_FACTS) for name in reads)
 
 
-def _reached(planned: HostPlan) -> set[str]:
+def _reached_addresses(planned: HostPlan) -> set[str]:
     """Return the addresses of a host's steps and of their enclosing plays, roles and includes."""
     paths = {tuple(stable_address(step.address).split(SEPARATOR)) for step in planned.steps}
     return {SEPARATOR.join(path[: end + 1]) for path in paths for end in range(len(path))}
 
 
-def _step(task: Task) -> Step:
-    """Return the step of an idle task. Each argument is reduced to its literal suffix."""
-    ends = {name: value.rpartition("}")[2] for name, value in task.args.items() if isinstance(value, str)}
-    is_vague = task.run_once and not any(map(ends.get, ("dest", "path", "name")))
-    action = "" if is_vague else task.resolved_action  # else it would keep all its module's claims on other hosts
-    return Step(address=task.address, name=str.__str__(task.label), action=action, arguments=ends)
+def _placeholder_step(task: Task) -> Step:
+    """Return the step for an idle task.
+
+    Each argument is reduced to its literal suffix: `{{ dir }}/a.conf` → `/a.conf`.
+    """
+    suffixes = {name: value.rpartition("}")[2] for name, value in task.args.items() if isinstance(value, str)}
+    is_vague = task.run_once and not any(map(suffixes.get, ("dest", "path", "name")))
+    # With an action but no path or name, the step would match every claim of that module on the other hosts.
+    action = "" if is_vague else task.resolved_action
+    return Step(address=task.address, name=str.__str__(task.label), action=action, arguments=suffixes)

@@ -13,10 +13,23 @@ PRUNE = (
     ),
     _WITH_DATA,
 )
-_OWN = (
+_CONFIRMATION_OPTIONS = (
     o.option("--auto-approve", is_flag=True, help="Do not ask for confirmation."),
     o.option("-C", "--check", is_flag=True, help="Show what would be done, and change nothing."),
     _WITH_DATA,
 )
-TAKING_BACK = (_OWN, WORKSPACE, LOCK, o.INVENTORY, o.RUN[2:], o.CONNECTION, o.BECOME[3:], o.VAULT, o.COMMON)
-"""The options of `destroy` and `undo`. The ledger records each call's user, so become needs only its password."""
+REVERT_OPTIONS = (
+    _CONFIRMATION_OPTIONS,
+    WORKSPACE,
+    LOCK,
+    o.INVENTORY,
+    o.RUN[2:],
+    o.CONNECTION,
+    o.BECOME[3:],
+    o.VAULT,
+    o.COMMON,
+)
+"""The options of `destroy` and `undo`.
+
+Of the become options, only the passwords are needed, because the ledger records which user each task ran as.
+"""

@@ -1,4 +1,4 @@
-"""The edges of the playbook's graph, which `destroy` walks backwards."""
+"""Read the dependencies between a playbook's tasks, so that `destroy` can remove resources in reverse order."""
 
 from __future__ import annotations
 
@@ -18,14 +18,17 @@ if TYPE_CHECKING:
 
 
 def edges_of(session: Session) -> list[tuple[str, str]]:
-    """Return the edges as (task, dependency) addresses. An unreadable playbook is only a warning."""
+    """Return the dependencies as pairs of addresses: (task, the task that it depends on).
+
+    If the playbook cannot be read, warn and return an empty list. `destroy` works without a playbook.
+    """
     try:
         return list(_edges(session)) if session.words.playbooks else []
     except AuthorError as error:
-        fault = error.diagnostics[0]
-        message = f"removals are ordered by the ledger alone: {fault.message}"
+        diagnostic = error.diagnostics[0]
+        message = f"removals are ordered by the ledger alone: {diagnostic.message}"
         hint = "this matters only if the playbook uses depends_on"
-        session.warn(Diagnostic("destroy-order", message, fault.origin, help=hint, severity=Severity.WARNING))
+        session.warn(Diagnostic("destroy-order", message, diagnostic.origin, help=hint, severity=Severity.WARNING))
         return []
 
 
@@ -33,13 +36,13 @@ def _edges(session: Session) -> Iterator[tuple[str, str]]:
     loader = session.new_loader()
     survey = survey_of(session, [play for _, plays in session.load_plays(loader) for play in plays])
     for play in survey.plays:
-        opened = ExpandedPlay(survey, play, loader)
+        opened_play = ExpandedPlay(survey, play, loader)
         reasons = (Reason.DEPENDS_ON, Reason.REFERENCE) if survey.uses_graph(play) else (Reason.DEPENDS_ON,)
         if survey.uses_graph(play) or any(task.depends_on for task in loader.tasks.values()):
-            for each in survey.analysis(play, opened.items, opened.names).dependencies():
+            for each in survey.analysis(play, opened_play.items, opened_play.names).dependencies():
                 if each.reason in reasons:
                     yield from (
                         (stable_address(task.address), stable_address(needed.address))
-                        for task in opened.with_included(each.task)
-                        for needed in opened.with_included(each.needs)
+                        for task in opened_play.with_included(each.task)
+                        for needed in opened_play.with_included(each.needs)
                     )

@@ -1,4 +1,8 @@
-"""The orphans of a plan, and their removal after the tasks of its apply."""
+"""Find the orphans of a plan, and remove them after the tasks of its apply have run.
+
+An *orphan* is a resource in the ledger that no task of the playbook manages any more. Every plan lists its orphans, but
+they are removed only with `--prune`.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +10,7 @@ from collections import Counter
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pyplay.cli.planning.removing.remover import Remover, grouped
+from pyplay.cli.planning.removing.remover import Remover, group_removals
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.engine.render import flattened
 from pyplay.engine.selection import walk
@@ -32,22 +36,22 @@ if TYPE_CHECKING:
     from pyplay.plan.model import Basis, Plan
 
 
-def partial_because(session: Session) -> str:
-    """Return the option that restricts the plan to part of its stack, or "" if there is none."""
+def restricting_option(session: Session) -> str:
+    """Return the option, such as `--tags`, that restricts the run to part of the playbook, or "" if none does."""
     options = session.options
-    narrowing = {
+    restrictions = {
         "--tags": "all" not in options.tags,
         "--skip-tags": options.skip_tags,
         "--start-at-task": options.start_at_task,
         "--target": session.words.target,
     }
-    return next((name for name, value in narrowing.items() if value), "")
+    return next((name for name, value in restrictions.items() if value), "")
 
 
 def check_options(session: Session) -> None:
-    """Raise OptionsError for options of pruning that could not be honoured."""
+    """Raise OptionsError if `--prune` or its related options are used in a combination that cannot work."""
     words = session.words
-    if words.prune and (option := partial_because(session)):
+    if words.prune and (option := restricting_option(session)):
         message = f"--prune cannot be used with {option}: finding orphans needs a plan of the whole playbook"
         raise OptionsError.of("prune-option", message, help=f"remove {option}; you can still select hosts with --limit")
     if not words.prune and (words.with_data or words.max_prune is not None):
@@ -57,38 +61,43 @@ def check_options(session: Session) -> None:
 def with_removals(session: Session, ledger: Ledger, plan: Plan, basis: Basis) -> Plan:
     """Return `plan` with its orphans and replacements. Removals are probed on the hosts. Raises AuthorError."""
     remover = Remover(session, ledger)
-    orphans = _orphans_of(remover, plan, basis)
+    orphans = _find_orphans(remover, plan, basis)
     if not any(plan.replacements) and not any(map(asks_for_replacement, session.loader.tasks.values())):
-        return replace(plan, orphans=_probed(remover, orphans, ())[0])
-    from pyplay.cli.planning.removing import replacing  # noqa: PLC0415  # few plans replace
+        return replace(plan, orphans=_probe_removals(remover, orphans, ())[0])
+    from pyplay.cli.planning.removing import replacing  # noqa: PLC0415  # few plans replace resources
 
     plan = replacing.with_replacements(remover, plan, basis, orphans.removals)
     replaced = [removal for _, _, each in plan.replacements for removal in each.removals]
-    orphans, probed = _probed(remover, orphans, remover.unless_shared(replaced, plan, basis.machines))
-    return replace(replacing.as_probed(plan, basis.stack, probed), orphans=orphans)
+    orphans, probed = _probe_removals(remover, orphans, remover.spare_shared(replaced, plan, basis.machines))
+    return replace(replacing.apply_probe_results(plan, basis.stack, probed), orphans=orphans)
 
 
-def _probed(remover: Remover, orphans: Orphans, replaced: Sequence[Removal]) -> tuple[Orphans, Sequence[Removal]]:
-    """Probe the removals on their hosts; return the remaining `orphans` and the `replaced` resources."""
-    taken = {each.key for each in replaced}
-    others = tuple(each for each in orphans.removals if each.key not in taken or each.fate is Fate.RELEASE)
+def _probe_removals(
+    remover: Remover, orphans: Orphans, replaced: Sequence[Removal]
+) -> tuple[Orphans, Sequence[Removal]]:
+    """Probe removals on their hosts, and return the updated `orphans` and `replaced` removals.
+
+    A resource that is being replaced is dropped from the orphans. The orphans are probed only with `--prune`.
+    """
+    replaced_keys = {each.key for each in replaced}
+    others = tuple(each for each in orphans.removals if each.key not in replaced_keys or each.fate is Fate.RELEASE)
     if not orphans.prunes:
         return replace(orphans, removals=others), remover.probe(replaced) if replaced else ()
-    by_scope = grouped(others, lambda each: each.key.scope).items()
+    by_scope = group_removals(others, lambda each: each.key.scope).items()
     entries = remover.ledger.entries
     refuse(fault for scope, each in by_scope for fault in check_removals(each, entries(scope), "--prune"))
-    _check_number(remover.session, others)
+    _check_max_prune(remover.session, others)
     probed = remover.probe([*replaced, *others])
     return replace(orphans, removals=tuple(with_actions(probed[len(replaced) :]))), probed[: len(replaced)]
 
 
-def _orphans_of(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
+def _find_orphans(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
     """Return the recorded resources that the playbook no longer asks for."""
     session, ledger = remover.session, remover.ledger
     prunes = bool(session.words.prune)
-    if partial_because(session) or plan.undecided_plays or not plan.is_complete:
-        why = "a play is undecided" if plan.is_complete else "a host was not planned; exclude it with --limit"
-        return Orphans(notes=(f"Nothing is pruned: {why}.",) if prunes else ())
+    if restricting_option(session) or plan.undecided_plays or not plan.is_complete:
+        reason = "a play is undecided" if plan.is_complete else "a host was not planned; exclude it with --limit"
+        return Orphans(notes=(f"Nothing is pruned: {reason}.",) if prunes else ())
     removals, undecided = list[Removal](), set[str]()
     coverage, users = _coverage(remover, plan, basis.stack), _hosts_acting_in_scopes(plan)
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
@@ -98,7 +107,7 @@ def _orphans_of(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
             with_data = bool(session.words.with_data)
             removals += decide(entries.values(), view.ends, view.wanted, remover.rule, with_data=with_data)
         undecided |= view.undecided
-    removals = remover.unless_shared(removals, plan, basis.machines)
+    removals = remover.spare_shared(removals, plan, basis.machines)
     if not prunes:
         return Orphans(removals=tuple(removals), notes=remover.notes())
     notes = [
@@ -129,7 +138,7 @@ def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
 
     @cache
     def idle_tasks() -> IdleTasks:
-        from pyplay.cli.planning.removing import idle  # noqa: PLC0415  # only if a claim is not made
+        from pyplay.cli.planning.removing import idle  # noqa: PLC0415  # only needed if there may be orphans
 
         return idle.IdleTasks(remover.session, plan)
 
@@ -145,43 +154,56 @@ def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
     )
 
 
-def _check_number(session: Session, removals: Sequence[Removal]) -> None:
-    most = session.settings.max_prune if session.words.max_prune is None else session.words.max_prune
-    named = Counter(each.key.scope for each in removals if each.changes and not all(one.implied for one in each.claims))
-    for scope, count in named.most_common(1):
-        if 0 < most < count:
-            message = f"--prune would remove or restore {count} resources on {scope}, but max_prune is {most}"
+def _check_max_prune(session: Session, removals: Sequence[Removal]) -> None:
+    max_prune = session.settings.max_prune if session.words.max_prune is None else session.words.max_prune
+    counts = Counter(
+        each.key.scope for each in removals if each.changes and not all(one.implied for one in each.claims)
+    )
+    for scope, count in counts.most_common(1):
+        if 0 < max_prune < count:
+            message = f"--prune would remove or restore {count} resources on {scope}, but max_prune is {max_prune}"
             hint = f"review them in a plan without --prune, then add --max-prune {count} to confirm"
             raise LedgerError.of("max-prune", message, help=hint)
 
 
 def prune(session: Session, ledger: Ledger, orphans: Orphans, stack: str, run: str, *, code: int) -> int:
-    """Carry out `orphans` after the tasks of `run` have ended with `code`; return the exit code. Raises AuthorError."""
+    """Remove `orphans` after the tasks of `run` have finished with exit code `code`. Return the final exit code.
+
+    Nothing is removed if `code` is not 0. Raises AuthorError.
+    """
     remover = Remover(session, ledger)
     if code:
         if orphans.has_work:
-            remover.say("Nothing was pruned, because not all tasks were applied.")
+            remover.print_line("Nothing was pruned, because not all tasks were applied.")
         return code
     if not orphans.has_work and not orphans.has_failures:
         remover.record(each for each in orphans.removals if orphans.prunes or each.fate is Fate.RELEASE)
         return 0
-    code, counts = remover.carry_out(list(still_orphans(remover, orphans.removals, run)), stack, "prune")
-    remover.say(f"Pruned: {counts}.")
+    code, counts = remover.carry_out(list(recheck_orphans(remover, orphans.removals, run)), stack, "prune")
+    remover.print_line(f"Pruned: {counts}.")
     return code
 
 
-def still_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> Iterator[Removal]:
-    """Yield the removals, skipping any scope in which an orphan has been claimed since the plan."""
-    for scope, planned in grouped(removals, lambda each: each.key.scope).items():
+def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> Iterator[Removal]:
+    """Yield the `removals` that are still valid after `run`.
+
+    If the run has claimed or needed any orphan of a scope, all removals in that scope are skipped, and the deviation
+    from the plan is reported.
+    """
+    for scope, planned in group_removals(removals, lambda each: each.key.scope).items():
         entries = remover.ledger.entries(scope)
-        made = (each for each in entries.values() if each.run == run and each.attributes is not None)
-        needed = {need for entry in made for need in needs_of(entry.key.id, ())}
+        applied = (each for each in entries.values() if each.run == run and each.attributes is not None)
+        needed = {need for entry in applied for need in needs_of(entry.key.id, ())}
         for removal in (each for each in planned if each.changes):
-            now, then = entries.get(removal.key), removal.entry
-            moved = now is None or (now.claims, now.ownership) != (then.claims, then.ownership)
-            if moved or (removal.fate is Fate.REMOVE and removal.key.id in needed):
-                remover.contradict(
-                    f"{scope} no longer matches the plan, and was not pruned: {describe(then)} is no longer an orphan"
+            current_entry, planned_entry = entries.get(removal.key), removal.entry
+            has_changed = current_entry is None or (current_entry.claims, current_entry.ownership) != (
+                planned_entry.claims,
+                planned_entry.ownership,
+            )
+            if has_changed or (removal.fate is Fate.REMOVE and removal.key.id in needed):
+                remover.report_deviation(
+                    f"{scope} no longer matches the plan, and was not pruned: "
+                    f"{describe(planned_entry)} is no longer an orphan"
                 )
                 break
         else:

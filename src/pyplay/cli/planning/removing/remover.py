@@ -1,4 +1,7 @@
-"""Probe removals on the hosts, carry them out, and record them."""
+"""Probe removals on their hosts, carry them out, and record them in the ledger.
+
+No playbook runs for this. The module calls come from the ledger, and are made through `cli.planning.visits`.
+"""
 
 from __future__ import annotations
 
@@ -35,10 +38,10 @@ if TYPE_CHECKING:
 FAILED = 2
 """The exit code for a failed removal; the same as for a failed task."""
 
-_DONE = {Fate.REMOVE: "removed", Fate.RESTORE: "restored", Fate.FORGET: "forgotten"}
+_VERBS = {Fate.REMOVE: "removed", Fate.RESTORE: "restored", Fate.FORGET: "forgotten"}
 
 
-def grouped(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:
+def group_removals(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:
     """Group `removals` by `name_of`, keeping their order."""
     groups: defaultdict[str, list[Removal]] = defaultdict(list)
     for removal in removals:
@@ -47,16 +50,17 @@ def grouped(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> d
 
 
 class Remover:
-    """Makes removals for one command. `settle` returns an entry as it is after its removal.
+    """Probes and carries out the removals of one command.
 
-    `unknown` collects the hosts that have claims and are not in the inventory.
+    `settle` returns the new state of a ledger entry after its removal. `unknown_hosts` collects the hosts that have
+    claims in the ledger but are not in the inventory.
     """
 
     def __init__(
         self, session: Session, ledger: Ledger, settle: Callable[[Entry, Removal], Entry] = without_claims
     ) -> None:
         self.session, self.ledger, self._settle = session, ledger, settle
-        self.unknown: set[str] = set()
+        self.unknown_hosts: set[str] = set()
         self._counts: Counter[Fate] = Counter()
         self._code = 0
 
@@ -69,39 +73,46 @@ class Remover:
         return rule_of(self.ledger, self._declarations, entry, claim)
 
     @cached_property
-    def _limited(self) -> set[str]:
+    def _selected_hosts(self) -> set[str]:
         return set(select_names(self.session.inventory, ["all", CONTROLLER], limit=self.session.options.limit))
 
     def covers(self, claim: Claim) -> bool:
-        """Whether the command covers the host of `claim`. An unknown host may belong to another inventory."""
+        """Whether this command applies to the host of `claim`.
+
+        A host that is not in the inventory is skipped, because it may belong to another inventory that shares the
+        ledger.
+        """
         if self.session.options.limit:
-            return claim.host in self._limited
+            return claim.host in self._selected_hosts
         if self.session.inventory.get_host(claim.host):
             return True
-        self.unknown.add(claim.host)
+        self.unknown_hosts.add(claim.host)
         return False
 
     def notes(self) -> tuple[str, ...]:
         """Return notes about the hosts that are skipped."""
-        names = ", ".join(sorted(self.unknown)[:5]) + (" …" if len(self.unknown) > 5 else "")
+        names = ", ".join(sorted(self.unknown_hosts)[:5]) + (" …" if len(self.unknown_hosts) > 5 else "")
         hint = "To revert the changes on such a host, run `pyplay destroy` with `-i NAME, --limit NAME`."
         return (f"Skipped because they are in the ledger but not in the inventory: {names}.", hint) if names else ()
 
     @cached_property
     def machines(self) -> dict[str, Any]:
-        """The machines of the ledger by name."""
+        """The ledger's record of each machine, by name."""
         return {document.name: document.body for document in self.ledger.documents(MACHINE)}
 
-    def unless_shared(
-        self, removals: Sequence[Removal], plan: Plan | None = None, met: Mapping[str, Any] | None = None
+    def spare_shared(
+        self, removals: Sequence[Removal], plan: Plan | None = None, new_machines: Mapping[str, Any] | None = None
     ) -> Sequence[Removal]:
-        """Return `removals`, sparing resources that are wanted under an alias of a known or newly `met` machine."""
-        for names in sorted(aliases({**self.machines, **(met or {})}), key=sorted) if removals else ():
+        """Return `removals`, changed to keep any resource that is still claimed under another name of the same machine.
+
+        `new_machines` are the machine records that the plan has collected, in addition to those in the ledger.
+        """
+        for names in sorted(aliases({**self.machines, **(new_machines or {})}), key=sorted) if removals else ():
             removals = keep_shared(removals, names, self.ledger.entries, plan)
         return removals
 
-    def _unless_sealed(self, removal: Removal) -> Removal:
-        """Return `removal`, deferred if the original content is sealed under another key."""
+    def _keep_if_undecryptable(self, removal: Removal) -> Removal:
+        """Return `removal`, changed to keep the resource if the content to restore cannot be decrypted with our key."""
         contents = map(self.ledger.content, removal.kept if removal.fate is Fate.RESTORE else ())
         if any(each is None or has_lost_original(json.loads(each)) for each in contents):
             return replace(removal, fate=Fate.KEEP, reason="its previous content is encrypted with another key")
@@ -110,100 +121,120 @@ class Remover:
     def probe(self, removals: Sequence[Removal]) -> tuple[Removal, ...]:
         """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed."""
         outcomes: dict[Key, Outcome] = {}
-        removals = list(map(self._unless_sealed, removals))
+        removals = list(map(self._keep_if_undecryptable, removals))
 
-        def take(asked: Sequence[Removal], answers: Sequence[Outcome]) -> None:
+        def on_outcomes(requested: Sequence[Removal], answers: Sequence[Outcome]) -> None:
             missing = answers[-1] if answers[-1].status is Status.FAILED else Outcome(Status.FAILED, "no answer")
-            outcomes.update(dict.fromkeys((each.key for each in asked), missing))
-            outcomes.update(zip((each.key for each in asked), answers, strict=False))
+            outcomes.update(dict.fromkeys((each.key for each in requested), missing))
+            outcomes.update(zip((each.key for each in requested), answers, strict=False))
 
-        self._visit(removals, take, check=True)
-        named = {each.key: users_named(each, outcomes[each.key]) for each in removals if each.changes}
+        self._visit(removals, on_outcomes, check=True)
+        users_by_key = {each.key: users_named(each, outcomes[each.key]) for each in removals if each.changes}
         leaving = {
             each.key
             for each in removals
             if (each.changes or each.fate is Fate.FORGET)
-            and not any(user.id in each.neighbours for user in named.get(each.key, ()))
+            and not any(user.id in each.neighbours for user in users_by_key.get(each.key, ()))
         }
-        users = {user for each in named.values() for user in each} - leaving
+        users = {user for each in users_by_key.values() for user in each} - leaving
         staying = self.ledger.find(list(users)) if users else {}
         return tuple(apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals)
 
     def _visit(
-        self, removals: Iterable[Removal], take: Callable[[Sequence[Removal], Sequence[Outcome]], None], *, check: bool
+        self,
+        removals: Iterable[Removal],
+        on_outcomes: Callable[[Sequence[Removal], Sequence[Outcome]], None],
+        *,
+        check: bool,
     ) -> None:
-        asked = grouped((each for each in removals if each.changes), lambda each: each.machine)
-        if not asked:
+        requested = group_removals((each for each in removals if each.changes), lambda each: each.machine)
+        if not requested:
             return
         from pyplay.cli.planning.visits import VisitFailure, visit_hosts  # noqa: PLC0415  # these load the workers' code
         from pyplay.workers.planning.removals.taking_back import RemovalVisit  # noqa: PLC0415
 
-        known: dict[str, Mapping[str, Any]] = {name: self.ledger.document(MACHINE, name).body or {} for name in asked}
+        machine_records: dict[str, Mapping[str, Any]] = {
+            name: self.ledger.document(MACHINE, name).body or {} for name in requested
+        }
 
         def on_answer(machine: str, answer: VisitFailure | Sequence[Outcome]) -> None:
-            take(
-                asked[machine], [Outcome(Status.FAILED, answer.reason)] if isinstance(answer, VisitFailure) else answer
+            on_outcomes(
+                requested[machine],
+                [Outcome(Status.FAILED, answer.reason)] if isinstance(answer, VisitFailure) else answer,
             )
 
         visits = {
-            name: RemovalVisit(self.ledger, each, check=check, machine=known[name]) for name, each in asked.items()
+            name: RemovalVisit(self.ledger, each, check=check, machine=machine_records[name])
+            for name, each in requested.items()
         }
-        words = {name: body.get("words", {}) for name, body in known.items()}
+        words = {name: body.get("words", {}) for name, body in machine_records.items()}
         visit_hosts(self.session, visits, words=words, on_answer=on_answer)
 
     def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, Outcome] | None = None) -> None:
-        """Write into the ledger that `removals` were made. Raises LedgerError."""
-        for scope, each in grouped(removals, lambda each: each.key.scope).items():
-            made = [(removal, (outcomes or {}).get(removal.key, Outcome(Status.DONE))) for removal in each]
-            update(self.ledger, partial(self._batch, scope, made))
+        """Record in the ledger that `removals` were carried out. Raises LedgerError."""
+        for scope, each in group_removals(removals, lambda each: each.key.scope).items():
+            completed = [(removal, (outcomes or {}).get(removal.key, Outcome(Status.DONE))) for removal in each]
+            update(self.ledger, partial(self._batch, scope, completed))
             self._counts.update(removal.fate for removal in each)
 
-    def _batch(self, scope: str, made: Sequence[tuple[Removal, Outcome]]) -> Batch:
-        return batch_of(self.ledger.entries(scope), made, self._settle)
+    def _batch(self, scope: str, completed: Sequence[tuple[Removal, Outcome]]) -> Batch:
+        return batch_of(self.ledger.entries(scope), completed, self._settle)
 
     def carry_out(self, removals: Sequence[Removal], stack: str, operation: str) -> tuple[int, str]:
-        """Make and record `removals`; return the exit code, and how many were made. Raises AuthorError.
+        """Carry out and record `removals`. Return the exit code and a summary such as `2 removed`. Raises AuthorError.
 
-        If a probe fails, its whole machine is skipped, because that resource may depend on the others.
+        If any removal on a machine failed its probe, all removals on that machine are skipped, because the resource
+        that stays may depend on the others.
         """
         failing = {each.machine for each in removals if each.fate is Fate.FAIL}
-        by_machine = grouped((each for each in removals if each.machine not in failing), lambda each: each.machine)
+        by_machine = group_removals(
+            (each for each in removals if each.machine not in failing), lambda each: each.machine
+        )
         run, self._code = new_run(stack, operation), max(self._code, FAILED if failing else 0)
         for each in by_machine.values():
             if not any(removal.changes for removal in each):
                 self.record(each)
-        self._visit((one for each in by_machine.values() for one in each), partial(self._take, by_machine), check=False)
+        self._visit(
+            (one for each in by_machine.values() for one in each),
+            partial(self._record_outcomes, by_machine),
+            check=False,
+        )
         changed = self._counts[Fate.REMOVE] + self._counts[Fate.RESTORE]
         self.ledger.write(Batch(put=[replace(run, body={**run.body, "ended": now(), "seen": {}, "changed": changed})]))
-        counts = ", ".join(f"{self._counts[fate]} {word}" for fate, word in _DONE.items() if self._counts[fate])
+        counts = ", ".join(f"{self._counts[fate]} {verb}" for fate, verb in _VERBS.items() if self._counts[fate])
         return self._code, counts or "nothing"
 
-    def _take(
-        self, by_machine: Mapping[str, Sequence[Removal]], asked: Sequence[Removal], answers: Sequence[Outcome]
+    def _record_outcomes(
+        self, by_machine: Mapping[str, Sequence[Removal]], requested: Sequence[Removal], answers: Sequence[Outcome]
     ) -> None:
-        outcomes = dict(zip((each.key for each in asked), answers, strict=False))
-        made = {key for key, each in outcomes.items() if each.status in (Status.DONE, Status.GONE)}
-        stop = next((each for each in asked if each.key not in made), None)
+        outcomes = dict(zip((each.key for each in requested), answers, strict=False))
+        completed = {key for key, each in outcomes.items() if each.status in (Status.DONE, Status.GONE)}
+        first_incomplete = next((each for each in requested if each.key not in completed), None)
         self.record(
-            by_machine[asked[0].machine] if stop is None else (each for each in asked if each.key in made), outcomes
+            by_machine[requested[0].machine]
+            if first_incomplete is None
+            else (each for each in requested if each.key in completed),
+            outcomes,
         )
         for outcome in answers:
             self._code = max(self._code, FAILED if outcome.halts else 0)
             for complaint in outcome.complaints:
-                self.say(f"On {asked[0].machine}, {complaint}")
-        if stop is not None:
-            outcome = outcomes.get(stop.key, Outcome(Status.FAILED, "it was not reached"))
-            left = outcome.status is Status.LEFT
-            self._code = max(self._code, StaleError.exit_code if left else FAILED)
-            how = "no longer matches the plan, and stopped" if left else "failed"
-            reason = shown_reason(stop if left else replace(stop, fate=Fate.FAIL), outcome.reason)
-            self.say(f"{stop.machine} {how} at {describe(stop.entry)}: {reason}")
+                self.print_line(f"On {requested[0].machine}, {complaint}")
+        if first_incomplete is not None:
+            outcome = outcomes.get(first_incomplete.key, Outcome(Status.FAILED, "it was not reached"))
+            is_left = outcome.status is Status.LEFT
+            self._code = max(self._code, StaleError.exit_code if is_left else FAILED)
+            problem = "no longer matches the plan, and stopped" if is_left else "failed"
+            reason = shown_reason(
+                first_incomplete if is_left else replace(first_incomplete, fate=Fate.FAIL), outcome.reason
+            )
+            self.print_line(f"{first_incomplete.machine} {problem} at {describe(first_incomplete.entry)}: {reason}")
 
-    def contradict(self, text: str) -> None:
+    def report_deviation(self, text: str) -> None:
         """Report a deviation from the plan, and set the exit code accordingly."""
         self._code = StaleError.exit_code
-        self.say(text)
+        self.print_line(text)
 
-    def say(self, text: str) -> None:
+    def print_line(self, text: str) -> None:
         """Print a line that may contain untrusted text from a host."""
         self.session.screen.add(one_line(self.session.secrets.mask(text)) + "\n")

@@ -1,4 +1,8 @@
-"""Deciding the replacements of a plan. A plan without ids, lifecycle rules and taints does not load this."""
+"""Decide which old resources must be removed for the replacements in a plan.
+
+A resource is *replaced*, instead of updated, because of a lifecycle rule, a changed identity, or a taint left by a
+failed change. Plans without any of these do not import this module.
+"""
 
 from __future__ import annotations
 
@@ -6,7 +10,7 @@ import re
 from functools import cached_property, lru_cache
 from typing import TYPE_CHECKING
 
-from pyplay.cli.planning.removing.remover import Remover, grouped
+from pyplay.cli.planning.removing.remover import Remover, group_removals
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.ledger.model import Key
 from pyplay.plan.basis import planned_hosts
@@ -34,8 +38,8 @@ if TYPE_CHECKING:
 _ORDINAL = re.compile(r"#\d+( > |$)")
 
 
-class _Tasks:
-    """The tasks that a session has loaded, by address, for deciding replacements."""
+class _TaskIndex:
+    """Looks up a session's tasks by address, and answers the questions that `plan.replacements` has about them."""
 
     def __init__(self, session: Session) -> None:
         self._session = session
@@ -51,15 +55,21 @@ class _Tasks:
     def is_named(self, address: str) -> bool:
         task = self._tasks[address]
         has_name = bool(task.name or task.own_id or task.vars.get("pyplay_id"))
-        return has_name and not _ORDINAL.search(address) and not f"{address} > ".startswith(self._repeated)
+        return has_name and not _ORDINAL.search(address) and not f"{address} > ".startswith(self._repeated_prefixes)
 
     @cached_property
-    def _repeated(self) -> tuple[str, ...]:
-        """The first of several tasks, includes or plays with one name."""
+    def _repeated_prefixes(self) -> tuple[str, ...]:
+        """The address prefix of the first of any tasks, includes or plays that share a name.
+
+        The later ones have `#2`, `#3` … in their addresses, but the first one has no number.
+        """
         return tuple({f"{each[: match.start()]} > " for each in self._tasks if (match := _ORDINAL.search(each))})
 
     def needed_by(self, address: str) -> set[str]:
-        """Return the tasks that a task needs directly, or through tasks that have no steps, such as `set_fact`."""
+        """Return the addresses of the tasks that the task at `address` depends on.
+
+        Dependencies are followed further only through tasks that do not contact a host, such as `set_fact`.
+        """
         needed, waiting = set[str](), [self._tasks[address]] if address in self._tasks else []
         while waiting:
             new = [each for each in self._needs_of(waiting.pop()) if each.address not in needed]
@@ -69,7 +79,7 @@ class _Tasks:
 
     def _needs_of(self, task: Task) -> Sequence[Task]:
         if task.play_id not in self._needs:
-            from pyplay.cli.running.dependencies import survey_of  # noqa: PLC0415  # the package `graph`
+            from pyplay.cli.running.dependencies import survey_of  # noqa: PLC0415  # imports the whole `graph` package
             from pyplay.graph.lineage import Lineage  # noqa: PLC0415
 
             plays = self._session.loader.plays
@@ -81,13 +91,13 @@ class _Tasks:
 
 
 def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Sequence[Removal]) -> Plan:
-    """Return `plan` with the removals that its replacements need, which may be `orphans`. Raises AuthorError."""
-    tasks, taken, hosts = _Tasks(remover.session), dict[Key, Change](), dict(plan.hosts)
+    """Return `plan` with the removals that its replacements need. Some are taken from `orphans`. Raises AuthorError."""
+    tasks, taken, hosts = _TaskIndex(remover.session), dict[Key, Change](), dict(plan.hosts)
     entries = lru_cache(8)(remover.ledger.entries)
-    grounds = ReplacementInputs(
+    inputs = ReplacementInputs(
         stack=basis.stack,
         entries=lambda scope: {} if scope in basis.void else entries(scope),
-        orphans=grouped(orphans, lambda each: each.key.scope),
+        orphans=group_removals(orphans, lambda each: each.key.scope),
         rules=remover.rule,
         asks=tasks.asks,
         is_named=tasks.is_named,
@@ -96,16 +106,16 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     for name, host in planned_hosts(plan):
         spreads = any(step.lifecycle.get(CREATE_FIRST) for step in host.steps)
         steps = spread(host.steps, tasks.needed_by) if spreads else host.steps
-        hosts[name] = replace(host, steps=tuple(choose_replacements(grounds, name, steps, taken)))
+        hosts[name] = replace(host, steps=tuple(choose_replacements(inputs, name, steps, taken)))
     return replace(plan, hosts=hosts)
 
 
-def as_probed(plan: Plan, stack: str, removals: Sequence[Removal]) -> Plan:
+def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> Plan:
     """Return `plan` with its replacements updated from the probed `removals`. Raises ProtectedError."""
-    probed, hosts, faults = {each.key: each for each in removals}, dict(plan.hosts), list[Diagnostic]()
+    probed, hosts, errors = {each.key: each for each in removals}, dict(plan.hosts), list[Diagnostic]()
     for name, host in planned_hosts(plan):
         rules = {claimant_of(stack, name, step): step.lifecycle for step in host.steps if step.lifecycle}
-        steps, going = list(host.steps), set[ResourceId]()
+        steps, removed_ids = list(host.steps), set[ResourceId]()
         for number, step in enumerate(steps):
             if step.replacement is None:
                 continue
@@ -113,14 +123,14 @@ def as_probed(plan: Plan, stack: str, removals: Sequence[Removal]) -> Plan:
                 step.replacement, probed, runs_actions=not step.lifecycle.get(CREATE_FIRST)
             )
             inside_another = replacement.forced and replacement.removes_first and not replacement.removals
-            if inside_another and not going.issuperset(replacement.resources):
+            if inside_another and not removed_ids.issuperset(replacement.resources):
                 replacement = downgrade_to_reapply(replacement, "it is removed only together with its parent")
-            against = list(check_replacement(step, replacement, rules))
-            if against and not replacement.sure:
-                replacement, against = downgrade_to_reapply(replacement, f"it is protected by {RULE}"), []
-            faults += against
-            going.update(each.key.id for each in replacement.removals if replacement.sure)
+            objections = list(check_replacement(step, replacement, rules))
+            if objections and not replacement.sure:
+                replacement, objections = downgrade_to_reapply(replacement, f"it is protected by {RULE}"), []
+            errors += objections
+            removed_ids.update(each.key.id for each in replacement.removals if replacement.sure)
             steps[number] = replace(step, replacement=replacement)
         hosts[name] = replace(host, steps=tuple(steps))
-    refuse(faults)
+    refuse(errors)
     return replace(plan, hosts=hosts)

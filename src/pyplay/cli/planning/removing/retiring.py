@@ -1,12 +1,12 @@
-"""Finish the replacements after the tasks of an apply."""
+"""Finish the replacements after the tasks of an apply, by removing the old resources that are still there."""
 
 from __future__ import annotations
 
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.cli.planning.removing.pruning import still_orphans
-from pyplay.cli.planning.removing.remover import Remover, grouped
+from pyplay.cli.planning.removing.pruning import recheck_orphans
+from pyplay.cli.planning.removing.remover import Remover, group_removals
 from pyplay.engine.planning.applier import Applier, ReplacementProgress
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import RUN, update
@@ -22,43 +22,52 @@ if TYPE_CHECKING:
 
 
 def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: int) -> int:
-    """Remove the old resources of `create_before_destroy` after `run` ended with `code`; return the exit code.
+    """Remove the old resources of `create_before_destroy` tasks, and return the final exit code.
 
-    A failure keeps the old resources of its host even if it was rescued: the rescue may have gone back to them.
+    `code` is the exit code of the tasks of `run`. A host on which any task failed keeps its old resources, even if the
+    failure was rescued, because the rescue may have switched back to them.
     """
     replacing = applier.replacing or ReplacementProgress()
     _taint_missed(remover.ledger, applier.plan, replacing)
-    due: list[Removal] = []
-    kept: set[str] = set()
+    due_removals: list[Removal] = []
+    kept_hosts: set[str] = set()
     for host, _, replacement in applier.plan.replacements:
         if replacement.removals and not replacement.removes_first:
             unfinished = any(step.verdict is Verdict.CHANGE for step in applier.not_applied(host))
             if code or unfinished or host in replacing.failed_hosts:
-                kept.add(host)
+                kept_hosts.add(host)
             else:
-                due += replacement.removals
-    if kept:
-        remover.say(
-            f"The old resources on {', '.join(sorted(kept))} are kept until an apply finishes without failures."
+                due_removals += replacement.removals
+    if kept_hosts:
+        remover.print_line(
+            f"The old resources on {', '.join(sorted(kept_hosts))} are kept until an apply finishes without failures."
         )
-    if any(each.removes_first for each in replacing.started.values()) or any(each.changes for each in due):
-        update(remover.ledger, partial(_marked, remover.ledger, run))
-    if not due:
+    if any(each.removes_first for each in replacing.started.values()) or any(each.changes for each in due_removals):
+        update(remover.ledger, partial(_mark_irreversible, remover.ledger, run))
+    if not due_removals:
         return code
-    ordered = [one for each in grouped(due, lambda each: each.key.scope).values() for one in in_order(each)]
-    code, counts = remover.carry_out(list(still_orphans(remover, ordered, run)), stack, "prune")
-    remover.say(f"Old resources: {counts}.")
+    ordered = [
+        one for each in group_removals(due_removals, lambda each: each.key.scope).values() for one in in_order(each)
+    ]
+    code, counts = remover.carry_out(list(recheck_orphans(remover, ordered, run)), stack, "prune")
+    remover.print_line(f"Old resources: {counts}.")
     return code
 
 
-def _marked(ledger: Ledger, run: str) -> Batch:
-    """Return a batch that bars `undo` for a run: it would remove the new resources, and the old ones are gone."""
+def _mark_irreversible(ledger: Ledger, run: str) -> Batch:
+    """Return a batch that marks `run` as impossible to undo.
+
+    `undo` would remove the new resources, but could not bring back the old ones that they replaced.
+    """
     document = ledger.document(RUN, run)
     return Batch(put=[replace(document, body={**document.body, "replaced": True})])
 
 
 def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) -> None:
-    """Taint the resources whose trigger has fired on a host that stopped before them; it will not fire again."""
+    """Taint the resources that should have been replaced, but whose host stopped before reaching their task.
+
+    Their `replace_triggered_by` trigger has fired and will not fire again. The taint makes the next apply replace them.
+    """
     missed = {
         key_of(host, step, resource)
         for host, step, replacement in plan.replacements
@@ -68,8 +77,8 @@ def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) ->
         if resource.id in replacement.resources
     }
     for scope in {key.scope for key in missed}:
-        update(ledger, partial(_tainted, ledger, scope, missed))
+        update(ledger, partial(_taint_batch, ledger, scope, missed))
 
 
-def _tainted(ledger: Ledger, scope: str, keys: set[Key]) -> Batch:
+def _taint_batch(ledger: Ledger, scope: str, keys: set[Key]) -> Batch:
     return Batch(put=[replace(entry, tainted=True) for key, entry in ledger.entries(scope).items() if key in keys])
