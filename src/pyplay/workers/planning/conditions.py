@@ -1,4 +1,4 @@
-"""Conditions with three values: true, false and unknown."""
+"""Evaluate conditions during planning, when each may be true, false or unknown until apply."""
 
 from __future__ import annotations
 
@@ -14,10 +14,11 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 
-def weigh(templar: Templar, conditions: Sequence[Any], keyword: str) -> FalseCondition | Unknown | None:
-    """Return the first condition that is false, else the first unknown that was met, else None: all are true.
+def evaluate_conditions(templar: Templar, conditions: Sequence[Any], keyword: str) -> FalseCondition | Unknown | None:
+    """Return the first false condition. If there is none, return the first `Unknown`, or None if all are true.
 
-    Raises AuthorError, unless an unknown condition comes first: that one may keep a run from reaching the error.
+    Raises AuthorError for an invalid condition, unless an unknown condition precedes it. In the real run, that unknown
+    condition may be false, so that the invalid one is never evaluated.
     """
     unknown: Unknown | None = None
     for condition in conditions:
@@ -35,13 +36,13 @@ def weigh(templar: Templar, conditions: Sequence[Any], keyword: str) -> FalseCon
 
 
 def truth_of(templar: Templar, conditions: Sequence[Any], keyword: str) -> bool | Unknown:
-    """Whether all conditions hold. Raises as `weigh`."""
-    verdict = weigh(templar, conditions, keyword)
+    """Return whether all conditions are true, or an `Unknown`. Raises AuthorError like `evaluate_conditions`."""
+    verdict = evaluate_conditions(templar, conditions, keyword)
     return verdict.derived(defined=True) if isinstance(verdict, Unknown) else verdict is None
 
 
 def any_of(values: Sequence[Any]) -> bool | Unknown:
-    """Whether one of `values`, which are booleans and unknowns, is true."""
+    """Return True if any of `values` is true, otherwise the first `Unknown` among them, otherwise False."""
     if any(value is True for value in values):
         return True
     return next((value for value in values if isinstance(value, Unknown)), False)

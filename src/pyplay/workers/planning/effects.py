@@ -1,4 +1,8 @@
-"""Add the effects of a planned task to the forecasts."""
+"""Add the effects of a planned task to the forecasts.
+
+A machine's *forecast* holds the predicted effects of the steps planned so far. Later steps consult it, because the
+machine itself does not show those effects yet.
+"""
 
 from __future__ import annotations
 
@@ -29,20 +33,22 @@ class Effects:
     basedir: str
 
     def mark(self, machine: str, *marks: str) -> None:
-        """Leave `marks` on the forecast of `machine`."""
+        """Add `marks`, constants from `plan.forecast` such as OPAQUE, to the forecast of `machine`."""
         self.journal.add(machine, Effect(task=self.task.label, marks=marks))
 
     def add_planned(self, step: Step, args: Mapping[str, Any]) -> None:
-        """Add what `step` will do, or may do."""
-        managed = [each for each in step.resources if each.change is not Change.READ]
-        changing = tuple(each for each in managed if each.changes or not step.settled)
-        refreshed = tuple(path for each in step.resources if each.change is Change.READ for path in each.writes)
+        """Add the predicted effects of `step`. If they are not known, add its worst-case effect."""
+        managed = [resource for resource in step.resources if resource.change is not Change.READ]
+        changing = tuple(resource for resource in managed if resource.changes or not step.settled)
+        refreshed = tuple(
+            path for resource in step.resources if resource.change is Change.READ for path in resource.writes
+        )
         if refreshed:
             self.journal.add(self.machine, Effect(task=step.name, paths=refreshed))
         if changing:
-            marks = (OPAQUE,) if any(each.opaque for each in changing) else ()
+            marks = (OPAQUE,) if any(resource.opaque for resource in changing) else ()
             self.journal.add(self.machine, Effect(task=step.name, resources=changing, marks=marks))
-            if any(each.endpoint for each in changing):
+            if any(resource.endpoint for resource in changing):
                 self.mark(CONTROLLER, PROVISIONS)
         elif (step.verdict is Verdict.ACTION and not refreshed) or not step.settled:
             self.add_possible(args)

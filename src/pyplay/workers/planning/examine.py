@@ -1,4 +1,9 @@
-"""Call a module so that it reports its resources and makes only approved changes."""
+"""Call a module so that it also reports its resources, and makes only the changes that a plan approved.
+
+A *resource* is something that the module manages, such as a file or package. `examine` adds the reporting code from
+`remote.module_utils.examining` to the module, and sends `Terms` as instructions for that code. It validates the host's
+report and returns it as a `Finding`. Plans, applies and the ledger all call modules this way.
+"""
 
 from __future__ import annotations
 
@@ -34,18 +39,19 @@ _RESOURCES, _CONTRADICTED, _UNSURE, _MACHINE = "_resources", "_contradicted", "_
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Terms:
-    """The instructions that accompany a call's arguments.
+    """The instructions that are sent to the host together with a call's arguments.
 
     Attributes:
-        predicted: In a plan, the predicted attributes of those paths that the arguments name or lead through; None for
-            one that will be gone. Identities are computed as if these paths were there already.
-        approved: In an apply, the planned call. The host compares it with what it finds before it changes anything.
-        settled: Whether change, `before` and `after` must all agree; if not, only the known values of `after`.
-        allow_newer: Whether moving values may differ from the approved ones.
-        job: When asking for the status of a job, the `check` of the call that started it.
-        brief: Whether the host may answer that it found exactly the approved resources, instead of listing them.
-        is_probe: Whether it is a plan's call. The host then loads what an apply needs only if it turns out to be used.
-        identify: Whether the host is to say which machine it is; `examine` takes it as a keyword, too.
+        predicted: During planning, the predicted attributes of the paths that the arguments refer to, or None for a
+        path that will have been removed. The host identifies resources as if these predictions were already true.
+        approved: During an apply, the planned call. The host compares it with its state before it changes anything.
+        settled: If true, the kind of change, `before` and `after` must all match `approved`. If false, only the known
+        values of `after` must.
+        allow_newer: Whether values that change by themselves, such as a latest version, may differ from `approved`.
+        job: For a call of `async_status`, the `Finding.check` of the call that started the job.
+        brief: Whether the host may just confirm that it found the approved resources, instead of listing them.
+        is_probe: Whether the call is made for a plan. The code that only an apply needs is then not sent in advance.
+        identify: Whether the host must also report its machine id and host key. `examine` also takes this as a keyword.
     """
 
     predicted: Mapping[str, Mapping[str, Any] | None] = field(default_factory=dict[str, Any])
@@ -60,11 +66,19 @@ class Terms:
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """The result of a call as a plain run would see it, and its resources.
+    """The outcome of `examine`.
 
-    If it is `contradicted`, nothing was changed, and `resources` are what the host found in place of the approved ones.
-    `secret_options` are the options that the module declares as secrets, aliases included. A probe is `unsure` if the
-    call itself alters what the prediction depends on, as apt does when it first fetches the package lists.
+    Attributes:
+        result: The module's result, as a plain run would see it.
+        resources: The resources that the host reported.
+        contradicted: Whether the host's state differed from the approved call. If so, nothing was changed, and
+        `resources` describes the actual state.
+        secret_options: The options that the module declares as secret, including their aliases.
+        unsure: Whether the real call would first change something that the prediction depends on. For example, apt may
+        refresh its package lists.
+        check: The function that validates the resources of this call.
+        marks: The digests that identify the machine, if `Terms.identify` asked for them.
+        is_as_approved: Whether the host just confirmed the approved resources, as `Terms.brief` allows.
     """
 
     result: dict[str, Any]
@@ -72,13 +86,13 @@ class Finding:
     contradicted: bool = False
     secret_options: tuple[str, ...] = ()
     unsure: bool = False
-    check: Check | None = None  # validates the resources of this call
-    marks: Mapping[str, str] = field(default_factory=dict[str, str])  # what identifies the machine, if it was asked
-    is_as_approved: bool = False  # the host has answered so, as `Terms.brief` allows
+    check: Check | None = None
+    marks: Mapping[str, str] = field(default_factory=dict[str, str])
+    is_as_approved: bool = False
 
 
 async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **how: Any) -> Finding:
-    """Call the module `name` on these `terms`. Takes `how` and raises as `Remote.module` does."""
+    """Call the module `name` with `terms`. Keyword arguments and exceptions are those of `Remote.module`."""
     if how.pop("identify", False):
         terms = replace(terms, identify=True)
     examiner = how["examiner"] = _Examiner(args, terms)
@@ -126,20 +140,20 @@ class RecordedCalls:
 
 
 def _marks(sent: Any) -> dict[str, str]:
-    """Return digests of the machine id and the host key that a host sent; machine-id(5) asks not to keep the id."""
+    """Return digests of the machine id and host key that a host sent. machine-id(5) advises against storing the id."""
     pairs = zip(("id", "host_key"), sent if is_list(sent) else (), strict=False)
     return {name: sha256(f"pyplay {name} {mark!a}".encode()).hexdigest()[:20] if mark else "" for name, mark in pairs}
 
 
 class _Examiner:
-    """One examined call: prepares its terms and validates its answer."""
+    """Prepares the module and the terms for one call, and validates the answer. Implements `remote.Examiner`."""
 
     def __init__(self, args: Mapping[str, Any], terms: Terms) -> None:
         self._args, self._terms = args, terms
         self._table: dict[str, Any] = {}
         self._builtin = ""  # the name of the module, if it is built in
         self._secret_options: tuple[str, ...] = ()
-        self._wish: DesiredResources | None = None
+        self._desired: DesiredResources | None = None
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
         self.expect(module)
@@ -148,7 +162,7 @@ class _Examiner:
         survey = "observation.Observation" if OBSERVE in self._args else self._table.get("resource", {}).get("survey")
         if survey is None:
             return module, None
-        sent = self._sent() | {"survey": _SURVEYS + survey, "observe": self._args.get(OBSERVE)}
+        sent = self._serialized_terms() | {"survey": _SURVEYS + survey, "observe": self._args.get(OBSERVE)}
         parts = _EXAMINERS + "examination", _SURVEYS + survey.partition(".")[0]
         return builder.with_parts(module, *parts, *(() if self._terms.is_probe else _FOR_CHANGES)), sent
 
@@ -163,12 +177,14 @@ class _Examiner:
             from pyplay.resources.declarations import declaration_of  # noqa: PLC0415  # it loads YAML
 
             declaration = declaration_of(module.name, self._table["resource"])
-        wish = self._wish = None if declaration is None else declaration.desired_resources(self._args)
-        # a program that never looks at check mode would do its work in a probe
-        knows = module.style == "pyplay" or any(b"check_mode" in part.source for part in (module.main, *module.parts))
-        return self._sent() | {"wish": wish and wish._asdict(), "knows_check_mode": knows}
+        desired = self._desired = None if declaration is None else declaration.desired_resources(self._args)
+        # A third-party module that never mentions check mode would really make its changes during a probe.
+        knows_check_mode = module.style == "pyplay" or any(
+            b"check_mode" in part.source for part in (module.main, *module.parts)
+        )
+        return self._serialized_terms() | {"wish": desired and desired._asdict(), "knows_check_mode": knows_check_mode}
 
-    def _sent(self) -> dict[str, Any]:
+    def _serialized_terms(self) -> dict[str, Any]:
         terms = self._terms
         sent: dict[str, Any] = {"identify": terms.identify, "predicted": terms.predicted}
         if terms.approved is not None:
@@ -185,25 +201,29 @@ class _Examiner:
         """Extract the report from `result`. An invalid report fails the call."""
         contradicted = bool(result.pop(_CONTRADICTED, False))
         report = result.pop(_RESOURCES, [])
-        repeats = report == _AS_APPROVED and self._terms.brief and not (result.get("changed") or result.get("failed"))
-        approved = self._terms.approved if repeats else None  # the plan has validated its resources
+        is_as_approved = (
+            report == _AS_APPROVED and self._terms.brief and not (result.get("changed") or result.get("failed"))
+        )
+        approved = self._terms.approved if is_as_approved else None  # the plan has validated its resources
         try:
-            resources = approved.resources if approved else self._checked(resources_of(report), result)
+            resources = approved.resources if approved else self._validate(resources_of(report), result)
         except BadEntryError as error:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         unsure, marks = bool(result.pop(_UNSURE, False)), _marks(result.pop(_MACHINE)) if _MACHINE in result else {}
-        return Finding(result, resources, contradicted, self._secret_options, unsure, self._checked, marks, repeats)
+        return Finding(
+            result, resources, contradicted, self._secret_options, unsure, self._validate, marks, is_as_approved
+        )
 
-    def _checked(self, resources: tuple[Resource, ...], result: Mapping[str, Any]) -> tuple[Resource, ...]:
+    def _validate(self, resources: tuple[Resource, ...], result: Mapping[str, Any]) -> tuple[Resource, ...]:
         if self._builtin == JOB_STATUS:
             job = self._terms.job
-            return job(resources, result) if job else tuple(each for each in resources if not each.endpoint)
-        answers.check_consistent(resources, result, self._wish.endpoint if self._wish else "")
+            return job(resources, result) if job else tuple(resource for resource in resources if not resource.endpoint)
+        answers.check_consistent(resources, result, self._desired.endpoint if self._desired else "")
         if self._builtin:
             answers.check_kinds(resources, self._table.get("resource", {}).get("kind", ""))
         elif "resources" in result:
             answers.check_unaltered(resources, self._args)
-        if self._wish is not None:
-            answers.check_declared(resources, self._wish)
+        if self._desired is not None:
+            answers.check_declared(resources, self._desired)
         return resources

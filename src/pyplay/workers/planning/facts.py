@@ -1,4 +1,8 @@
-"""Which facts a plan can rely on after changes were predicted."""
+"""Decide which gathered facts a plan can rely on.
+
+A plan gathers facts from the host as it is now. If an earlier step is predicted to change a fact, such as the host
+name, later tasks must see that fact as unknown.
+"""
 
 from __future__ import annotations
 
@@ -31,26 +35,26 @@ _ALTERED_BY_PATH = {
 }
 
 
-def foreseen_facts(facts: Mapping[str, Any], forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
-    """Return the `facts` that were gathered now, with unknowns for those that the forecast may alter."""
+def predicted_facts(facts: Mapping[str, Any], forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
+    """Return `facts`, with an `Unknown` in place of each fact that the steps in `forecast` may change."""
     by_path = _ALTERED_BY_PATH | ({fact_path.rstrip("/") + "/": ("local",)} if fact_path else {})
     causes = [(forecast.changes_kind(kind), names) for kind, names in _ALTERED_BY_KIND.items()]
     causes += [(forecast.writes(path), names) for path, names in by_path.items()]
     altered = {name: cause for cause, names in causes if cause for name in names}
     opaque = forecast.marked(OPAQUE)
-    foreseen = dict(facts)
+    predicted = dict(facts)
     for name in facts:
         short = name.removeprefix("ansible_")
         cause = altered.get(short) or ("" if short.startswith(_STABLE) else opaque)
         if cause:
-            foreseen[name] = Unknown(f"the fact {short} after '{cause}'", defined=True)
-    return foreseen
+            predicted[name] = Unknown(f"the fact {short} after '{cause}'", defined=True)
+    return predicted
 
 
-def altered_facts(known: Any, forecast: Forecast) -> list[str]:
-    """Return the names of the `known` facts that may differ when they are gathered again."""
-    facts = dict.fromkeys(f"ansible_{name.removeprefix('ansible_')}" for name in (known if is_map(known) else ()))
-    return [name for name, value in foreseen_facts(facts, forecast).items() if value is not None]
+def altered_facts(current: Any, forecast: Forecast) -> list[str]:
+    """Return the names of those `current` facts that the steps in `forecast` may change."""
+    facts = dict.fromkeys(f"ansible_{name.removeprefix('ansible_')}" for name in (current if is_map(current) else ()))
+    return [name for name, value in predicted_facts(facts, forecast).items() if value is not None]
 
 
 def fact_names_in(answer: Mapping[str, Any]) -> list[str]:

@@ -1,4 +1,8 @@
-"""The forecasts of all machines. Workers share them through a file, because a delegate may belong to any worker."""
+"""The forecasts of all machines: the predicted effects of the steps that have been planned so far.
+
+With `delegate_to`, any worker may plan a step on any machine. Workers therefore share the effects by appending them to
+one file, the journal.
+"""
 
 from __future__ import annotations
 
@@ -14,28 +18,28 @@ from pyplay.plan.forecast import Effect, Forecast
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-_HEAD = 4  # bytes that hold the size of an entry
-_LOCATIONS = b""  # the key of the entries that say where a machine is
+_HEADER_SIZE = 4  # bytes that hold the size of an entry
+_LOCATIONS = b""  # the key of the entries that map a machine's name to its location
 
 
 def variables_of(host: str) -> str:
-    """Return the name of the forecast that is about the variables of `host`, not about its machine."""
+    """Return the name of the pseudo-machine whose forecast describes the variables of `host`."""
     return f"variables of {host}"
 
 
 class Journal:
-    """Effects by machine, appended to the file at `path`, which only the processes of this plan can open.
+    """Reads and writes the journal at `path`, which only the processes of this plan can open.
 
-    Names that have the same location share one forecast.
+    A machine's *location* is its SSH address. Inventory names that have the same location share one forecast.
     """
 
     def __init__(self, path: str) -> None:
         self._descriptor = os.open(path, os.O_RDWR | os.O_APPEND)
         self._position = 0
-        self._lock = threading.Lock()  # lookups ask from threads
+        self._lock = threading.Lock()  # lookups read forecasts from other threads
         self._unread: defaultdict[bytes, list[bytes]] = defaultdict(list)
         self._forecasts: defaultdict[bytes, Forecast] = defaultdict(Forecast)
-        self._nothing = Forecast()
+        self._empty_forecast = Forecast()
         self._locations: dict[str, str] = {}
         self.is_empty = True  # nothing is predicted for any machine
 
@@ -54,7 +58,7 @@ class Journal:
         self.locations()
 
     def locations(self) -> Mapping[str, str]:
-        """Return the location of each machine that was met."""
+        """Return the location of each machine that any worker has recorded."""
         self.refresh()
         with self._lock:
             for machine, location in self._take(_LOCATIONS):
@@ -74,7 +78,7 @@ class Journal:
     def forecast(self, machine: str) -> Forecast:
         """Return the forecast of `machine` as of the last `refresh` or `add`."""
         if self.is_empty:
-            return self._nothing
+            return self._empty_forecast
         key = self._key(machine)
         with self._lock:
             forecast = self._forecasts[key]
@@ -87,18 +91,18 @@ class Journal:
 
     def _append(self, key: bytes, value: object) -> None:
         entry = key + b"\n" + pickle.dumps(value)
-        os.write(self._descriptor, len(entry).to_bytes(_HEAD) + entry)
+        os.write(self._descriptor, len(entry).to_bytes(_HEADER_SIZE) + entry)
 
     def _take(self, key: bytes) -> list[Any]:
         return [pickle.loads(entry) for entry in self._unread.pop(key, ())]  # noqa: S301  # written by our own workers
 
     def _read(self) -> None:
-        while len(head := os.pread(self._descriptor, _HEAD, self._position)) == _HEAD:
-            size = int.from_bytes(head)
-            entry = os.pread(self._descriptor, size, self._position + _HEAD)
+        while len(header := os.pread(self._descriptor, _HEADER_SIZE, self._position)) == _HEADER_SIZE:
+            size = int.from_bytes(header)
+            entry = os.pread(self._descriptor, size, self._position + _HEADER_SIZE)
             if len(entry) < size:  # another worker is still writing it
                 return
-            self._position += _HEAD + size
+            self._position += _HEADER_SIZE + size
             machine, _, effect = entry.partition(b"\n")
             self._unread[machine].append(effect)
             self.is_empty &= machine == _LOCATIONS

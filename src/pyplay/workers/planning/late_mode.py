@@ -1,4 +1,7 @@
-"""Make the mode of a plan in the zygote, so that the controller need not load the workers' code."""
+"""Create the `PlanMode` lazily, so that the controller need not import the workers' code.
+
+The controller passes `plan_mode` to the zygote, the process that forks the workers, which calls it.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +13,6 @@ if TYPE_CHECKING:
 
 def plan_mode(journal: str, *, only_shown: bool) -> RunMode:
     """Return a `PlanMode`."""
-    from pyplay.workers.planning.plan_mode import PlanMode  # noqa: PLC0415  # see above
+    from pyplay.workers.planning.plan_mode import PlanMode  # noqa: PLC0415  # must not be imported in the controller
 
     return PlanMode(journal, only_shown=only_shown)

@@ -1,4 +1,8 @@
-"""Lookups in a plan. The result is unknown if a term is, or if an earlier task writes a file that it reads."""
+"""Lookups during planning.
+
+A lookup's result is unknown until apply if one of its terms is unknown, or if an earlier task may write a file that it
+reads.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +21,7 @@ _REARRANGE = frozenset({"items", "list", "indexed_items", "nested", "together", 
 
 
 class PlannedLookups(Mapping[str, "Callable[..., Any]"]):
-    """`lookups` as a plan calls them; `controller` returns the controller's forecast."""
+    """Wraps `lookups` for planning. `controller` returns the predicted changes to the controller's own machine."""
 
     def __init__(self, lookups: Mapping[str, Callable[..., Any]], controller: Callable[[], Forecast]) -> None:
         self._lookups, self._controller = lookups, controller
@@ -42,7 +46,8 @@ class _PlannedLookup:
         return getattr(self._lookup, name)
 
     def __call__(self, terms: Any, *args: Any, **options: Any) -> Any:
-        if self._name in _REARRANGE and is_list(terms):  # only a term that may be a list makes the item count unknown
+        # These lookups pass unknown terms through. Only a term that may be a list makes the number of items unknown.
+        if self._name in _REARRANGE and is_list(terms):
             unknown = next((term for term in terms if isinstance(term, Unknown) and term.members is None), None)
         else:
             unknown = unknown_in((terms, options))
@@ -53,7 +58,7 @@ class _PlannedLookup:
         return self._lookup(terms, *args, **options)
 
     def _writer(self, arguments: Any) -> str:
-        """Return an earlier task that may write what this lookup reads."""
+        """Return the name of an earlier task that may write a file that this lookup reads, or ""."""
         if self._name in _READ_ANY_FILE:
             return self._controller().first
         if self._name not in _READ_NAMED_FILES:

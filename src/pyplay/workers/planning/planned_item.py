@@ -1,7 +1,10 @@
-"""Planning one item of one task: it is probed in check mode, or left undecided.
+"""Plan one task or loop item: turn it into a `Step`, and predict its result for later tasks.
 
-The engine gets a plain result, in which "may change" counts as changed, so that handlers are planned. Later tasks see
-the *foreseen* result, which may be unknown in whole or in part.
+The item is *probed*, that is, run in check mode (see `probed_item`). If it depends on a value that is not known until
+apply, it is left *undecided* instead. Calling `refuse()` on an `Unknown` raises an error that has this effect.
+
+There are two results. The engine gets a plain one, in which "may change" counts as changed, so that handlers are
+planned. Later tasks see the *predicted* result, which may be unknown in whole or in part.
 """
 
 from __future__ import annotations
@@ -32,13 +35,20 @@ from pyplay.workers.contract.doubts import Doubt
 from pyplay.workers.contract.values import author_failure
 from pyplay.workers.lookahead.guard import refuse_ahead
 from pyplay.workers.planning import traits
-from pyplay.workers.planning.conditions import truth_of, weigh
+from pyplay.workers.planning.conditions import evaluate_conditions, truth_of
 from pyplay.workers.planning.effects import Effects
-from pyplay.workers.planning.facts import altered_facts, fact_names_in, foreseen_facts
-from pyplay.workers.planning.foreseen import FORESEEN, ResultShape
+from pyplay.workers.planning.facts import altered_facts, fact_names_in, predicted_facts
 from pyplay.workers.planning.journal import variables_of
+from pyplay.workers.planning.predicted_results import PREDICTED_RESULT_KEY, ResultShape
 from pyplay.workers.planning.probed_item import ProbedItem
-from pyplay.workers.planning.probes import Judgement, content_diffs, judge, rewriter, unsettled, without_content
+from pyplay.workers.planning.probes import (
+    Judgement,
+    content_diffs,
+    judge,
+    overwriting_task,
+    without_content,
+    without_stale_values,
+)
 from pyplay.workers.planning.recording import talks, uses_result
 from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
@@ -55,12 +65,16 @@ if TYPE_CHECKING:
 
 
 class PlannedItem(ProbedItem):
-    """One item in a plan. `doubt` says why a run may not reach it; `guarded` means that a rescue encloses it."""
+    """One item during planning.
+
+    `doubt` is the reason why the real run may not reach the item, if there is one. `guarded` means that a `rescue`
+    section would handle its failure.
+    """
 
     def __init__(self, *args: Any, doubt: Doubt | None, guarded: bool, **options: Any) -> None:
         super().__init__(*args, **options)
         self._doubt, self._guarded = doubt, guarded
-        self._reached = doubt is None  # then it registers something, even if it is skipped
+        self._reached = doubt is None  # if so, its `register` variable is certainly defined, even if it is skipped
         self._planned: Step | None = None
 
     def _steps(self) -> tuple[Step, ...]:
@@ -77,8 +91,10 @@ class PlannedItem(ProbedItem):
     @property
     def _shape(self) -> ResultShape:
         task = self._task
-        goes_on = self._guarded or task.failed_when or lenient_flag(self.templar(), task.ignore_errors, "ignore_errors")
-        return ResultShape(task=task, survives=bool(goes_on), detached=self._detached)
+        continues = (
+            self._guarded or task.failed_when or lenient_flag(self.templar(), task.ignore_errors, "ignore_errors")
+        )
+        return ResultShape(task=task, survives=bool(continues), detached=self._detached)
 
     # -- whether it runs -----------------------------------------------------------------------------------------
 
@@ -86,14 +102,14 @@ class PlannedItem(ProbedItem):
         try:
             if self._position == WHOLE_TASK and self._doubt is not None:
                 await self._evaluate_no_log(self.templar())
-                return self._undecided(self._doubt)
+                return self._leave_undecided(self._doubt)
             return await self._run()
         except AuthorError as error:
-            doubt = self._doubt or doubt_behind(error, self._journal.forecast(variables_of(self._host)))
-            return author_failure(error) if doubt is None else self._undecided(doubt)
+            doubt = self._doubt or doubt_about(error, self._journal.forecast(variables_of(self._host)))
+            return author_failure(error) if doubt is None else self._leave_undecided(doubt)
 
     def _false_condition(self, templar: Templar) -> FalseCondition | None:
-        verdict = weigh(templar, self._task.when, "when")
+        verdict = evaluate_conditions(templar, self._task.when, "when")
         if not isinstance(verdict, Unknown):
             return verdict
         self._doubt = self._doubt or Doubt(verdict.reason, verdict.decided_by)
@@ -105,35 +121,35 @@ class PlannedItem(ProbedItem):
         if call is not None and (unknown := unknown_in((call.args, call.apply))) is not None:
             self._outcome.include = None
             unknown.refuse()
-        if self._doubt is not None:  # the engine plans what is inside as undecided
+        if self._doubt is not None:  # the engine then marks the included tasks as undecided
             self._planned = self._undecided_step(self._doubt, harmless=True)
         return result
 
     async def _attempts(self, attempts: int) -> dict[str, Any]:
-        if talks(self._task) and (maker := self._forecast.marked(ABSENT)):
-            self._doubt = self._doubt or Doubt(f"a host that cannot be used before '{maker}'")
+        if talks(self._task) and (creator := self._forecast.marked(ABSENT)):
+            self._doubt = self._doubt or Doubt(f"a host that cannot be used before '{creator}'")
         if self._doubt is not None:
             if traits_of(self._task.resolved_action).layer != "include_vars":
-                return self._undecided(self._doubt)
-            result, _ = await self._call_catching_errors()  # for the names that it would set
-            return self._undecided(self._doubt, result.get("ansible_facts") or {})
+                return self._leave_undecided(self._doubt)
+            result, _ = await self._call_catching_errors()  # read the file only to learn the variable names
+            return self._leave_undecided(self._doubt, result.get("ansible_facts") or {})
         result, final = await self._call_catching_errors()
         if final:
             return result
-        if FORESEEN not in result:
+        if PREDICTED_RESULT_KEY not in result:
             if attempts > 1:
                 result["attempts"] = 1
             if await self._evaluate_conditions(result) or attempts == 1:
                 return result
             result = self._still_waiting()
-        return await self._context.evaluator.run(self._judge_foreseen, result)
+        return await self._context.evaluator.run(self._evaluate_predicted, result)
 
-    def _undecided(self, doubt: Doubt, names: Mapping[str, Any] | None = None) -> dict[str, Any]:
+    def _leave_undecided(self, doubt: Doubt, names: Mapping[str, Any] | None = None) -> dict[str, Any]:
         """Plan the item as undecided, and return its result. `names` are the variables that it would set."""
-        refuse_ahead()  # effects are noted in the order of the items
+        refuse_ahead()  # effects must be recorded in item order
         task, row = self._task, traits_of(self._task.resolved_action)
         unknown = Unknown(doubt.reason, doubt.decided_by)
-        args = self._quick_arguments()
+        args = self._safe_arguments()
         if row.layer == "set_facts" and not any(is_template(name) or name.startswith("_") for name in task.args):
             names = {name: None for name in task.args if name != "cacheable"}
         open_ended = names is None and (row.statement or row.layer in ("set_facts", "include_vars"))
@@ -155,16 +171,19 @@ class PlannedItem(ProbedItem):
         may_change = not traits.never_changed(task) and bool(not harmless or task.changed_when)
         try:
             self._outcome.notify = notifications_of(self.templar(), task) if may_change else ()
-        except AuthorError:  # it may bring any handler
+        except AuthorError:  # the handler names are unknown, so any handler may run
             self._planned = replace(self._planned, open_ended=True)
-        return {"changed": may_change, "failed": False, FORESEEN: unknown.derived(defined=self._reached)}
+        return {"changed": may_change, "failed": False, PREDICTED_RESULT_KEY: unknown.derived(defined=self._reached)}
 
     def _undecided_step(self, doubt: Doubt, **fields: Any) -> Step:
         verdict = Verdict.CONTINGENT if doubt.contingent else Verdict.UNDECIDED
         return self._step(verdict, settled=False, reason=doubt.reason, decided_by=doubt.decided_by, **fields)
 
-    def _quick_arguments(self) -> Mapping[str, Any]:
-        """Return the arguments of a task that may not run, if they need no lookup that could have an effect."""
+    def _safe_arguments(self) -> Mapping[str, Any]:
+        """Return the arguments of a task that may not run.
+
+        Return {} if they fail or need a lookup with side effects.
+        """
         if self._arguments is None and self._position != WHOLE_TASK:
             with suppress(AuthorError, BlockingLookup):
                 self._arguments = without_blocking(render_arguments, self._task, self.templar(), self._context.names)
@@ -190,23 +209,24 @@ class PlannedItem(ProbedItem):
                 return self._conclude(args, {"skipped": True}, Judgement(Verdict.ACTION))
             answer = outcome.completed(await self._probe(call))
         except (ActionFailed, HostUnreachable, BecomeError, RunnerError) as error:
-            self._excuse(error)
+            self._defer_if_fixable(error)
             raise
-        resources = [resource for made in self._calls for resource in made.resources]
+        resources = [resource for call in self._calls for resource in call.resources]
         judgement = judge(
-            call.task, args, answer, resources, self._forecast, only_looks=self._only_looks, unsure=self._unsure
+            call.task, args, answer, resources, self._forecast, read_only=self._is_read_only_run, unsure=self._unsure
         )
         answer.pop(LACKS, None)
         answer = self._conclude(args, answer, judgement)
-        if call.store and self._planned is not None:  # a replayed answer would not set an action plugin's variables
+        # Run it again during the apply, because a stored answer would not set an action plugin's variables.
+        if call.store and self._planned is not None:
             self._planned = replace(self._planned, answer=None)
         return answer
 
     async def _compute(self, call: ActionCall) -> dict[str, Any]:
-        """Plan an action that stays on the controller."""
+        """Run an action that needs no host, such as `set_fact`. It runs for real unless its arguments are unknown."""
         name = traits_of(call.task.resolved_action).name
         if name == "pause":
-            return {FORESEEN: self._shape.unknown(f"the answer to '{call.task.label}'", changed=False)}
+            return {PREDICTED_RESULT_KEY: self._shape.unknown(f"the answer to '{call.task.label}'", changed=False)}
         unknown = unknown_in(call.args)
         if unknown is not None and name != "set_fact":
             unknown.refuse()
@@ -220,11 +240,11 @@ class PlannedItem(ProbedItem):
             raise
         return answer
 
-    # -- what comes of it ----------------------------------------------------------------------------------------
+    # -- the step and its effects --------------------------------------------------------------------------------
 
     def _conclude(self, args: Mapping[str, Any], answer: dict[str, Any], judgement: Judgement) -> dict[str, Any]:
-        """Plan the step, note its effect, and return the answer that the rest of the task sees."""
-        refuse_ahead()  # as in `_undecided`
+        """Create the item's step from the probe's `answer`, record its effects, and return the item's result."""
+        refuse_ahead()  # effects must be recorded in item order
         verdict, cause = judgement.verdict, judgement.cause
         if verdict is Verdict.UNDECIDED:
             Unknown(f"what '{cause}' does; currently: {answer.get('msg')}").refuse()
@@ -233,23 +253,23 @@ class PlannedItem(ProbedItem):
             self._planned = self._step(verdict, reason=judgement.problem, answer=to_stored(failure))
             return failure
         if verdict is Verdict.READ:
-            return self._read(args, answer, cause)
-        self._content = self._stale_source() if self._content is None else self._content
+            return self._conclude_read(args, answer, cause)
+        self._unknown_content = self._stale_source() if self._unknown_content is None else self._unknown_content
         reason = f"what '{cause}' does" if cause else ""
         if self._unsure and cause == self._task.label:
             reason = "what the task itself does first, such as refreshing package lists"
-        if rival := rewriter((each for made in self._calls for each in made.resources), self._forecast):
+        if writer := overwriting_task((each for call in self._calls for each in call.resources), self._forecast):
             reason = (
-                f"what '{rival}' does: it writes the whole file, so the two tasks may undo each other's changes in "
+                f"what '{writer}' does: it writes the whole file, so the two tasks may undo each other's changes in "
                 "every run"
             )
-        if self._content is not None:
-            self._calls = [without_content(made) for made in self._calls]
-            reason = self._content.reason
+        if self._unknown_content is not None:
+            self._calls = [without_content(call) for call in self._calls]
+            reason = self._unknown_content.reason
         if cause:
-            blur = partial(unsettled, forecast=self._forecast, unsure=self._unsure)
-            self._calls = [replace(made, resources=tuple(map(blur, made.resources))) for made in self._calls]
-        if answer.get("skipped") and verdict is Verdict.ACTION:  # there is nothing that a guard could compare
+            drop_stale = partial(without_stale_values, forecast=self._forecast, unsure=self._unsure)
+            self._calls = [replace(call, resources=tuple(map(drop_stale, call.resources))) for call in self._calls]
+        if answer.get("skipped") and verdict is Verdict.ACTION:  # the apply has nothing to compare
             self._calls.clear()
         harmless = verdict is Verdict.ACTION and traits.is_harmless(self._task, args)
         self._planned = step = self._step(
@@ -265,22 +285,22 @@ class PlannedItem(ProbedItem):
         if not traits_of(self._task.resolved_action).name:
             self._effects.mark(variables_of(self._host), NEW_FACTS)
         self._set_unknown(fact_names_in(answer), unknown.derived())
-        return {FORESEEN: unknown}
+        return {PREDICTED_RESULT_KEY: unknown}
 
-    def _read(self, args: Mapping[str, Any], answer: dict[str, Any], cause: str) -> dict[str, Any]:
+    def _conclude_read(self, args: Mapping[str, Any], answer: dict[str, Any], cause: str) -> dict[str, Any]:
         facts: dict[str, Any] = answer["ansible_facts"] if is_map(answer.get("ansible_facts")) else {}
         if traits_of(self._task.resolved_action).shown == "facts" and facts:
-            answer["ansible_facts"] = foreseen_facts(facts, self._forecast, str(args.get("fact_path") or ""))
+            answer["ansible_facts"] = predicted_facts(facts, self._forecast, str(args.get("fact_path") or ""))
             if cause:
                 self._effects.mark(variables_of(self._host), NEW_FACTS)
         elif cause:
             self._planned = self._step(Verdict.READ, settled=False, reason=f"what '{cause}' does", calls=())
             unknown = self._shape.unknown(
-                f"what '{self._task.label}' reads after '{cause}'", changed=None if self._only_looks else False
+                f"what '{self._task.label}' reads after '{cause}'", changed=None if self._is_read_only_run else False
             )
             names = fact_names_in(answer)
             self._set_unknown([*names, *traits.fact_names(self._task, args)], unknown.derived(defined=True))
-            return {FORESEEN: unknown}
+            return {PREDICTED_RESULT_KEY: unknown}
         self._planned = self._step(Verdict.READ, answer=to_stored(answer), calls=())
         return answer
 
@@ -291,43 +311,49 @@ class PlannedItem(ProbedItem):
             Unknown(reason).refuse()
         if self._planned is not None:
             self._planned = replace(self._planned, settled=False, reason=reason, answer=None)
-        return {"changed": False, "failed": False, FORESEEN: self._shape.unknown(reason, changed=None)}
+        return {"changed": False, "failed": False, PREDICTED_RESULT_KEY: self._shape.unknown(reason, changed=None)}
 
     def _apply_condition(self, result: dict[str, Any], conditions: Any, keyword: str) -> bool:
         with suppress(AuthorError):
-            verdict = weigh(self.templar(), conditions, keyword)
+            verdict = evaluate_conditions(self.templar(), conditions, keyword)
             if isinstance(verdict, Unknown):
-                result[FORESEEN] = verdict.derived(
+                result[PREDICTED_RESULT_KEY] = verdict.derived(
                     members={**outcome.public(result), keyword.removesuffix("_when"): verdict}
                 )
                 result[keyword.removesuffix("_when")] = keyword == "changed_when"
                 return True
         return super()._apply_condition(result, conditions, keyword)
 
-    def _judge_foreseen(self, result: dict[str, Any]) -> dict[str, Any]:
+    def _evaluate_predicted(self, result: dict[str, Any]) -> dict[str, Any]:
         """Evaluate `changed_when` and `failed_when` on a partly unknown result."""
-        task, foreseen = self._task, result[FORESEEN]
+        task, predicted = self._task, result[PREDICTED_RESULT_KEY]
         if task.changed_when or task.failed_when:
             self._loop_state.overlay.setdefault(TASK, {})
         for key, conditions in (("changed", task.changed_when), ("failed", task.failed_when)):
             if conditions:
-                self._expose_result({FORESEEN: foreseen})
+                self._expose_result({PREDICTED_RESULT_KEY: predicted})
                 verdict = truth_of(self.templar(), conditions, f"{key}_when")
-                foreseen = foreseen.derived(members={**foreseen.members, key: verdict})
-        if foreseen["failed"] is True:
+                predicted = predicted.derived(members={**predicted.members, key: verdict})
+        if predicted["failed"] is True:
             outcome.set_failed(result, failed=True)
-        return {**result, "changed": foreseen["changed"] is not False, FORESEEN: foreseen}
+        return {**result, "changed": predicted["changed"] is not False, PREDICTED_RESULT_KEY: predicted}
 
     def _expose_result(self, result: dict[str, Any]) -> None:
         super()._expose_result(result)
-        if FORESEEN in result and self._register:
-            self._loop_state.overlay[self._register] = result[FORESEEN]
-        if FORESEEN in result and TASK in self._loop_state.overlay:
-            self._loop_state.overlay[TASK] = result[FORESEEN].derived(members={"result": result[FORESEEN]})
+        if PREDICTED_RESULT_KEY in result and self._register:
+            self._loop_state.overlay[self._register] = result[PREDICTED_RESULT_KEY]
+        if PREDICTED_RESULT_KEY in result and TASK in self._loop_state.overlay:
+            self._loop_state.overlay[TASK] = result[PREDICTED_RESULT_KEY].derived(
+                members={"result": result[PREDICTED_RESULT_KEY]}
+            )
 
 
-def doubt_behind(error: AuthorError, forecast: Forecast) -> Doubt | None:
-    """Return why `error` may not happen in a run on the host with this `forecast`, or None if it certainly does."""
+def doubt_about(error: AuthorError, forecast: Forecast) -> Doubt | None:
+    """Return why the real run may not hit `error`, or None if it certainly does.
+
+    `forecast` describes the host's variables. An undefined variable may yet be set by a task that the plan could not
+    run.
+    """
     unknown = find_causing_unknown(error)
     if unknown is not None:
         return Doubt(unknown.reason, unknown.decided_by)

@@ -1,4 +1,8 @@
-"""Probe one item: its action runs in check mode, with the predicted effects of earlier steps."""
+"""Probe one task or loop item: run its action in check mode, and collect the resources that it reports.
+
+The host does not show the effects of the plan's earlier steps yet. The relevant parts of the *forecast*, which holds
+those predicted effects, are therefore sent along with each call.
+"""
 
 from __future__ import annotations
 
@@ -43,10 +47,10 @@ _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
 
 
 class ProbedItem(RecordedItem):
-    """An item that asks its host and changes nothing. `PlannedItem` decides what the answer means.
+    """An item that queries its host without changing it. The subclass `PlannedItem` interprets the answer.
 
-    Its probe may be sent ahead; `turn` waits until the items before a position have left their effects.
-    `routes` holds, by host, the route over which it last answered.
+    Look-ahead may send the probe before earlier items are planned. `turn` takes a position, and waits until the items
+    before it have recorded their effects. `routes` holds, by host, the last connection and become options that worked.
     """
 
     def __init__(
@@ -61,14 +65,15 @@ class ProbedItem(RecordedItem):
         super().__init__(*args, **options)
         self._journal, self._turn, self._only_shown = journal, turn, only_shown
         self._routes = {} if routes is None else routes
-        self._only_looks = False  # a run would do no more than the probe does
-        self._own = Forecast()  # what its earlier calls will do: a tree is copied by one call for each path
-        self._unsure = False  # as in Finding
-        self._content: Unknown | None = None  # what a file will hold, if that is not known
+        self._is_read_only_run = False  # whether the real run would do no more than the probe does
+        # The effects of this item's own earlier calls. Copying a tree, for example, makes one call per path.
+        self._own_forecast = Forecast()
+        self._unsure = False  # whether any probe returned `Finding.unsure`
+        self._unknown_content: Unknown | None = None  # set if the content of the file to write is unknown
 
     @property
     def _forecast(self) -> Forecast:
-        # finding the machine reads variables, and all forecasts are alike until something is predicted
+        # While all forecasts are empty, any will do. This avoids `_machine`, which has to read variables.
         return self._journal.forecast(CONTROLLER if self._journal.is_empty else self._machine())
 
     def _machine(self) -> str:
@@ -82,12 +87,12 @@ class ProbedItem(RecordedItem):
     def _modes(self, templar: Templar) -> tuple[bool, bool, Background | None]:
         task = self._task
         always_checks, _, background = super()._modes(templar)
-        insists = not flag(templar, task.check_mode, "check_mode", default=True) and background is None
-        runs = insists and _looks(task) and not self._forecast.first
-        self._only_looks = always_checks or runs
-        return not runs, flag(templar, task.diff, "diff", default=True) and not self._outcome.private, None
+        disables_check_mode = not flag(templar, task.check_mode, "check_mode", default=True) and background is None
+        really_runs = disables_check_mode and _is_read_only(task) and not self._forecast.first
+        self._is_read_only_run = always_checks or really_runs
+        return not really_runs, flag(templar, task.diff, "diff", default=True) and not self._outcome.private, None
 
-    def _remembered(self, args: Mapping[str, Any], how: Mapping[str, Any]) -> tuple[Resource, ...]:
+    def _resources_from_ledger(self, args: Mapping[str, Any], how: Mapping[str, Any]) -> tuple[Resource, ...]:
         """Return a call's resources from the ledger, if `--no-refresh` allows skipping the call."""
         witness = self._witness
         if witness is None or not witness.trusts or uses_result(self._task) or self._forecast.marked(OPAQUE):
@@ -98,42 +103,42 @@ class ProbedItem(RecordedItem):
         resources = witness.remembered(self._machine(), claimant, to_stored(args))
         return () if any(map(self._forecast.disturbs, resources)) else resources
 
-    def _predicted(self, args: Mapping[str, Any], reached: tuple[Resource, ...] = ()) -> dict[str, Any]:
-        """Return what is predicted of the paths in `args`, and of those that a probe has `reached`."""
+    def _predicted_paths(self, args: Mapping[str, Any], reached: tuple[Resource, ...] = ()) -> dict[str, Any]:
+        """Return the predicted state of the paths in `args`, and of the paths of the resources `reached` by a probe."""
         forecast = self._forecast
-        if not forecast.first and not self._own.first:
+        if not forecast.first and not self._own_forecast.first:
             return {}
         keys = (key for each in reached for key in (each.id, *each.missing))
         paths = [*traits.paths_in(args), *(key.identity for key in keys if key.kind == "path")]
-        return forecast.along(paths) | self._own.along(paths) | forecast.homes(args.values())
+        return forecast.along(paths) | self._own_forecast.along(paths) | forecast.homes(args.values())
 
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
-        """Probe with the predicted paths, and repeat if the answer or an earlier item adds more."""
-        if resources := self._remembered(args, how):
+        """Probe with the predicted paths. Probe again if the answer or an earlier item makes more paths relevant."""
+        if resources := self._resources_from_ledger(args, how):
             return Finding({"changed": False}, resources)
-        predicted = self._predicted(args)
+        predicted = self._predicted_paths(args)
         finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **how)
         self._routes[self._target] = await remote.route()
         await self._turn(self._position)
-        for _ in range(2):  # once for the earlier items, once for where `~` or a link leads then
-            sent, predicted = predicted, predicted | self._predicted(args, finding.resources)
+        for _ in range(2):  # once for the effects of earlier items, and once for the new target of `~` or a link
+            sent, predicted = predicted, predicted | self._predicted_paths(args, finding.resources)
             if predicted == sent:
                 break
             finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **how)
         self._unsure |= finding.unsure
         if changing := tuple(each for each in finding.resources if each.changes):
-            self._own.add(Effect(task=self._task.label, resources=changing))
+            self._own_forecast.add(Effect(task=self._task.label, resources=changing))
         if not traits_of(self._task.resolved_action).name:  # an action plugin's call may build on those before it
-            self._unsure |= any(made.changed for made in self._calls)
+            self._unsure |= any(module_call.changed for module_call in self._calls)
         return finding
 
     def _step(self, verdict: Verdict, **fields: Any) -> Step:
         if self._only_shown:
-            fields["secret"] = True  # it never reaches the ledger, so it need not be searched for secrets
+            fields["secret"] = True  # skips the search for secrets; this step never reaches the ledger
         return super()._step(verdict, **fields)
 
     def _for_ledger(self, witness: StackObserver, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
-        needed = not self._only_shown or any(each.changes for each in call.resources)  # a change shows its cause
+        needed = not self._only_shown or any(each.changes for each in call.resources)  # still needed to show a change
         return super()._for_ledger(witness, call, finding, how) if needed else call
 
     async def _needs_no_probe(self, call: ActionCall) -> bool:
@@ -143,15 +148,15 @@ class ProbedItem(RecordedItem):
             return traits.waits(task)
         if unknown_in(args) is not None:
             return True
-        if self._only_looks or not traits.is_bare_command(task, args):
+        if self._is_read_only_run or not traits.is_bare_command(task, args):
             return False
         return self._routes.get(self._target) == await call.remote.route()
 
     async def _probe(self, call: ActionCall) -> dict[str, Any]:
         """Run the action. A file with partly unknown content is probed with the known part."""
         writes_text = traits_of(call.task.resolved_action).ahead == "copy"
-        self._content = unknown_in(call.args)
-        if self._content is not None:
+        self._unknown_content = unknown_in(call.args)
+        if self._unknown_content is not None:
             unknown = unknown_in({**call.args, "content": None} if writes_text else call.args)
             if unknown is not None:
                 unknown.refuse()
@@ -161,13 +166,13 @@ class ProbedItem(RecordedItem):
             except UnknownUseError as use:
                 if not writes_text:
                     raise
-                self._content = use.unknown
+                self._unknown_content = use.unknown
         args = {name: call.args[name] for name in _FILE_OPTIONS if call.args.get(name, "preserve") != "preserve"}
-        text = Content.of((self._content.text.removesuffix("\n") + "\n").encode("utf-8", "replace"))
+        text = Content.of((self._unknown_content.text.removesuffix("\n") + "\n").encode("utf-8", "replace"))
         return await put_content(call, args, text, name=str(call.args.get("src", "")).rpartition("/")[2], source="")
 
-    def _excuse(self, error: Exception) -> None:
-        """Raise UnknownUseError if what was predicted so far may remove the cause of `error`."""
+    def _defer_if_fixable(self, error: Exception) -> None:
+        """Leave the item undecided, by raising UnknownUseError, if an earlier step may fix the cause of `error`."""
         forecast, controller = self._forecast, self._journal.forecast(CONTROLLER)
         if isinstance(error, ActionFailed):  # a source file on the controller may not exist yet
             cause = controller.first if traits_of(self._task.resolved_action).local_file else ""
@@ -181,29 +186,29 @@ class ProbedItem(RecordedItem):
             Unknown(f"what '{cause}' does; currently: {error}").refuse()
 
     def _stale_source(self) -> Unknown | None:
-        """Return the unknown content of a file on the controller that an earlier task may write."""
+        """Return an `Unknown` if an earlier task may write the item's source file on the controller; otherwise None."""
         controller = self._journal.forecast(CONTROLLER)
         if not controller.first:
             return None
-        sources = [str(made.args["_source"]) for made in self._calls if "_source" in made.args]
+        sources = [str(module_call.args["_source"]) for module_call in self._calls if "_source" in module_call.args]
         built = controller.marked(OPAQUE) if sources and traits_of(self._task.resolved_action).name == "copy" else ""
         cause = built or first_cause(map(controller.writes, sources))
         return Unknown(f"a file on the controller after '{cause}'") if cause else None
 
 
-def _looks(task: Task) -> bool:
+def _is_read_only(task: Task) -> bool:
     return traits.is_read(task) or (traits.never_changed(task) and traits.is_harmless(task, task.args))
 
 
 def _location(templar: Templar) -> str:
-    """Return a text that is equal for two inventory names that lead to one SSH server; empty for other connections."""
+    """Return a string that is equal for inventory names that lead to the same SSH server, or "" without SSH."""
     if short_name(str(variable(templar, "ansible_connection") or "ssh")) not in ("ssh", "smart", "openssh"):
         return ""
-    words = (
+    parts = (
         variable(templar, "ansible_host"),
         variable(templar, "ansible_port") or 22,
         variable(templar, "ansible_ssh_args") or "",  # these may name a jump host
         variable(templar, "ansible_ssh_common_args") or "",
         variable(templar, "ansible_ssh_extra_args") or "",
     )
-    return "\n".join(map(str, words))
+    return "\n".join(map(str, parts))

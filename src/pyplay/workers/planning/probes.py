@@ -1,4 +1,8 @@
-"""Interpret a probe's answer in the light of earlier predictions."""
+"""Interpret the answer of a probe (a check-mode call) in view of the plan's earlier steps.
+
+The probe sees the host as it is now. The `Forecast` says what earlier steps will have changed by the time the task
+runs. If one of them may affect the answer, the step is *unsettled*, and that earlier task is its *cause*.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +14,7 @@ from pyplay.plan.values import to_stored
 from pyplay.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.workers.planning.traits import disturbance, is_held_back, is_read
+from pyplay.workers.planning.traits import interfering_task, is_read, is_really_skipped
 from pyplay.workers.task.predictions import LACKS, PossibleObjects
 
 if TYPE_CHECKING:
@@ -21,7 +25,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Judgement:
-    """The verdict on a probe. `cause` is the task that unsettles it; `problem` says why it is a failure."""
+    """The verdict on a probe. `cause` names an earlier task that may affect it. `problem` explains a failure."""
 
     verdict: Verdict
     cause: str = ""
@@ -35,19 +39,22 @@ def judge(
     resources: Sequence[Resource],
     forecast: Forecast,
     *,
-    only_looks: bool,
+    read_only: bool,
     unsure: bool = False,
 ) -> Judgement:
-    """Judge the `answer` that `task` gave in check mode. If it `only_looks`, a run would do no more than the probe."""
+    """Classify the `answer` that `task` gave in check mode.
+
+    `read_only` means that the real run would do no more than the probe did. For `unsure`, see `Finding`.
+    """
     managed = [resource for resource in resources if resource.change is not Change.READ]
     cause = forecast.first and (forecast.marked(OPAQUE) or first_cause(map(forecast.disturbs, resources)))
     if unsure:
         cause = cause or task.label
     if not managed:
-        cause = cause or disturbance(task, args, forecast)
+        cause = cause or interfering_task(task, args, forecast)
     if answer.get("failed"):
         cause = cause or _provider(answer.get(LACKS), forecast)
-    if only_looks or (is_read(task) and not answer.get("skipped")):
+    if read_only or (is_read(task) and not answer.get("skipped")):
         return Judgement(Verdict.READ, cause)
     changes = any(resource.changes for resource in managed)
     if answer.get("failed"):
@@ -60,13 +67,13 @@ def judge(
         return Judgement(Verdict.FAILURE, problem=problem)
     if changes:
         return Judgement(Verdict.CHANGE, cause)
-    if answer.get("skipped") and not managed and not is_held_back(task, args):
+    if answer.get("skipped") and not managed and not is_really_skipped(task, args):
         return Judgement(Verdict.ACTION)
     return Judgement(Verdict.ACTION if answer.get("changed") else Verdict.NONE, cause)
 
 
-def unsettled(resource: Resource, forecast: Forecast, *, unsure: bool) -> Resource:
-    """Return the resource of an unsettled probe without the values that may be stale by the time it is applied."""
+def without_stale_values(resource: Resource, forecast: Forecast, *, unsure: bool) -> Resource:
+    """Return `resource` without the values that an earlier step may make stale before the apply reaches it."""
     if resource.after is None:
         return resource
     stale = {*resource.derived, *(resource.moving if unsure or _source_changes(resource, forecast) else ())}
@@ -78,15 +85,15 @@ def unsettled(resource: Resource, forecast: Forecast, *, unsure: bool) -> Resour
 
 
 def without_content(call: Call) -> Call:
-    """Return the call of a probe that was made with a stand-in for an unknown text."""
+    """Return `call` with its file content marked as unknown, because the probe used a placeholder text."""
 
-    def blurred(resource: Resource) -> Resource:
+    def drop_content(resource: Resource) -> Resource:
         if resource.after is None or "content" not in resource.after:
             return resource
         after = {name: value for name, value in resource.after.items() if name not in ("content", "size")}
         return replace(resource, after=after, unknown=(*resource.unknown, "content"))
 
-    return replace(call, resources=tuple(map(blurred, call.resources)))
+    return replace(call, resources=tuple(map(drop_content, call.resources)))
 
 
 def content_diffs(diff: Any) -> tuple[Mapping[str, Any], ...]:
@@ -97,16 +104,18 @@ def content_diffs(diff: Any) -> tuple[Mapping[str, Any], ...]:
     )
 
 
-def rewriter(resources: Iterable[Resource], forecast: Forecast) -> str:
-    """Return an earlier task that overwrites a file which already contains one of `resources` as a part."""
+def overwriting_task(resources: Iterable[Resource], forecast: Forecast) -> str:
+    """Return an earlier task that overwrites a whole file of which one of `resources` is a part, such as a line."""
     if not forecast.first:
         return ""
-    files = (each.writes[0] for each in resources if each.writes and FILE_CONTENT in (each.before or ()))
+    files = (
+        resource.writes[0] for resource in resources if resource.writes and FILE_CONTENT in (resource.before or ())
+    )
     return first_cause(map(forecast.rewrites, files))
 
 
 def _source_changes(resource: Resource, forecast: Forecast) -> bool:
-    """Whether an earlier task changes the resource itself, or what decides its moving values."""
+    """Whether an earlier task changes the resource, or a file that its moving values (a latest version) depend on."""
     sources = tuple(path for path in resource.reads if path not in resource.writes)
     return bool(forecast.disturbs(replace(resource, reads=sources)))
 
@@ -134,6 +143,6 @@ def _provider(lacks: Any, forecast: Forecast) -> str:
 
 
 def _is_predicted(needed: ResourceId, forecast: Forecast) -> bool:
-    if needed.kind in ("unit", "program", "package"):  # files bring these
+    if needed.kind in ("unit", "program", "package"):  # these come into existence through files
         return PossibleObjects(paths={path.rstrip("/") for path in forecast.paths}).may_contain(*needed)
     return forecast.provides(needed)

@@ -28,9 +28,9 @@ class RecordMode(RunMode):
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
         """Return the run of `task` on `host`; its result carries notes for the ledger."""
         if task.lifecycle:
-            from pyplay.workers.planning.lifecycle.item import RuledItem  # noqa: PLC0415  # few tasks have rules
+            from pyplay.workers.planning.lifecycle.item import LifecycleItem  # noqa: PLC0415  # few tasks have rules
 
-            return NotedTask(context, task, host, gate, partial(RuledItem, mode=PLAIN))
+            return NotedTask(context, task, host, gate, partial(LifecycleItem, mode=PLAIN))
         run = (_PlainTask if may_manage(task.resolved_action) else TaskRun)(context, task, host, gate)
         if (play := context.plays[task.play_id]).vars_prompt:
             context.witness.begin(play, run.base)

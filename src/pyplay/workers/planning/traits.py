@@ -1,4 +1,4 @@
-"""Predict a task without contacting its host."""
+"""What a plan can tell about a task from its action and arguments alone, without contacting its host."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def is_read(task: Task) -> bool:
-    """Whether `task` only looks. By convention, so do all modules whose names end in `_info` or `_facts`."""
+    """Whether `task` only reads. By convention, that includes all modules whose names end in `_info` or `_facts`."""
     traits = traits_of(task.resolved_action)
     if traits.reads:
         return not traits.writes_here
@@ -24,7 +24,7 @@ def is_read(task: Task) -> bool:
 
 
 def waits(task: Task) -> bool:
-    """Whether `task` waits for something: a plan never does."""
+    """Whether `task` waits for something, as `wait_for` does. A plan never waits."""
     return traits_of(task.resolved_action).waits
 
 
@@ -39,18 +39,18 @@ def is_bare_command(task: Task, args: Mapping[str, Any]) -> bool:
     return traits_of(task.resolved_action).ahead == "command" and len(args) == 1 and bool(line)
 
 
-def is_held_back(task: Task, args: Mapping[str, Any]) -> bool:
+def is_really_skipped(task: Task, args: Mapping[str, Any]) -> bool:
     """Whether a skipped probe of `task` means that a real run would skip it, too."""
     return traits_of(task.resolved_action).name == "script" and bool(args.get("creates") or args.get("removes"))
 
 
 def never_changed(task: Task) -> bool:
     """Whether `task` has a literal `changed_when: false`."""
-    return any(each is False or each in ("false", "False") for each in task.changed_when)
+    return any(condition is False or condition in ("false", "False") for condition in task.changed_when)
 
 
 def is_harmless(task: Task, args: Mapping[str, Any]) -> bool:
-    """Whether `task` changes nothing, as far as its module or its author says so."""
+    """Whether `task` changes nothing, judging by its module, or by `changed_when: false` on a command."""
     if is_read(task) or waits(task) or task.check_mode is True:
         return True
     traits = traits_of(task.resolved_action)
@@ -77,8 +77,8 @@ def paths_in(args: Mapping[str, Any]) -> list[str]:
     return [posixpath.normpath(value) for value in values if _is_path(value)]
 
 
-def disturbance(task: Task, args: Mapping[str, Any], forecast: Forecast) -> str:
-    """Return an earlier task that may alter what `task` sees, for a task that reported no resources."""
+def interfering_task(task: Task, args: Mapping[str, Any], forecast: Forecast) -> str:
+    """Return an earlier task that may change what `task` sees, or "". This is for tasks that report no resources."""
     row = traits_of(task.resolved_action)
     if not row.name:  # what it reads is unknown
         return forecast.first
@@ -99,7 +99,7 @@ def possible_effect(task: Task, args: Mapping[str, Any]) -> Effect:
 
 
 def _tree_of(pattern: str) -> str:
-    """Return the tree that contains every match of a path, which may have wildcards."""
+    """Return the directory that contains every match of `pattern`: `/etc/` for `/etc/*.conf`."""
     return (posixpath.dirname(pattern.partition("*")[0]) if "*" in pattern else pattern).rstrip("/") + "/"
 
 

@@ -1,4 +1,8 @@
-"""The mode in which workers call modules without a playbook: each host has one coroutine, its visit."""
+"""The mode in which workers call modules without a playbook, to check for drift or to remove resources.
+
+A *visit* is a coroutine function that does this work for one host. The controller runs a play with a single placeholder
+task, and the worker runs the host's visit instead of that task.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,7 @@ if TYPE_CHECKING:
     from pyplay.workers.contract.messages import TaskResult
     from pyplay.workers.task.context import TaskContext
 
-_LONGEST_REASON = 500
+_MAX_REASON_LENGTH = 500
 _CALL_SECONDS = 1800
 
 ANSWER = "answer"
@@ -37,27 +41,27 @@ RecordedCall: TypeAlias = "tuple[Remote, dict[str, Any]]"
 
 
 class Connect(Protocol):
-    """Access to the host of a visit."""
+    """The access to its host that a visit receives."""
 
     def __call__(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
-        """Return a Remote. `route` holds variables such as `ansible_become`, which win over the inventory's."""
+        """Return a Remote. `route` holds variables such as `ansible_become`, which override those of the inventory."""
         ...
 
     def again(self, route: Mapping[str, Any], recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
-        """Return the Remote and the module's arguments for a call with `recorded` arguments."""
+        """Return the Remote and the module arguments that repeat a call with the ledger's `recorded` arguments."""
         ...
 
     async def act(self, action: Mapping[str, Any]) -> str:
-        """Run an action that the ledger holds (`lifecycle.on_destroy`); return how it failed, empty if it did not."""
+        """Run an action that the ledger stores (see `lifecycle.on_destroy`). Return its error message, or ""."""
         ...
 
 
 Visit: TypeAlias = Callable[[Connect], Awaitable[Any]]
 
 
-def as_options(words: Mapping[str, Any]) -> dict[str, Any]:
-    """Return recorded connection variables so that they count as options, and never as templates."""
-    return {name: _as_option(value) for name, value in words.items()}
+def as_options(variables: Mapping[str, Any]) -> dict[str, Any]:
+    """Mark recorded connection variables so that they are accepted as options, but never rendered as templates."""
+    return {name: _as_option(value) for name, value in variables.items()}
 
 
 def _as_option(value: Any) -> Any:
@@ -96,7 +100,10 @@ class _VisitTask(TaskRun):
 
 
 class _TimeLimit(Gate):
-    """Abandons a host if one call takes more than `seconds`. A visit has no task on which to write a `timeout`."""
+    """Treats a host as unreachable if one call takes more than `seconds`.
+
+    This is needed because a visit has no task on which the user could set `timeout`.
+    """
 
     def __init__(self, host: str, seconds: float) -> None:
         self._host, self._seconds = host, seconds
@@ -116,12 +123,12 @@ class _VisitItem(ItemRun):
         self._visit = visit
 
     async def _call(self) -> dict[str, Any]:
-        await self._visit(Access(self._context, self._task, self._host, self._host))
+        await self._visit(VisitAccess(self._context, self._task, self._host, self._host))
         return {"changed": False, "failed": False}
 
 
-class Access:
-    """Access to `machine` on behalf of a task of `host`. The task's keywords are ignored."""
+class VisitAccess:
+    """Implements `Connect` for `machine`, on behalf of a task of `host`. The task's keywords are ignored."""
 
     def __init__(self, context: TaskContext, task: Task, host: str, machine: str) -> None:
         self._context, self._host, self._machine = context, host, machine
@@ -139,11 +146,11 @@ class Access:
         )
 
     def __call__(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
-        """See `Connect`."""
+        """Return a Remote that uses the connection variables in `route`."""
         return self._remote(self._task, route, check_mode=check_mode)
 
     def again(self, route: Mapping[str, Any], recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
-        """See `Connect`."""
+        """Return the Remote and the module arguments that repeat a recorded call."""
         args = dict(recorded)
         task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),))
         return self._remote(task, route, check_mode=check_mode), args
@@ -166,7 +173,7 @@ class Access:
         )
 
     async def act(self, action: Mapping[str, Any]) -> str:
-        """See `Connect`. Recorded texts are not trusted, so none is rendered again."""
+        """Run a recorded action, and return its error message, or "". Its strings are not rendered again."""
         target = action["delegate"] or self._machine
         task = replace(
             self._task,
@@ -181,5 +188,5 @@ class Access:
         ended = await TaskRun(self._context, task, self._host).item(as_options(action["route"])).run()
         if not ended.result.get("failed") and not ended.result.get("unreachable"):
             return ""
-        why = "" if action["private"] else f": {str(ended.result.get('msg'))[:_LONGEST_REASON]}"
-        return f"the action '{action['name']}' failed{why}"
+        detail = "" if action["private"] else f": {str(ended.result.get('msg'))[:_MAX_REASON_LENGTH]}"
+        return f"the action '{action['name']}' failed{detail}"

@@ -20,7 +20,7 @@ from pyplay.ledger.model import Entry, Ownership, Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.plan.model import CONTROLLER
 from pyplay.startup.dataclass import replace
-from pyplay.workers.planning.ledger.survey import SECRET, LedgerSurvey, Surveyed, deciding_claim
+from pyplay.workers.planning.ledger.survey import SECRET, LedgerSurvey, SurveyResult, deciding_claim
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -43,7 +43,7 @@ def find_drift(session: Session, ledger: Ledger, early: Zygote | None = None) ->
         raise LedgerError.of("empty-ledger", message, help=hint)
     known, machines = known_machines(ledger), dict[str, dict[str, Any]]()
 
-    def judge(machine: str, answer: Surveyed | VisitFailure) -> None:
+    def judge(machine: str, answer: SurveyResult | VisitFailure) -> None:
         machines[machine] = _machine(ledger, scopes[machine], known.get(machine), answer, accepts=accepts)
 
     with locks_of(session, ledger, "drift --accept") as locks:
@@ -82,7 +82,7 @@ def _machine(
     ledger: Ledger,
     scopes: Sequence[str],
     known: Mapping[str, Any] | None,
-    answer: Surveyed | VisitFailure,
+    answer: SurveyResult | VisitFailure,
     *,
     accepts: bool,
 ) -> dict[str, Any]:
@@ -116,7 +116,7 @@ def _machine(
     return part
 
 
-def _unprobed(entry: Entry, answer: Surveyed) -> str:
+def _unprobed(entry: Entry, answer: SurveyResult) -> str:
     """Return why `entry` cannot count as unchanged, empty if it can."""
     if entry.key in answer.unprobed:
         return answer.unprobed[entry.key]

@@ -10,7 +10,7 @@ from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
 from pyplay.ledger.machines import is_unproven
-from pyplay.workers.planning.ledger.survey import LedgerSurvey, Surveyed
+from pyplay.workers.planning.ledger.survey import LedgerSurvey, SurveyResult
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -37,5 +37,7 @@ def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = No
     words = {machine: body.get("words", {}) for machine, body in known.items()}
     for machine, answer in visit_hosts(session, visits, words=words).items():
         for scope, names in runs[machine].items():
-            if isinstance(answer, Surveyed) and not (scope == machine and is_unproven(known[machine], answer.marks)):
+            if isinstance(answer, SurveyResult) and not (
+                scope == machine and is_unproven(known[machine], answer.marks)
+            ):
                 intents.settle(ledger, scope, answer.observed, names)

@@ -151,7 +151,7 @@ class Remover:
         if not requested:
             return
         from pyplay.cli.planning.visits import VisitFailure, visit_hosts  # noqa: PLC0415  # these load the workers' code
-        from pyplay.workers.planning.removals.taking_back import RemovalVisit  # noqa: PLC0415
+        from pyplay.workers.planning.removals.removal_visit import RemovalVisit  # noqa: PLC0415
 
         machine_records: dict[str, Mapping[str, Any]] = {
             name: self.ledger.document(MACHINE, name).body or {} for name in requested

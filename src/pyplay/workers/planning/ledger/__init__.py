@@ -1,1 +1,1 @@
-"""The workers' part in keeping the ledger."""
+"""The workers' side of the ledger, the database of the resources that pyplay has applied."""

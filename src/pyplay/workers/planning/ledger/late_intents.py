@@ -1,4 +1,9 @@
-"""Intents for the calls that a plan could not foresee. The apply probes such a call just before it makes it."""
+"""Write intents for the calls that a plan could not predict.
+
+An *intent* is a ledger record that announces a change before it is made, so that an interrupted apply can be recovered.
+Planned changes get theirs from the plan. For any other call, the apply first runs it in check mode to learn what it
+will change.
+"""
 
 from __future__ import annotations
 
@@ -23,14 +28,18 @@ if TYPE_CHECKING:
 async def probe(
     context: TaskContext, remote: TaskRemote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]
 ) -> Finding | None:
-    """Return what a call would change now, None for nothing. Raises as `Remote.module` does, and NotAhead."""
+    """Run a call in check mode, and return its finding, or None if it would change nothing.
+
+    Raises NotAhead if the task is being evaluated early. The errors of `Remote.module` propagate.
+    """
     if not remote.declares_resources(name):
         return None
     refuse_ahead()
-    # Through the task's own gate, the probe would take the call's turn and let later tasks go before it.
-    aside = context.remote(replace(remote.request, gate=OPEN, check_mode=True, diff=False, background=None))
-    finding = await examine(aside, name, args, Terms(), blobs=how.get("blobs"))
-    return finding if any(each.changes for each in finding.resources) else None
+    # Bypass the task's gate. Look-ahead would mistake the probe for the real call, and send later tasks before that
+    # call.
+    probe_remote = context.remote(replace(remote.request, gate=OPEN, check_mode=True, diff=False, background=None))
+    finding = await examine(probe_remote, name, args, Terms(), blobs=how.get("blobs"))
+    return finding if any(resource.changes for resource in finding.resources) else None
 
 
 def announce(witness: StackObserver, host: str, step: Step) -> None:

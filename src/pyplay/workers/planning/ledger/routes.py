@@ -1,4 +1,7 @@
-"""The connection variables needed to repeat a call, without passwords and other secrets."""
+"""Select the connection variables that the ledger stores, so that a call can be repeated without its playbook.
+
+Passwords and other secrets are left out.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,10 @@ if TYPE_CHECKING:
 
 
 def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
-    """Return the connection variables that the task sets. The rest come from the inventory, and may change."""
+    """Return the task's *route*: the connection and become variables that the task itself determines.
+
+    The others are not stored, because they come from the inventory and may change.
+    """
     if not (become or task.connection or task.remote_user or task.port or task.vars or connection.kind == "local"):
         return {"ansible_become": False}
     route = {
@@ -29,8 +35,11 @@ def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | 
 
 
 def words_of(connection: ConnectionOptions, secrets: SecretTexts, stored: object) -> dict[str, Any]:
-    """Return variables that reach the machine without the inventory. `stored` ones are not checked again."""
-    words = {
+    """Return the variables needed to reach a machine that is no longer in the inventory.
+
+    `stored` is the ledger's current value. If the variables equal it, they are not searched for secrets again.
+    """
+    variables = {
         "ansible_connection": connection.kind,
         "ansible_host": connection.address,
         "ansible_port": connection.port,
@@ -39,9 +48,13 @@ def words_of(connection: ConnectionOptions, secrets: SecretTexts, stored: object
         "ansible_ssh_common_args": connection.ssh_common_args,
         "ansible_ssh_extra_args": connection.ssh_extra_args,
     }
-    words = _without_empty(words)
-    return words if words == stored else {name: each for name, each in words.items() if not holds_secret(each, secrets)}
+    variables = _without_empty(variables)
+    return (
+        variables
+        if variables == stored
+        else {name: value for name, value in variables.items() if not holds_secret(value, secrets)}
+    )
 
 
-def _without_empty(words: dict[str, Any]) -> dict[str, Any]:
-    return {name: str.__str__(value) if isinstance(value, str) else value for name, value in words.items() if value}
+def _without_empty(variables: dict[str, Any]) -> dict[str, Any]:
+    return {name: str.__str__(value) if isinstance(value, str) else value for name, value in variables.items() if value}

@@ -1,7 +1,8 @@
-"""Deciding what the ledger seals.
+"""Decide which arguments and resource attributes the ledger must encrypt ("seal").
 
-A run cannot know all its secrets: a password may come from a lookup, the environment or another task's result. So an
-argument stays unencrypted only if it is a literal in the task, or if it merely names or describes the resource.
+A run cannot know all its secrets, because a password may come from a lookup, the environment or another task's result.
+An argument therefore stays unencrypted only if it is a literal in the task, or if it merely names or describes the
+resource, as `path` and `mode` do.
 """
 
 from __future__ import annotations
@@ -23,11 +24,11 @@ if TYPE_CHECKING:
     from pyplay.plan.model import Call
     from pyplay.templating.secrets import SecretTexts
 
-_DESCRIBING = frozenset({
+_DESCRIPTIVE_OPTIONS = frozenset({
     "path", "dest", "name", "pkg", "package", "state", "mode", "owner", "group", "groups", "user", "uid", "gid", "home",
     "shell", "enabled", "version", "_name",
 })  # fmt: skip
-_OF_CONTENT = ("checksum", "_size")
+_CONTENT_OPTIONS = ("checksum", "_size")
 _SECRET_NAME = re.compile(r"pass|secret|token|credential|(api|private|access)_?key|auth|header", re.IGNORECASE)
 _CREDENTIALS = re.compile(r"://[^/@\s]{1,500}@|sshpass|passw(or)?d=")
 _LINE_DIGEST = re.compile(r"#(line|edit):")
@@ -40,58 +41,63 @@ def holds_secret(value: Any, secrets: SecretTexts) -> bool:
 
 
 class Secrecy:
-    """The secrets of one item: `written` are its task's arguments before rendering; `private` is `no_log`."""
+    """Finds the secrets in the calls of one task or loop item.
+
+    `written` holds the task's arguments before rendering. `private` is the value of `no_log`.
+    """
 
     def __init__(self, written: Mapping[str, Any], secrets: SecretTexts, *, private: bool) -> None:
         self._written, self._secrets, self._private = written, secrets, private
 
     def marked(self, call: Call, declared: Collection[str] | None, content: bytes | str | None) -> Call:
-        """Return `call` with the names of its secret arguments and attributes.
+        """Return `call` with the names of its secret arguments and resource attributes filled in.
 
-        `declared` are the options that the module calls secret, or None if it does not say. `content` is what was
-        offered with the call: rendered bytes, or the path of a plain file.
+        `declared` are the options that the module declares as secret, or None if that is not known. `content` is the
+        file content sent with the call: either rendered bytes, or the path of a file that is copied unchanged.
         """
-        known = [name for name in call.args if name in (declared or ()) or _SECRET_NAME.search(name)]
+        secret_names = [name for name in call.args if name in (declared or ()) or _SECRET_NAME.search(name)]
         sealed = tuple(
             name
             for name, value in portable_arguments(call.args).items()
             if self._private
-            or (name in known and not isinstance(value, bool))
+            or (name in secret_names and not isinstance(value, bool))
             or not self._is_plain(name, value, content, declares=declared is not None)
         )
-        values = [text for name in known if "update" not in name for text in _texts(call.args[name]) if text]
-        resources = tuple(self._resource(each, values, sealed=bool(sealed)) for each in call.resources)
+        values = [text for name in secret_names if "update" not in name for text in _texts(call.args[name]) if text]
+        resources = tuple(self._mark_resource(each, values, sealed=bool(sealed)) for each in call.resources)
         return replace(call, secret=sealed, resources=resources)
 
     def _is_plain(self, name: str, value: Any, content: bytes | str | None, *, declares: bool) -> bool:
         if value is None or isinstance(value, bool):
             return True
-        if content is not None and name in _OF_CONTENT:
+        if content is not None and name in _CONTENT_OPTIONS:
             return isinstance(content, str) or self._is_literal("content")
-        return (name in _DESCRIBING or (declares and self._is_literal(name))) and not holds_secret(value, self._secrets)
+        return (name in _DESCRIPTIVE_OPTIONS or (declares and self._is_literal(name))) and not holds_secret(
+            value, self._secrets
+        )
 
     def _is_literal(self, name: str) -> bool:
         return name in self._written and _is_literal(self._written[name])
 
-    def _resource(self, resource: Resource, values: Collection[str], *, sealed: bool) -> Resource:
-        def tells(value: Any) -> bool:
+    def _mark_resource(self, resource: Resource, values: Collection[str], *, sealed: bool) -> Resource:
+        def reveals_secret(value: Any) -> bool:
             return holds_secret(value, self._secrets) or any(each in text for each in values for text in _texts(value))
 
         before, after, identity = resource.before or {}, resource.after or {}, resource.id.identity
         names = {"password"} if resource.id.kind == "user" else set[str]()
         if self._private:
             names |= {*before, *after} - {"type"}
-        elif tells([*before.values(), *after.values()]):
-            names |= {name for name in (*before, *after) if tells([before.get(name), after.get(name)])}
+        elif reveals_secret([*before.values(), *after.values()]):
+            names |= {name for name in (*before, *after) if reveals_secret([before.get(name), after.get(name)])}
         if sealed:
             names |= set(DIGESTS)
-        if tells([identity, *resource.needs]) or (self._private and not self._names_openly(identity)):
+        if reveals_secret([identity, *resource.needs]) or (self._private and not self._has_literal_name(identity)):
             names.add(IDENTITY)
         elif (sealed and _LINE_DIGEST.search(identity)) or (self._private and "#" in identity):
             names.add(SELECTOR)
         return replace(resource, secret=tuple(sorted(names))) if names else resource
 
-    def _names_openly(self, identity: str) -> bool:
+    def _has_literal_name(self, identity: str) -> bool:
         """Whether the resource's name is written literally in the task."""
         name = identity.partition("#")[0]
         return any(self._is_literal(option) and self._written[option] == name for option in ("path", "dest", "name"))

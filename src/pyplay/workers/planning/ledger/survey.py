@@ -1,4 +1,8 @@
-"""The read-only visit that finds the current state of recorded resources."""
+"""Read the current state of the resources that the ledger records, without a playbook and without changing them.
+
+This is used to detect drift, and to find out what an interrupted apply did. Each ledger *entry* is one resource, and
+each of its *claims* links it to a task that manages it. A `LedgerSurvey` runs in a worker as a visit (see `visits`).
+"""
 
 from __future__ import annotations
 
@@ -27,15 +31,17 @@ SECRET = "secret"  # noqa: S105  # a reason, not a password
 
 
 @dataclass(slots=True)
-class Surveyed:
-    """The answer of a survey.
+class SurveyResult:
+    """The result of a survey.
 
     Attributes:
-        machine: Where it was made; `marks` identify that machine.
-        observed: The attributes of each resource that could be looked at, None for one that does not exist.
-        unmet: Those for which the recorded call would change something, although it asks for nothing that moves.
-        unprobed: Why the others could not be looked at.
-        versions: The version that each entry had.
+        machine: The machine that was surveyed.
+        marks: The digests of that machine's id and host key.
+        observed: The attributes of each resource that could be read, or None if it does not exist.
+        unmet: The resources that the recorded call would change. This excludes those with a value that changes by
+        itself, such as `state: latest`.
+        unprobed: For each resource that could not be read, the reason.
+        versions: The version of each ledger entry at the time of the survey.
     """
 
     machine: str
@@ -47,16 +53,17 @@ class Surveyed:
 
 
 def deciding_claim(entry: Entry, stack: str | None) -> Claim | None:
-    """Return the claim by which drift probes `entry`; None if it is unclaimed, or not claimed by `stack`."""
+    """Return the claim whose call is used to check `entry` for drift. Return None if `stack` does not claim it."""
     direct = [claim for claim in entry.claims if not claim.implied and claim.module != DATA]
     return direct[-1] if any(stack in (None, claim.stack) for claim in direct) else None
 
 
 @dataclass(frozen=True, slots=True)
 class LedgerSurvey:
-    """Observes the entries of `scopes` whose calls ran on `machine`, or with `of_intents`, the open intents.
+    """Reads the resources in `scopes` whose recorded calls ran on `machine`.
 
-    If `hosts` are given, only their own resources and those that they claim elsewhere are observed.
+    With `of_intents`, it reads those of the open intents (changes that were announced but not confirmed) instead. If
+    `hosts` is given, only the resources on those hosts or claimed by them are read.
     """
 
     ledger: Ledger
@@ -66,13 +73,13 @@ class LedgerSurvey:
     hosts: Collection[str] | None = None
     of_intents: bool = False
 
-    async def __call__(self, connect: Connect) -> Surveyed:
-        """Observe all resources of one user by one call, and probe the rest with their recorded arguments."""
-        answer = Surveyed(self.machine)
+    async def __call__(self, connect: Connect) -> SurveyResult:
+        """Read the resources with one call per become user. Probe any others with their recorded calls."""
+        answer = SurveyResult(self.machine)
         by_route: defaultdict[str, dict[Key, Claim]] = defaultdict(dict)
         for entry, claim in self._subjects():
             answer.versions[entry.key] = entry.version
-            if claim.module == DATA:  # an intent: what the ledger does not have did not happen
+            if claim.module == DATA:  # it exists only in the ledger, so an unconfirmed change did not happen
                 answer.observed[entry.key] = None
             elif entry.is_named and not claim.unreadable:
                 by_route[dumps(claim.route)][entry.key] = claim
@@ -80,7 +87,7 @@ class LedgerSurvey:
                 answer.unprobed[entry.key] = SECRET
         for claims in by_route.values():
             try:
-                await self._look(connect, claims, answer)
+                await self._observe(connect, claims, answer)
             except BecomeError as error:
                 if not error.no_such_user:
                     raise
@@ -103,20 +110,21 @@ class LedgerSurvey:
         hosts = self.hosts
         return hosts is None or entry.key.scope in hosts or any(claim.host in hosts for claim in entry.claims)
 
-    async def _look(self, connect: Connect, claims: Mapping[Key, Claim], answer: Surveyed) -> None:
+    async def _observe(self, connect: Connect, claims: Mapping[Key, Claim], answer: SurveyResult) -> None:
         remote = connect(next(iter(claims.values())).route, check_mode=True)
-        own = {key.id: key for key in claims if key.scope == self.machine}
-        finding = await examine(remote, *request(own), Terms(), identify=True)
+        local_keys = {key.id: key for key in claims if key.scope == self.machine}
+        finding = await examine(remote, *request(local_keys), Terms(), identify=True)
         answer.marks = finding.marks or answer.marks
-        answer.observed |= {own[each.id]: each.after for each in finding.resources if each.id in own}
+        answer.observed |= {local_keys[each.id]: each.after for each in finding.resources if each.id in local_keys}
         if is_unproven(self.ledger.document(MACHINE, self.machine).body, finding.marks):
-            claims = {key: claim for key, claim in claims.items() if key.scope != self.machine}  # they hold secrets
+            # Recorded arguments may hold secrets, so do not send them to what may be a different machine.
+            claims = {key: claim for key, claim in claims.items() if key.scope != self.machine}
         probes: dict[tuple[str, str], Finding | str] = {}
         for key, claim in claims.items():
             if key not in answer.observed:
                 call = claim.module, claim.arguments
                 probes[call] = probe = probes.get(call) or await self._probe(connect, claim)
-                _take(key, probe, answer)
+                _add_probe_result(key, probe, answer)
 
     async def _probe(self, connect: Connect, claim: Claim) -> Finding | str:
         """Return what the call of `claim` finds in check mode, or why it cannot be made."""
@@ -132,7 +140,7 @@ class LedgerSurvey:
         return f"{claim.module} fails without its playbook" if finding.result.get("failed") else finding
 
 
-def _take(key: Key, probe: Finding | str, answer: Surveyed) -> None:
+def _add_probe_result(key: Key, probe: Finding | str, answer: SurveyResult) -> None:
     resource = None if isinstance(probe, str) else next((each for each in probe.resources if each.id == key.id), None)
     if resource is None:
         answer.unprobed[key] = probe if isinstance(probe, str) else "its module does not report it"

@@ -1,1 +1,1 @@
-"""Carrying out the lifecycle rules of a task, in plain runs, plans and applies."""
+"""Carry out a task's `lifecycle` keyword in plain runs, plans and applies. Start with `item`."""

@@ -1,4 +1,4 @@
-"""Lifecycle rules in an apply: removing what the plan replaces, right before the task."""
+"""Lifecycle rules in an apply: remove the resources that the plan replaces, just before their task runs."""
 
 from __future__ import annotations
 
@@ -9,15 +9,15 @@ from pyplay.plan.model import Step, Verdict
 from pyplay.plan.removals.model import Outcome, Status
 from pyplay.plan.replacements.model import CREATE_FIRST, SPREAD_FROM
 from pyplay.startup.dataclass import replace
-from pyplay.workers.planning.lifecycle.item import RuledItem
-from pyplay.workers.planning.visits import Access
+from pyplay.workers.planning.lifecycle.item import LifecycleItem
+from pyplay.workers.planning.visits import VisitAccess
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.workers.task.background import Background
 
 
-class ReplacingItem(RuledItem):
+class ReplacingItem(LifecycleItem):
     """An item of an apply that has lifecycle rules, or replaces something."""
 
     replaces = True
@@ -26,31 +26,34 @@ class ReplacingItem(RuledItem):
         """Begin the planned replacement of `step`. Return the outcome of its removals, or None if it has none."""
         planned, witness = step.replacement, self._witness
         if SPREAD_FROM in step.lifecycle:
-            self._recorded |= {CREATE_FIRST: True, SPREAD_FROM: step.lifecycle[SPREAD_FROM]}
+            self._recorded_rules |= {CREATE_FIRST: True, SPREAD_FROM: step.lifecycle[SPREAD_FROM]}
         if planned is None or witness is None or self._pretends:
             return None
         exact = step.address == self._task.address
-        # A sure trigger does not fire if its task failed, and the host went on.
+        # Even a trigger that was certain in the plan does not fire if its task failed and the host continued.
         if planned.watches and not witness.lifecycle.history.has_fired(self._host, planned.watches, exact=exact):
             return None
         outcome = None
         if planned.removes_first and planned.removals:
-            from pyplay.workers.planning.removals.replaced import remove_replaced  # noqa: PLC0415  # few applies do
+            from pyplay.workers.planning.removals.replaced import remove_replaced  # noqa: PLC0415  # rarely needed
 
-            access = Access(self._context, self._task, self._host, self._target)
+            access = VisitAccess(self._context, self._task, self._host, self._target)
             outcome = await remove_replaced(witness.ledger, planned.removals, access)
             for text in outcome.complaints:
                 self.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
         if outcome is None or outcome.status is Status.DONE:
-            self._renews, self._replacement = planned.forced, replace(planned, sure=True)
+            self._is_renewed, self._replacement = planned.forced, replace(planned, sure=True)
         return outcome
 
     async def _act(self, call: ActionCall, background: Background | None) -> dict[str, Any]:
         answer = await super()._act(call, background)
-        return {**answer, "changed": True} if self._renews is True and not answer.get("failed") else answer
+        return {**answer, "changed": True} if self._is_renewed is True and not answer.get("failed") else answer
 
 
 def after_removal(step: Step) -> Step:
-    """Return the parts of `step` that are still checked after its removals: its arguments and moving values."""
+    """Return `step`, reduced to what can still be checked after its old resources have been removed.
+
+    That is its arguments, and the values that change by themselves, such as a package's latest version.
+    """
     calls = tuple(call for call in step.calls if any(resource.moving for resource in call.resources))
     return replace(step, verdict=Verdict.CHANGE, calls=calls)

@@ -1,4 +1,7 @@
-"""Preconditions and postconditions: a failure shows the place, the operands with their values, and the message."""
+"""Evaluate the lifecycle rules `precondition` and `postcondition`.
+
+The message of a failure shows the condition, the values of the variables in it, and the user's `error_message`.
+"""
 
 from __future__ import annotations
 
@@ -21,26 +24,29 @@ if TYPE_CHECKING:
     from pyplay.playbook.lifecycle.rules import Check
     from pyplay.templating.templar import Templar
 
-_LONGEST = 200  # characters of a value
+_MAX_SHOWN_LENGTH = 200  # longer strings are shown only by their length
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
-    """`results` has `pass`, `fail` or `unknown` for each check that was looked at; `failure` is a task's result."""
+class CheckResults:
+    """`results` has `pass`, `fail` or `unknown` for each evaluated check.
+
+    `failure` is the task's result if one failed.
+    """
 
     results: tuple[str, ...]
     failure: dict[str, Any] | None = None
 
 
-def run_checks(templar: Templar, checks: Sequence[Check], kind: str) -> Checked:
+def run_checks(templar: Templar, checks: Sequence[Check], kind: str) -> CheckResults:
     """Evaluate `checks` up to the first that fails. Raises AuthorError for one that cannot be evaluated."""
     results: list[str] = []
     for check in checks:
         holds = truth_of(templar, (check.condition,), kind)
         if holds is False:
-            return Checked((*results, "fail"), _failure(templar, check, kind))
+            return CheckResults((*results, "fail"), _failure(templar, check, kind))
         results.append("unknown" if isinstance(holds, Unknown) else "pass")
-    return Checked(tuple(results))
+    return CheckResults(tuple(results))
 
 
 def _failure(templar: Templar, check: Check, kind: str) -> dict[str, Any]:
@@ -53,20 +59,20 @@ def _failure(templar: Templar, check: Check, kind: str) -> dict[str, Any]:
 
 def _operands(templar: Templar, condition: Any) -> Iterator[str]:
     """Yield `name is value` for each variable, or part of one, that `condition` names."""
-    with suppress(TemplateSyntaxError):  # it is inside {{ }}
+    with suppress(TemplateSyntaxError):  # the condition is written inside {{ }}, so it cannot be parsed here
         for path in dict.fromkeys(_paths(parse_expression(templar.environment.jinja, str(condition)))):
             try:
-                yield f"{path} is {_described(templar.evaluate(path))}"
+                yield f"{path} is {_describe(templar.evaluate(path))}"
             except UnknownUseError:
                 yield f"{path} is known after apply"
             except AuthorError:
                 yield f"{path} is undefined"
 
 
-def _described(value: Any) -> str:
-    """Return a value as a message shows it. It is neither cut nor escaped, so that a secret in it is still masked."""
+def _describe(value: Any) -> str:
+    """Format a value for a message. It is neither truncated nor escaped, so that a secret in it is still masked."""
     if isinstance(value, str):
-        return f"'{value}'" if len(value) <= _LONGEST else f"a string of {len(value)} characters"
+        return f"'{value}'" if len(value) <= _MAX_SHOWN_LENGTH else f"a string of {len(value)} characters"
     if is_map(value) or is_list(value):
         return f"a {'mapping' if is_map(value) else 'list'} of {len(value)}"
     return str(value).lower()

@@ -1,4 +1,4 @@
-"""The resource of `pyplay.builtin.data`. It exists only in the ledger."""
+"""The resource of the module `pyplay.builtin.data`: a value that exists only in the ledger, not on any host."""
 
 from __future__ import annotations
 
@@ -19,9 +19,9 @@ if TYPE_CHECKING:
 
 
 def data_finding(value: Any, name: str, recorded: Iterable[Entry]) -> Finding:
-    """Return how `value` compares with what its task has `recorded`; a new resource is called `name`.
+    """Compare `value` with the last applied value in the task's `recorded` entries, as a module call would.
 
-    Raises ActionRefused if the recorded value cannot be read.
+    `name` identifies the resource if it is new. Raises ActionRefused if the recorded value cannot be decrypted.
     """
     entry = next((each for each in recorded if each.key.kind == "data"), None)
     if entry is not None and not entry.is_readable:

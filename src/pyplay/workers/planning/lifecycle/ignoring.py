@@ -29,7 +29,10 @@ _ALWAYS_KNOWN = frozenset({EVERYTHING, "content", "target", "version", *_FILE_OP
 
 
 def ignored_options(templar: Templar, task: Task, rules: Rules) -> list[str]:
-    """Return the rendered entries of the rule; the `src` of a copy or template is its `content`. Raises AuthorError."""
+    """Return the options that `ignore_changes` names, with their aliases. Raises AuthorError.
+
+    For `copy` and `template`, `src` is returned as `content`.
+    """
     value = templar.resolve(rules.ignore_changes)
     entries = [] if value is None else [str(each) for each in (value if is_list(value) else [value])]
     options = _options_of(traits_of(task.resolved_action).name)
@@ -51,7 +54,10 @@ def _options_of(builtin: str) -> Mapping[str, str]:
 
 
 def _checked_option(entry: str, task: Task, rules: Rules, options: Mapping[str, str]) -> str:
-    """Return the option that `entry` names; that of a block may be meant for other tasks. Raises PlaybookError."""
+    """Return the option that `entry` names. Raises PlaybookError if the module has no such option.
+
+    A rule inherited from a block may be meant for other tasks, so there only a likely misspelling is an error.
+    """
     name, *_ = option_path(entry) or ("",)
     if name in task.args or name in options or name in _ALWAYS_KNOWN:
         return name
@@ -77,51 +83,51 @@ def covers(ignored: Sequence[str], resources: Sequence[Resource]) -> bool:
 def call_without(
     ignored: Sequence[str], module: str, args: Mapping[str, Any], resource: Resource, applied: Mapping[str, Any] | None
 ) -> tuple[str, dict[str, Any]]:
-    """Return the module and the arguments that update `resource` in all but the `ignored` options.
+    """Return the module and arguments that update `resource` in everything but the `ignored` options.
 
-    An option is omitted if the module then leaves that attribute unchanged. Others keep the value that was `applied`
-    last.
-    Raises ActionRefused if that is not known.
+    An ignored option is omitted if the module then leaves that attribute unchanged. Otherwise it gets its value from
+    `applied`, the last applied arguments.
+    Raises ActionRefused if `applied` is needed but unknown.
     """
-    kept = copy.deepcopy(dict(args))
+    new_args = copy.deepcopy(dict(args))
     optional = ON_REQUEST.get("path" if resource.id.kind == "part" else resource.id.kind, ())
     if module == "copy" and "content" in ignored:
         attributes = {name: args[name] for name in _FILE_OPTIONS if args.get(name, "preserve") != "preserve"}
-        module, kept = "file", {"path": resource.id.identity, **attributes}
+        module, new_args = "file", {"path": resource.id.identity, **attributes}
     for entry in ignored:
         path = option_path(entry) or (entry,)
-        if path[0] not in kept and (traits_of(module).name or path[0] not in (applied or ())):
+        if path[0] not in new_args and (traits_of(module).name or path[0] not in (applied or ())):
             continue
         if entry in optional and traits_of(module).name:
-            del kept[entry]
+            del new_args[entry]
         elif applied is not None:
-            _restore(kept, applied, path)
+            _restore(new_args, applied, path)
         elif resource.changes:
             raise ActionRefused(
                 f"ignore_changes needs the last applied value of '{entry}', which is not in the ledger: run `pyplay "
                 "apply` once without this rule"
             )
-    return module, kept
+    return module, new_args
 
 
 def as_applied(ignored: Sequence[str], args: Mapping[str, Any], applied: Mapping[str, Any] | None) -> dict[str, Any]:
     """Return the `args` to record for a skipped call: ignored options keep their last applied values."""
-    kept = copy.deepcopy(dict(args))
+    new_args = copy.deepcopy(dict(args))
     for entry in ignored if applied is not None else ():
-        _restore(kept, applied, option_path(entry) or (entry,))
-    return kept
+        _restore(new_args, applied, option_path(entry) or (entry,))
+    return new_args
 
 
-def _restore(wanted: Any, applied: Any, path: Sequence[Any]) -> None:
-    """Copy the value at `path` from `applied` to `wanted`, or delete it if `applied` has none."""
+def _restore(target: Any, applied: Any, path: Sequence[Any]) -> None:
+    """Copy the value at `path` from `applied` to `target`, or delete it if `applied` has none."""
     key, *rest = path
     if rest:
-        if _has(wanted, key):
-            _restore(wanted[key], applied[key] if _has(applied, key) else None, rest)
-    elif _has(applied, key) and (_has(wanted, key) or is_map(wanted)):
-        wanted[key] = applied[key]
-    elif _has(wanted, key):
-        del wanted[key]
+        if _has(target, key):
+            _restore(target[key], applied[key] if _has(applied, key) else None, rest)
+    elif _has(applied, key) and (_has(target, key) or is_map(target)):
+        target[key] = applied[key]
+    elif _has(target, key):
+        del target[key]
 
 
 def _has(container: Any, key: Any) -> bool:

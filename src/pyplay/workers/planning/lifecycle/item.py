@@ -1,4 +1,9 @@
-"""One item of a task that has lifecycle rules. Plans and applies mix this class into their own."""
+"""Run one task or loop item that has lifecycle rules.
+
+Plain runs use `LifecycleItem` directly. Plans and applies combine it with their own item classes (see `planned` and
+`applied`). A resource is *tainted* if its task created it and then failed, for example in a postcondition; the next
+apply replaces it.
+"""
 
 from __future__ import annotations
 
@@ -33,32 +38,33 @@ if TYPE_CHECKING:
     from pyplay.workers.task.task_run import RunMode
 
 
-_TELLS_MODULE = {"PYPLAY_CREATE_BEFORE_DESTROY": "1"}
-_MAKING = (Change.CREATE, Change.REPLACE, Change.CREATE_THEN_REMOVE)
-_EVENTS = {"create": _MAKING, "update": (Change.UPDATE,), "destroy": (Change.REMOVE, Change.REPLACE)}
+_CREATE_FIRST_ENVIRONMENT = {"PYPLAY_CREATE_BEFORE_DESTROY": "1"}
+_CREATING_CHANGES = (Change.CREATE, Change.REPLACE, Change.CREATE_THEN_REMOVE)
+_EVENTS = {"create": _CREATING_CHANGES, "update": (Change.UPDATE,), "destroy": (Change.REMOVE, Change.REPLACE)}
 
 
 class _StopError(Exception):
-    """An action failed; `result` is that of the item."""
+    """A check or a triggered action failed. `result` becomes the item's result."""
 
     def __init__(self, result: dict[str, Any]) -> None:
         self.result = result
         super().__init__(result.get("msg"))
 
 
-class RuledItem(RecordedItem):
-    """An item under lifecycle rules. `mode` runs the actions of its triggers."""
+class LifecycleItem(RecordedItem):
+    """An item with lifecycle rules. `mode` runs the actions of its `action_trigger` rules."""
 
     replaces = False
-    """Whether this kind of run replaces resources: plain runs do not."""
+    """Whether this kind of run replaces resources. Plain runs do not."""
 
     def __init__(self, *args: Any, mode: RunMode, **options: Any) -> None:
         super().__init__(*args, **options)
         self._mode = mode
         self._rules: Rules = self._task.lifecycle or Rules()
-        self._recorded: dict[str, Any] = {}  # what the ledger keeps of the rules
-        self._events: Mapping[str, bool | Unknown] = {}  # whether it is a `create`, an `update`, a `destroy`
-        self._renews: bool | Unknown = False  # whether its resources are replaced, or applied again as new ones
+        self._recorded_rules: dict[str, Any] = {}  # the evaluated rules, as the ledger stores them
+        self._events: Mapping[str, bool | Unknown] = {}  # which of `create`, `update` and `destroy` happen
+        # Whether its resources are replaced, or are applied again as if they were new.
+        self._is_renewed: bool | Unknown = False
         self._replacement: Replacement | None = None
         self._steps_after: list[Step] = []
         self._notified: list[str] = []
@@ -66,7 +72,7 @@ class RuledItem(RecordedItem):
 
     def _step(self, verdict: Verdict, **fields: Any) -> Step:
         fields.setdefault("replacement", self._replacement)
-        return super()._step(verdict, lifecycle=dict(self._recorded), tainted=self._tainted, **fields)
+        return super()._step(verdict, lifecycle=dict(self._recorded_rules), tainted=self._tainted, **fields)
 
     def _steps(self) -> tuple[Step, ...]:
         return (*super()._steps(), *self._steps_after)
@@ -76,9 +82,10 @@ class RuledItem(RecordedItem):
         try:
             result = await super()._result()
             if not any(result.get(state) for state in ("failed", "skipped", "unreachable")):
-                await self._afterwards(result)
-            elif result.get("failed") and self._task.lifecycle:  # as by failed_when: checks and actions are still owed
-                self._tainted = self._has_made()
+                await self._after_success(result)
+            # It failed (through failed_when, for example) before its postconditions and actions could run.
+            elif result.get("failed") and self._task.lifecycle:
+                self._tainted = self._has_created()
         except _StopError as stop:
             return {**stop.result, "changed": bool(result.get("changed"))}
         except AuthorError as error:
@@ -89,36 +96,40 @@ class RuledItem(RecordedItem):
     async def _attempts(self, attempts: int) -> dict[str, Any]:
         await self._check("precondition", {})
         await self._context.evaluator.run(self._read_rules)
-        if self._recorded.get(CREATE_FIRST) and not traits_of(self._task.resolved_action).name:
-            self._task = replace(self._task, environment=(*self._task.environment, _TELLS_MODULE))
+        if self._recorded_rules.get(CREATE_FIRST) and not traits_of(self._task.resolved_action).name:
+            self._task = replace(self._task, environment=(*self._task.environment, _CREATE_FIRST_ENVIRONMENT))
         return await super()._attempts(attempts)
 
-    async def _afterwards(self, result: dict[str, Any]) -> None:
-        own: dict[str, Any] = dict.fromkeys(("self", SELF), self._seen_as_self(result))
+    async def _after_success(self, result: dict[str, Any]) -> None:
+        self_vars: dict[str, Any] = dict.fromkeys(("self", SELF), self._self_variable(result))
         if self._rules.action_trigger and self._witness and any(call.resources for call in self._calls):
-            await self._record_actions(own)
+            await self._record_actions(self_vars)
         if not (self._pretends and result.get("changed")):  # in check mode, the change has not happened
-            self._tainted = self._has_made()
-            await self._check("postcondition", own)
+            self._tainted = self._has_created()
+            await self._check("postcondition", self_vars)
             self._tainted = False
-        await self._trigger("after", own)
+        await self._trigger("after", self_vars)
 
-    def _has_made(self) -> bool:
-        made = any(each.change in _MAKING and not each.implied for call in self._calls for each in call.resources)
-        return made or self._renews is True
+    def _has_created(self) -> bool:
+        created = any(
+            each.change in _CREATING_CHANGES and not each.implied for call in self._calls for each in call.resources
+        )
+        return created or self._is_renewed is True
 
-    async def _record_actions(self, own: Mapping[str, Any]) -> None:
-        request = replace(self._request(), templar=self.templar().with_vars(own), overlay={**self._overlay(), **own})
+    async def _record_actions(self, self_vars: Mapping[str, Any]) -> None:
+        request = replace(
+            self._request(), templar=self.templar().with_vars(self_vars), overlay={**self._overlay(), **self_vars}
+        )
         if actions := await rendered_actions(self._context, request):
-            self._recorded[ON_DESTROY] = actions
+            self._recorded_rules[ON_DESTROY] = actions
 
-    def _seen_as_self(self, result: dict[str, Any]) -> Any:
+    def _self_variable(self, result: dict[str, Any]) -> Any:
         return outcome.public(result)
 
     async def _check(self, kind: str, variables: Mapping[str, Any]) -> None:
         if checks := getattr(self._rules, kind):
             checked = await self._context.evaluator.run(run_checks, self.templar().with_vars(variables), checks, kind)
-            self._recorded[kind] = list(checked.results)
+            self._recorded_rules[kind] = list(checked.results)
             if checked.failure is not None:
                 raise _StopError(checked.failure)
 
@@ -126,36 +137,40 @@ class RuledItem(RecordedItem):
         rules, templar = self._rules, self.templar()
         for name in (name for name in FLAGS if getattr(rules, name) is not None):
             try:
-                self._recorded[name] = flag(templar, getattr(rules, name), name, default=name == "destroy")
+                self._recorded_rules[name] = flag(templar, getattr(rules, name), name, default=name == "destroy")
             except UnknownUseError:
-                self._recorded[name] = name != "destroy"  # whichever keeps the resource
+                self._recorded_rules[name] = name != "destroy"  # assume the value that keeps the resource
         if rules.prevent_destroy is not None:
-            self._recorded["place"] = str(rules.places["prevent_destroy"])
+            self._recorded_rules["place"] = str(rules.places["prevent_destroy"])
         for name in (*FLAGS, TRIGGERED_BY):
-            lacks = "an apply" if name in (CREATE_FIRST, TRIGGERED_BY) and not self.replaces else ""
-            if name in rules.places and (lacks or self._witness is None):
-                message = f"'{name}' has no effect without {lacks or 'a ledger'}"
+            requirement = "an apply" if name in (CREATE_FIRST, TRIGGERED_BY) and not self.replaces else ""
+            if name in rules.places and (requirement or self._witness is None):
+                message = f"'{name}' has no effect without {requirement or 'a ledger'}"
                 warning = Diagnostic("no-ledger", message, rules.places[name], severity=Severity.WARNING)
                 templar.notices.append(replace(warning, help="use `pyplay apply`"))
         if rules.ignore_changes is not None:
-            self._recorded["ignore_changes"] = ignoring.ignored_options(templar, self._task, rules)
+            self._recorded_rules["ignore_changes"] = ignoring.ignored_options(templar, self._task, rules)
 
     # -- around each call ----------------------------------------------------------------------------------------
 
     async def _module(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
-        ignored: Sequence[str] = self._recorded.get("ignore_changes", ())
+        ignored: Sequence[str] = self._recorded_rules.get("ignore_changes", ())
         if not (ignored or self._rules.action_trigger) or name == JOB_STATUS or "check_mode" in how or "sink" in how:
             return await super()._module(remote, name, args, **how)
-        seen = await self._look(remote, name, args, how)
-        entries = self._entries(_managed(seen))
-        if ignored and not seen.result.get("failed") and self._exists(_managed(seen), entries):
-            if ignoring.covers(ignored, _managed(seen)):
-                seen = how["answer"] = _unchanged(seen, {NO_JOB_KEY: True} if self._task.async_seconds else {})
-                args = ignoring.as_applied(ignored, args, self._applied(entries))
+        finding = await self._check_mode_call(remote, name, args, how)
+        entries = self._entries(_managed(finding))
+        if ignored and not finding.result.get("failed") and self._already_exists(_managed(finding), entries):
+            if ignoring.covers(ignored, _managed(finding)):
+                finding = how["answer"] = _as_unchanged(finding, {NO_JOB_KEY: True} if self._task.async_seconds else {})
+                args = ignoring.as_applied(ignored, args, self._last_applied_arguments(entries))
             else:
-                name, args = ignoring.call_without(ignored, name, args, _managed(seen)[0], self._applied(entries))
-                seen = await self._look(remote, name, args, how) if self._rules.action_trigger else seen
-        if not self._events and (events := self._events_of(seen, entries)):
+                name, args = ignoring.call_without(
+                    ignored, name, args, _managed(finding)[0], self._last_applied_arguments(entries)
+                )
+                finding = (
+                    await self._check_mode_call(remote, name, args, how) if self._rules.action_trigger else finding
+                )
+        if not self._events and (events := self._events_of(finding, entries)):
             self._events = events
             await self._trigger("before", {})
         return await super()._module(remote, name, args, **how)
@@ -165,13 +180,18 @@ class RuledItem(RecordedItem):
             return how.get("answer") or self._data(args)
         return how.get("answer") or await super()._examine(remote, name, args, **how)
 
-    async def _look(self, remote: Remote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]) -> Finding:
+    async def _check_mode_call(
+        self, remote: Remote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]
+    ) -> Finding:
         if name == DATA:
             return self._data(args)
         return await examine(remote, name, args, Terms(), blobs=how.get("blobs"), check_mode=True)
 
     def _data(self, args: Mapping[str, Any]) -> Finding:
-        """Answer for `pyplay.builtin.data`. A plain run records nothing, so that the next apply sees the change."""
+        """Return the finding of `pyplay.builtin.data`, which calls no host.
+
+        A plain run records nothing, so that the next apply still sees the change.
+        """
         if self._witness is None or not self.replaces:
             return Finding({"changed": False})
         address, key, machine, stack = self._task.address, self._key(), self._machine(), self._witness.stack
@@ -183,16 +203,16 @@ class RuledItem(RecordedItem):
         return data_finding(args["input"], name, recorded)
 
     def _lifts_protection(self) -> bool:
-        return self._recorded.get("prevent_destroy") is False
+        return self._recorded_rules.get("prevent_destroy") is False
 
     def _entries(self, resources: Sequence[Resource]) -> list[Entry]:
         keys = [Key(each.endpoint or self._machine(), *each.id) for each in resources]
         return list(self._witness.ledger.find(keys).values()) if self._witness and keys else []
 
-    def _exists(self, resources: Sequence[Resource], entries: Sequence[Entry]) -> bool:
-        """Whether the call neither creates nor removes.
+    def _already_exists(self, resources: Sequence[Resource], entries: Sequence[Entry]) -> bool:
+        """Whether `resources` exist both before and after the call, so that `ignore_changes` applies.
 
-        For third-party modules, the ledger may have to confirm that.
+        For a third-party module, the ledger must also have `entries` for them.
         """
         ours = bool(traits_of(self._task.resolved_action).name)
         if not ours and not (resources and self._witness):
@@ -200,28 +220,28 @@ class RuledItem(RecordedItem):
         stays = all(each.before is not None and each.after is not None for each in resources)
         return bool(resources and stays and (ours or entries))
 
-    def _applied(self, entries: Sequence[Entry]) -> Mapping[str, Any] | None:
-        """Return the arguments with which the resource was applied last; those of this task, if it has a claim."""
+    def _last_applied_arguments(self, entries: Sequence[Entry]) -> Mapping[str, Any] | None:
+        """Return the arguments with which the resource was last applied, preferring those of this task."""
         claims = [claim for entry in entries for claim in entry.claims if claim.action == self._task.resolved_action]
         claims.sort(key=lambda claim: (claim.address == self._task.address, claim.order))
         return self._witness.ledger.arguments(claims[-1].arguments) if self._witness and claims else None
 
     # -- triggers ------------------------------------------------------------------------------------------------
 
-    def _events_of(self, seen: Finding, entries: Sequence[Entry]) -> Mapping[str, bool | Unknown]:
-        """Return what is about to happen. A tainted resource is applied again, which counts as creating it."""
-        changes = {each.change for each in _managed(seen)}
-        renews = self._renews is True or (self.replaces and any(entry.tainted for entry in entries))
-        if renews and any(each.after is not None for each in _managed(seen)):
+    def _events_of(self, finding: Finding, entries: Sequence[Entry]) -> Mapping[str, bool | Unknown]:
+        """Return the events that the call will cause. Applying a tainted resource again counts as `create`."""
+        changes = {each.change for each in _managed(finding)}
+        renews = self._is_renewed is True or (self.replaces and any(entry.tainted for entry in entries))
+        if renews and any(each.after is not None for each in _managed(finding)):
             return {"create": True}
         return {event: True for event, causes in _EVENTS.items() if changes.intersection(causes)}
 
-    async def _trigger(self, moment: str, own: Mapping[str, Any]) -> None:
+    async def _trigger(self, moment: str, self_vars: Mapping[str, Any]) -> None:
         happening = {f"{moment}_{event}": happens for event, happens in self._events.items()}
         for trigger in self._rules.action_trigger if happening else ():
             fires = triggers.fires(self.templar(), trigger, happening)
             for action in () if fires is False else trigger.actions:
-                variables = {**self._loop_state.overlay, **self._item_vars, **own, triggers.FIRES: fires}
+                variables = {**self._loop_state.overlay, **self._item_vars, **self_vars, triggers.FIRES: fires}
                 ended = await triggers.run_action(
                     self._mode, self._context, self._host, trigger, action, variables=variables
                 )
@@ -251,15 +271,15 @@ class RuledItem(RecordedItem):
         consequence = triggers.on_failure(self.templar(), trigger)
         if consequence != "continue":
             self._tainted = consequence == "taint"
-            why = "" if ended.private else f": {ended.result.get('msg')}"
-            raise _StopError(outcome.failure(f"The action '{name}' failed{why}"))
+            detail = "" if ended.private else f": {ended.result.get('msg')}"
+            raise _StopError(outcome.failure(f"The action '{name}' failed{detail}"))
 
 
 def _managed(finding: Finding) -> list[Resource]:
     return [each for each in finding.resources if each.change is not Change.READ and not each.implied]
 
 
-def _unchanged(finding: Finding, more: Mapping[str, Any]) -> Finding:
+def _as_unchanged(finding: Finding, more: Mapping[str, Any]) -> Finding:
     resources = [
         replace(each, change=Change.NONE, after=each.before, unknown=(), moving=()) for each in _managed(finding)
     ]

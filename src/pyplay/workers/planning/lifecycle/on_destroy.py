@@ -1,6 +1,7 @@
-"""The actions of `before_destroy` and `after_destroy`, rendered for the ledger.
+"""Render the actions for the events `before_destroy` and `after_destroy`, so that the ledger can store them.
 
-When a resource goes, its task and the variables that it was made with may be gone. `visits.Access.act` runs them.
+By the time a resource is removed, its task and variables may be gone from the playbook. The actions are therefore
+rendered when the resource is applied. `visits.VisitAccess.act` runs them later.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
 
 
 async def rendered_actions(context: TaskContext, request: RemoteRequest) -> dict[str, list[dict[str, Any]]]:
-    """Return the actions `before` and `after` the removal of what `request` makes. Raises AuthorError."""
+    """Return the actions to run `before` and `after` the task's resource is removed. Raises AuthorError."""
     actions: dict[str, list[dict[str, Any]]] = {}
     for moment in ("before", "after"):
         for trigger in request.task.lifecycle.action_trigger:
@@ -31,12 +32,12 @@ async def rendered_actions(context: TaskContext, request: RemoteRequest) -> dict
                 check_recordable(task)
                 templar = context.variables.templar(request.owner, request.play, task).with_vars(request.overlay)
                 if await context.evaluator.run(first_false, templar, (*trigger.condition, *task.when), "when") is None:
-                    action = await _rendered(context, replace(request, task=task, templar=templar))
+                    action = await _render_action(context, replace(request, task=task, templar=templar))
                     actions.setdefault(moment, []).append({**action, "goes_on": goes_on or action["goes_on"]})
     return actions
 
 
-async def _rendered(context: TaskContext, request: RemoteRequest) -> dict[str, Any]:
+async def _render_action(context: TaskContext, request: RemoteRequest) -> dict[str, Any]:
     task, templar, evaluate = request.task, request.templar, context.evaluator.run
     witness: StackObserver = context.witness
     target = await evaluate(delegate_of, templar, task) or request.owner

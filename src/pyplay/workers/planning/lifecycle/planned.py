@@ -1,4 +1,4 @@
-"""Lifecycle rules in a plan."""
+"""Lifecycle rules during planning: predict replacements and triggered actions."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from pyplay.resources.model import Change, Resource, ResourceId
 from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError
-from pyplay.workers.planning.foreseen import FORESEEN
-from pyplay.workers.planning.lifecycle.item import RuledItem
+from pyplay.workers.planning.lifecycle.item import LifecycleItem
 from pyplay.workers.planning.planned_item import PlannedItem
+from pyplay.workers.planning.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.workers.planning.recording import ABSENT_STATES, talks
 
 if TYPE_CHECKING:
@@ -29,90 +29,109 @@ if TYPE_CHECKING:
     from pyplay.workers.planning.probes import Judgement
 
 
-class RuledPlannedItem(RuledItem, PlannedItem):
-    """In a plan, the triggers of a change that is not settled are undecided."""
+class PlannedLifecycleItem(LifecycleItem, PlannedItem):
+    """An item with lifecycle rules, during planning.
+
+    If an earlier step may affect the item's change, it is unknown which events occur, and its actions are undecided.
+    """
 
     replaces = True
 
     def __init__(self, *args: Any, **options: Any) -> None:
         super().__init__(*args, **options)
-        self._triggered: Replacement | None = None  # what `replace_triggered_by` asks for
+        self._triggered: Replacement | None = None  # the replacement that `replace_triggered_by` requests
 
     def _read_rules(self) -> None:
         super()._read_rules()
         if self._rules.replace_triggered_by is not None and self._witness is not None:
-            from pyplay.workers.planning.lifecycle.watching import triggered  # noqa: PLC0415  # the package `graph`
+            # it imports all of `pyplay.graph`
+            from pyplay.workers.planning.lifecycle.watching import triggered  # noqa: PLC0415
 
             self._triggered = triggered(self.templar(), self._task, self._play, self._host, self._witness.lifecycle)
-            self._renews = bool(self._triggered and self._triggered.sure)
+            self._is_renewed = bool(self._triggered and self._triggered.sure)
 
     def _undecided_step(self, doubt: Doubt, **fields: Any) -> Step:
-        wish = self._triggered
-        if wish is not None and talks(self._task):
-            why = "it is reapplied without being removed first, because the plan cannot show what would be removed"
-            fields["replacement"] = replace(wish, notes=(*wish.notes, why))
+        replacement = self._triggered
+        if replacement is not None and talks(self._task):
+            note = "it is reapplied without being removed first, because the plan cannot show what would be removed"
+            fields["replacement"] = replace(replacement, notes=(*replacement.notes, note))
         return super()._undecided_step(doubt, **fields)
 
     def _conclude(self, args: Mapping[str, Any], answer: dict[str, Any], judgement: Judgement) -> dict[str, Any]:
-        managed = [each for call in self._calls for each in call.resources if each.change is not Change.READ]
+        managed = [
+            resource for call in self._calls for resource in call.resources if resource.change is not Change.READ
+        ]
         if self._witness is None or not managed or judgement.verdict not in (Verdict.NONE, Verdict.CHANGE):
             return super()._conclude(args, answer, judgement)
         records, scope = self._witness.lifecycle, managed[0].endpoint or self._machine()
-        if self._task.resolved_action == DATA:  # nothing on a host can alter it
+        if self._task.resolved_action == DATA:  # its value is in the ledger, so no earlier step affects it
             judgement = replace(judgement, cause="")
-        wish = self._forced(managed, {key.id for key in records.tainted(scope)})
-        if wish is not None and wish.sure:
+        replacement = self._forced_replacement(managed, {key.id for key in records.tainted(scope)})
+        if replacement is not None and replacement.sure:
             judgement = replace(judgement, verdict=Verdict.CHANGE)
-        elif wish is not None:
+        elif replacement is not None:
             judgement = replace(judgement, cause=judgement.cause or TRIGGERED_BY)
-        self._replacement, leaving = wish, set[ResourceId](wish.resources if wish else ())
-        if asks_for_replacement(self._task) and any(each.change is Change.CREATE for each in managed):
+        self._replacement, removed_ids = replacement, set[ResourceId](replacement.resources if replacement else ())
+        if asks_for_replacement(self._task) and any(resource.change is Change.CREATE for resource in managed):
             former = records.claimed(scope, self._host, self._task.address, self._key())
-            leaving |= {entry.key.id for entry in former} - {each.id for each in managed}
+            removed_ids |= {entry.key.id for entry in former} - {resource.id for resource in managed}
         concluded = super()._conclude(args, answer, judgement)
-        if leaving and not self._recorded.get(CREATE_FIRST):
-            effect = effect_of_removing(self._task.label, leaving, records.entries(scope).values())
+        if removed_ids and not self._recorded_rules.get(CREATE_FIRST):
+            effect = effect_of_removing(self._task.label, removed_ids, records.entries(scope).values())
             self._journal.add(self._machine(), effect)
-        if self._task.resolved_action == DATA and FORESEEN in concluded:
-            members = {**concluded[FORESEEN].members, "output": answer["output"]}
-            return {FORESEEN: concluded[FORESEEN].derived(members=members)}
+        if self._task.resolved_action == DATA and PREDICTED_RESULT_KEY in concluded:
+            members = {**concluded[PREDICTED_RESULT_KEY].members, "output": answer["output"]}
+            return {PREDICTED_RESULT_KEY: concluded[PREDICTED_RESULT_KEY].derived(members=members)}
         return concluded
 
-    def _forced(self, resources: Sequence[Resource], tainted: Collection[ResourceId]) -> Replacement | None:
-        """Return a request to replace the `resources` that exist and stay; the controller decides the removals."""
-        staying = [each for each in resources if each.change in (Change.NONE, Change.UPDATE) and each.after is not None]
-        names = tuple(each.id for each in staying if not each.implied)
-        if self._renews is not True and (broken := tuple(name for name in names if name in tainted)):
+    def _forced_replacement(self, resources: Sequence[Resource], tainted: Collection[ResourceId]) -> Replacement | None:
+        """Return a request to replace those `resources` that already exist, if they are tainted or triggered.
+
+        The controller later decides which removals that needs.
+        """
+        staying = [
+            resource
+            for resource in resources
+            if resource.change in (Change.NONE, Change.UPDATE) and resource.after is not None
+        ]
+        names = tuple(resource.id for resource in staying if not resource.implied)
+        if self._is_renewed is not True and (broken := tuple(name for name in names if name in tainted)):
             return Replacement(resources=broken, forced=True, notes=("it is tainted",))
         return replace(self._triggered, resources=names) if self._triggered and names else None
 
-    async def _record_actions(self, own: Mapping[str, Any]) -> None:
-        with suppress(UnknownUseError):  # a plan only looks for mistakes in them
-            await super()._record_actions(own)
+    async def _record_actions(self, self_vars: Mapping[str, Any]) -> None:
+        with suppress(UnknownUseError):  # a plan renders the actions only to find errors in them
+            await super()._record_actions(self_vars)
 
-    def _seen_as_self(self, result: dict[str, Any]) -> Any:
-        return result[FORESEEN] if FORESEEN in result else super()._seen_as_self(result)
+    def _self_variable(self, result: dict[str, Any]) -> Any:
+        return result[PREDICTED_RESULT_KEY] if PREDICTED_RESULT_KEY in result else super()._self_variable(result)
 
     async def _check(self, kind: str, variables: Mapping[str, Any]) -> None:
         if self._doubt is None:
             await super()._check(kind, variables)
 
-    def _events_of(self, seen: Finding, entries: Sequence[Entry]) -> Mapping[str, bool | Unknown]:
+    def _events_of(self, finding: Finding, entries: Sequence[Entry]) -> Mapping[str, bool | Unknown]:
         forecast = self._forecast
-        disturbed = forecast.marked(OPAQUE) or any(map(forecast.disturbs, seen.resources))
-        if self._renews is True and seen.resources:
-            return super()._events_of(seen, entries)
+        disturbed = forecast.marked(OPAQUE) or any(map(forecast.disturbs, finding.resources))
+        if self._is_renewed is True and finding.resources:
+            return super()._events_of(finding, entries)
         disturbed = disturbed and self._task.resolved_action != DATA
-        if self._triggered or disturbed or seen.unsure or seen.result.get("failed") or self._content is not None:
+        if (
+            self._triggered
+            or disturbed
+            or finding.unsure
+            or finding.result.get("failed")
+            or self._unknown_content is not None
+        ):
             return self._unknown_events()
-        return super()._events_of(seen, entries)
+        return super()._events_of(finding, entries)
 
-    async def _afterwards(self, result: dict[str, Any]) -> None:
+    async def _after_success(self, result: dict[str, Any]) -> None:
         step = self._planned
         if not self._events and step is not None and not step.settled and step.verdict is not Verdict.READ:
             self._events = self._unknown_events()
             await self._trigger("before", {})
-        await super()._afterwards(result)
+        await super()._after_success(result)
 
     def _unknown_events(self) -> Mapping[str, Unknown]:
         state = (self._arguments or self._task.args).get("state")

@@ -1,4 +1,8 @@
-"""`prevent_destroy` at the last moment: for plain runs with a ledger, and for tasks that a plan left open."""
+"""Enforce `prevent_destroy` just before a call that may remove a resource.
+
+A plan normally checks this rule in advance. This module covers plain runs with a ledger, and the tasks that a plan
+could not predict.
+"""
 
 from __future__ import annotations
 
@@ -19,13 +23,17 @@ if TYPE_CHECKING:
 async def check_unprotected(
     context: TaskContext, request: RemoteRequest, machine: str, module: str, args: Mapping[str, Any], *, lifts: bool
 ) -> None:
-    """Raise ActionRefused if the call would remove a protected resource. A task `lifts` only its own rule."""
+    """Raise ActionRefused if the call would remove a protected resource.
+
+    `lifts` means that the task has `prevent_destroy: false`, which lifts the protection of its own resource only.
+    """
     records, task = context.witness.lifecycle, request.task
-    if traits_of(task.resolved_action).name and not records.protections(machine):  # ours have no endpoints
+    # Built-in modules only change resources on `machine` itself, so there is nothing to protect.
+    if traits_of(task.resolved_action).name and not records.protections(machine):
         return
     probe = await examine(context.remote(request), module, args, Terms())
     for resource in filter(destruction_of, probe.resources):
         key = Key(resource.endpoint or machine, *resource.id)
         protections = records.protections(key.scope, lifted=key if lifts else None)
-        for fault in protections.against(key, f"'{task.label}' would {destruction_of(resource)}"):
-            raise ActionRefused(f"{fault.message}; {fault.help}")
+        for diagnostic in protections.against(key, f"'{task.label}' would {destruction_of(resource)}"):
+            raise ActionRefused(f"{diagnostic.message}; {diagnostic.help}")

@@ -1,4 +1,7 @@
-"""What a worker has read from the ledger for lifecycle rules."""
+"""A worker's cache of the ledger entries that lifecycle rules need.
+
+A *scope* is the machine or endpoint that a resource belongs to.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ class Records:
     def __init__(self, ledger: Ledger, stack: str) -> None:
         self._ledger, self._stack = ledger, stack
         self.history = History()
-        self.tasks: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play: those that were begun
+        self.tasks: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, the tasks that have started
         self._lineages: dict[int, Lineage] = {}
         self._claimed: dict[str, dict[tuple[str, ...], list[Entry]]] = {}
         self._marked: dict[str, Mapping[Key, Entry]] = {}
@@ -46,7 +49,10 @@ class Records:
         return self._tainted[scope]
 
     def protections(self, scope: str, lifted: Key | None = None) -> Protections:
-        """Return what is under `prevent_destroy` in a scope."""
+        """Return the resources in `scope` that `prevent_destroy` protects.
+
+        The rule of the resource `lifted` is ignored.
+        """
         written = self._written[scope] if lifted is None else {**self._written[scope], lifted: ()}
         return Protections(self._marked_in(scope), written, self._stack)
 
@@ -58,7 +64,7 @@ class Records:
                 self._written[key.scope].setdefault(key, []).append(step.lifecycle)
 
     def claimed(self, scope: str, host: str, address: str, key: str | None) -> list[Entry]:
-        """Return the existing resources that an item of a task has asked for."""
+        """Return the entries of the existing resources that one item (`key`) of the task at `address` manages."""
         if scope not in self._claimed:
             self._claimed[scope] = {}
             for entry in self.entries(scope).values():

@@ -1,4 +1,4 @@
-"""`action_trigger`: tasks that run before or after a resource is created or updated."""
+"""Run the actions of `action_trigger`: tasks that run before or after a resource is created, updated or removed."""
 
 from __future__ import annotations
 
@@ -26,23 +26,23 @@ if TYPE_CHECKING:
     from pyplay.workers.task.task_run import RunMode
 
 FIRES = "pyplay_triggered"
-"""The variable that an action's first condition reads; in a plan it may be unknown."""
+"""The variable that says whether the trigger fires. It is prepended to each action's `when`, and may be unknown."""
 
 
 def fires(templar: Templar, trigger: Trigger, happening: Mapping[str, bool | Unknown]) -> bool | Unknown:
     """Whether one of the trigger's events is `happening`. Raises AuthorError."""
-    return any_of([happening.get(event, False) for event in _chosen(templar, trigger.events, EVENTS)])
+    return any_of([happening.get(event, False) for event in _render_choices(templar, trigger.events, EVENTS)])
 
 
 def on_failure(templar: Templar, trigger: Trigger) -> str:
-    """Return what a failed action leads to. Raises AuthorError."""
-    return _chosen(templar, [trigger.on_failure], ON_FAILURE)[0]
+    """Return the trigger's rendered `on_failure` setting. Raises AuthorError."""
+    return _render_choices(templar, [trigger.on_failure], ON_FAILURE)[0]
 
 
 async def run_action(
     mode: RunMode, context: TaskContext, host: str, trigger: Trigger, action: Task, *, variables: Mapping[str, Any]
 ) -> TaskResult:
-    """Run one action, which sees `variables`. It manages nothing, so it is not recorded in the ledger."""
+    """Run one action with the additional `variables`. Its changes are not recorded in the ledger."""
     if context.witness is not None and context.witness.records:
         context = replace(context, remote=partial(_guarded_remote, context))
     context = replace(context, variables=_WithVariables(context.variables, variables), emit=_drop, witness=None)
@@ -52,11 +52,11 @@ async def run_action(
 
 
 def _guarded_remote(context: TaskContext, request: RemoteRequest) -> Any:
-    """Return the remote of a trigger's action, which the ledger does not hear of. It spares protected resources."""
+    """Return a `Remote` for a trigger's action that refuses to remove resources under `prevent_destroy`."""
 
     async def call(remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
         if may_destroy(args) and not request.check_mode:
-            from pyplay.workers.planning.lifecycle.protecting import check_unprotected  # noqa: PLC0415  # if it removes
+            from pyplay.workers.planning.lifecycle.protecting import check_unprotected  # noqa: PLC0415  # rarely needed
 
             connection, _ = await remote.route()
             machine = CONTROLLER if connection.kind == "local" else str.__str__(request.target)
@@ -72,20 +72,20 @@ def _as_action(step: Step) -> Step:
     return replace(step, verdict=verdict, calls=(), answer=None)
 
 
-def _chosen(templar: Templar, raw: Any, choices: tuple[str, ...]) -> list[str]:
+def _render_choices(templar: Templar, raw: Any, choices: tuple[str, ...]) -> list[str]:
     value = templar.resolve(raw)
     values = value if is_list(value) else [value]
-    for each in values:
-        if each not in choices:
+    for choice in values:
+        if choice not in choices:
             hint = f"choose from {', '.join(choices)}"
             raise PlaybookError.of(
-                "bad-lifecycle", f"'action_trigger' does not take {each!r}", origin_of(raw), help=hint
+                "bad-lifecycle", f"'action_trigger' does not take {choice!r}", origin_of(raw), help=hint
             )
     return values
 
 
 def _drop(_: object) -> None:
-    """Drop the report of an action's item: the engine knows only the task that triggered it."""
+    """Discard the result of an action's loop item, because the engine does not know the action as a task."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,4 +1,4 @@
-"""`replace_triggered_by`: from the references of a task to the tasks that it watches."""
+"""Evaluate `replace_triggered_by` during planning: find the tasks that it names, and check whether they change."""
 
 from __future__ import annotations
 
@@ -23,17 +23,17 @@ if TYPE_CHECKING:
 
 
 def triggered(templar: Templar, task: Task, play: Play, host: str, records: Records) -> Replacement | None:
-    """Return the replacement that the steps planned so far trigger, or may. Raises AuthorError.
+    """Return the replacement that the steps planned so far trigger or may trigger, or None. Raises AuthorError.
 
-    Creating a resource triggers nothing, unless it takes the place of a recorded one.
+    Creating a resource triggers nothing, unless it takes the place of one that the ledger records.
     """
     names = _watches(templar, task, records.lineage(play), play.basedir)
     for watch in (each for each in names if each.attribute):
-        known = {name for event in records.history.events(host, Watch(watch.address)) for name in event.observed}
-        if known and watch.attribute not in known:
+        attributes = {name for event in records.history.events(host, Watch(watch.address)) for name in event.observed}
+        if attributes and watch.attribute not in attributes:
             message, hint = (
                 f"{TRIGGERED_BY} refers to {names[watch]}, which has no such attribute",
-                ", ".join(sorted(known)),
+                ", ".join(sorted(attributes)),
             )
             raise PlaybookError.of("bad-lifecycle", message, task.lifecycle.places[TRIGGERED_BY], help=f"it has {hint}")
     fired = [

@@ -1,4 +1,4 @@
-"""Undo a change by calling the module that made it, as its `undo` table says."""
+"""Remove or restore a resource by calling the module that manages it, as the module's `undo` table describes."""
 
 from __future__ import annotations
 
@@ -16,69 +16,76 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import Remote
 
-LONGEST_REASON = 500
+MAX_REASON_LENGTH = 500
 _CHANGED = Outcome(Status.LEFT, "it has changed since pyplay applied it")
-_FOLLOWING = frozenset({"live", "persistent", "modified"})
-"""Attributes that follow another one, and have no separate option."""
+_DERIVED_ATTRIBUTES = frozenset({"live", "persistent", "modified"})
+"""Attributes that are derived from another attribute, and have no option of their own."""
 
 
 def failure(result: Mapping[str, Any]) -> Outcome:
     """Return the outcome of a call that failed."""
-    return Outcome(Status.FAILED, str(result.get("msg")).strip()[:LONGEST_REASON])
+    return Outcome(Status.FAILED, str(result.get("msg")).strip()[:MAX_REASON_LENGTH])
 
 
 class ModuleUndo:
-    """The call for one removal. `arguments` are the applied ones; `altered` is what pyplay's changes have set."""
+    """The module call for one removal.
+
+    `arguments` are the last applied arguments. `altered` holds the attribute values that pyplay's changes have set.
+    """
 
     def __init__(self, removal: Removal, arguments: Mapping[str, Any], altered: Mapping[str, Any]) -> None:
         self._removal, self._module = removal, module_of(removal.entry, removal.claim)
         rule, former, applied = removal.rule, removal.former or {}, removal.entry.attributes or {}
         self._expected = {name: applied[name] for name in rule.same if name in applied}
-        self._lost: list[str] = []
+        self._unrestorable: list[str] = []
         if removal.fate is Fate.REMOVE and not isinstance(rule.remove, bool):
-            self._asked = self._filled(rule.remove)
+            self._undo_options = self._fill_placeholders(rule.remove)
         elif rule.roll_back:
-            self._asked, self._expected = self._filled(rule.roll_back), dict(applied)
+            self._undo_options, self._expected = self._fill_placeholders(rule.roll_back), dict(applied)
         else:
             restorable = () if isinstance(rule.restore, bool) else rule.restore
             differing = [name for name in altered if former.get(name) != altered[name]]
-            self._asked = {name: former[name] for name in differing if name in restorable and name in former}
-            self._expected |= {name: altered[name] for name in self._asked}
-            self._lost = sorted(set(differing) - self._asked.keys() - _FOLLOWING)
+            self._undo_options = {name: former[name] for name in differing if name in restorable and name in former}
+            self._expected |= {name: altered[name] for name in self._undo_options}
+            self._unrestorable = sorted(set(differing) - self._undo_options.keys() - _DERIVED_ATTRIBUTES)
             unaltered = {name: value for name, value in self._expected.items() if name in restorable}
-            self._asked = self._asked and unaltered | self._asked  # selinux takes no state without its policy
+            # Pass the unchanged options, too. For example, selinux does not accept `state` without `policy`.
+            self._undo_options = self._undo_options and unaltered | self._undo_options
         repeated = {name: value for name, value in arguments.items() if rule.options is None or name in rule.options}
-        self._args = {name: value for name, value in (repeated | self._asked).items() if value is not None}
+        self._args = {name: value for name, value in (repeated | self._undo_options).items() if value is not None}
 
-    def _filled(self, options: Mapping[str, Any]) -> dict[str, Any]:
+    def _fill_placeholders(self, options: Mapping[str, Any]) -> dict[str, Any]:
         name = self._removal.key.identity.rpartition("#")[2]
-        words = {**(self._removal.former or {}), "name": name, "bare_name": name.partition(":")[0]}
+        values = {**(self._removal.former or {}), "name": name, "bare_name": name.partition(":")[0]}
 
         def fill(value: Any) -> Any:
-            return re.sub(r"\{(\w+)\}", lambda match: str(words.get(match[1], match[0])), value)
+            return re.sub(r"\{(\w+)\}", lambda match: str(values.get(match[1], match[0])), value)
 
         return {option: fill(value) if isinstance(value, str) else value for option, value in options.items()}
 
     async def run(self, remote: Remote, leaving: Collection[ResourceId], *, check: bool) -> Outcome:
-        """Probe, then make the call unless `check` is set. Of the named resources, only those `leaving` may change."""
-        lost = f"cannot be undone: its {', '.join(self._lost)}" if self._lost else ""
-        if not self._asked:
-            return Outcome(Status.LEFT if lost else Status.GONE, lost)
-        probe = await examine(remote, self._module, self._args, Terms(), check_mode=True)
-        outcome = self._against(probe, leaving)
-        if outcome is not None or check:
-            return outcome or Outcome(Status.DONE, lost)
-        approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
-        made = await examine(remote, self._module, self._args, Terms(approved=approved), check_mode=False)
-        if made.contradicted:
-            return _CHANGED
-        result = made.result if made.result.get("failed") else await self._fix_groups(remote, made.resources)
-        return failure(result) if result.get("failed") else Outcome(Status.DONE, lost)
+        """Try the call in check mode, and then make it unless `check` is set.
 
-    def _against(self, probe: Finding, leaving: Collection[ResourceId]) -> Outcome | None:
-        """Return why the call is not made, or None if it is."""
+        `leaving` holds all resources that are being removed. If the call would affect another one, it is not made.
+        """
+        note = f"cannot be undone: its {', '.join(self._unrestorable)}" if self._unrestorable else ""
+        if not self._undo_options:
+            return Outcome(Status.LEFT if note else Status.GONE, note)
+        probe = await examine(remote, self._module, self._args, Terms(), check_mode=True)
+        outcome = self._reason_to_skip(probe, leaving)
+        if outcome is not None or check:
+            return outcome or Outcome(Status.DONE, note)
+        approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
+        finding = await examine(remote, self._module, self._args, Terms(approved=approved), check_mode=False)
+        if finding.contradicted:
+            return _CHANGED
+        result = finding.result if finding.result.get("failed") else await self._fix_groups(remote, finding.resources)
+        return failure(result) if result.get("failed") else Outcome(Status.DONE, note)
+
+    def _reason_to_skip(self, probe: Finding, leaving: Collection[ResourceId]) -> Outcome | None:
+        """Return the outcome if the `probe` shows that the call is unnecessary or unsafe; otherwise None."""
         removal = self._removal
-        own = next((each for each in probe.resources if each.id == removal.key.id), None)
+        own = next((resource for resource in probe.resources if resource.id == removal.key.id), None)
         if own is not None and own.before is None and removal.entry.attributes is not None:
             return Outcome(Status.GONE)
         if probe.result.get("failed") or probe.result.get("skipped"):
@@ -90,7 +97,7 @@ class ModuleUndo:
             )
         if not probe.result.get("changed"):
             return Outcome(Status.GONE)
-        others = [each for each in probe.resources if _is_harmed(each) and each.id not in leaving]
+        others = [resource for resource in probe.resources if _is_affected(resource) and resource.id not in leaving]
         if own is None or others:
             return Outcome(Status.LEFT, "its module would change another resource, too")
         observed, former = own.before or {}, removal.former or {}
@@ -100,13 +107,18 @@ class ModuleUndo:
         return _CHANGED if differs else None
 
     async def _fix_groups(self, remote: Remote, resources: Collection[Resource]) -> Mapping[str, Any]:
-        """Recreate the group that userdel removed. If it should be removed, it has its own removal."""
-        for each in resources:
-            if each.implied and each.id.kind == "group" and each.change is Change.REMOVE and each.before:
-                args = {"name": each.id.identity, "gid": each.before.get("gid")}
+        """Recreate the group that userdel removed with its user. A group that should go has a removal of its own."""
+        for resource in resources:
+            if (
+                resource.implied
+                and resource.id.kind == "group"
+                and resource.change is Change.REMOVE
+                and resource.before
+            ):
+                args = {"name": resource.id.identity, "gid": resource.before.get("gid")}
                 return await remote.module("ansible.builtin.group", args, check_mode=False)
         return {}
 
 
-def _is_harmed(resource: Resource) -> bool:
+def _is_affected(resource: Resource) -> bool:
     return resource.change is Change.REMOVE and resource.id.kind != "group" if resource.implied else resource.changes

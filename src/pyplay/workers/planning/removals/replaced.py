@@ -1,4 +1,4 @@
-"""Removing a replaced resource right before its task."""
+"""During an apply, remove a replaced resource just before the task that creates its replacement."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pyplay.plan.removals.document import shown_reason
 from pyplay.plan.removals.fates import describe
 from pyplay.plan.removals.model import Outcome, Removal, Status
 from pyplay.plan.removals.outcomes import batch_of
-from pyplay.workers.planning.removals.taking_back import RemovalVisit
+from pyplay.workers.planning.removals.removal_visit import RemovalVisit
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -19,25 +19,32 @@ if TYPE_CHECKING:
 
 
 async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: Connect) -> Outcome:
-    """Make and record the planned `removals` of one scope. Nothing is touched unless all still match the plan."""
-    scope, asked = removals[0].key.scope, [each for each in removals if each.changes]
+    """Carry out the planned `removals` of one scope, and record them in the ledger.
+
+    Nothing is removed unless all of them still match the plan.
+    """
+    scope, changing = removals[0].key.scope, [each for each in removals if each.changes]
     entries, machine = ledger.entries(scope), ledger.document(MACHINE, removals[0].machine).body
     for removal in removals:
-        now, then = entries.get(removal.key), removal.entry
-        if now is None or (now.claims, now.ownership, now.tainted) != (then.claims, then.ownership, then.tainted):
-            return Outcome(Status.LEFT, f"{describe(then)} has been recorded again since the plan")
-    if stop := _stop(asked, await RemovalVisit(ledger, asked, check=True, machine=machine)(connect)):
-        return stop
-    outcomes = await RemovalVisit(ledger, asked, check=False)(connect)
-    made = [pair for pair in zip(asked, outcomes, strict=False) if pair[1].status in (Status.DONE, Status.GONE)]
-    if len(made) == len(asked):
-        made += [(each, Outcome(Status.DONE)) for each in removals if not each.changes]
-    update(ledger, lambda: batch_of(ledger.entries(scope), made))
+        current, planned = entries.get(removal.key), removal.entry
+        if current is None or (current.claims, current.ownership, current.tainted) != (
+            planned.claims,
+            planned.ownership,
+            planned.tainted,
+        ):
+            return Outcome(Status.LEFT, f"{describe(planned)} has been recorded again since the plan")
+    if failure := _first_failure(changing, await RemovalVisit(ledger, changing, check=True, machine=machine)(connect)):
+        return failure
+    outcomes = await RemovalVisit(ledger, changing, check=False)(connect)
+    completed = [pair for pair in zip(changing, outcomes, strict=False) if pair[1].status in (Status.DONE, Status.GONE)]
+    if len(completed) == len(changing):
+        completed += [(each, Outcome(Status.DONE)) for each in removals if not each.changes]
+    update(ledger, lambda: batch_of(ledger.entries(scope), completed))
     complaints = tuple(text for each in outcomes for text in each.complaints)
-    return _stop(asked, outcomes) or Outcome(Status.DONE, complaints=complaints)
+    return _first_failure(changing, outcomes) or Outcome(Status.DONE, complaints=complaints)
 
 
-def _stop(removals: Sequence[Removal], outcomes: Sequence[Outcome]) -> Outcome | None:
+def _first_failure(removals: Sequence[Removal], outcomes: Sequence[Outcome]) -> Outcome | None:
     """Return why not all `removals` were made, or None if they were."""
     for removal, outcome in zip(removals, (*outcomes, Outcome(Status.FAILED, "no answer")), strict=False):
         if outcome.halts:

@@ -1,4 +1,4 @@
-"""Finding the `undo` table that holds for a recorded resource."""
+"""Find the `undo` table, which says how to remove or restore a resource that the ledger records."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ def bare_name(module: str) -> str:
 
 
 @cache
-def _own_table(name: str) -> Mapping[str, Any]:
+def _builtin_table(name: str) -> Mapping[str, Any]:
     return (read_table(builtin_directory() / f"{name}.py") if name.isidentifier() else None) or {}
 
 
 def module_of(entry: Entry, claim: Claim) -> str:
-    """Return the module that takes the resource back: a user's own group is not removed by `user`."""
+    """Return the module that removes the resource. That is `group` for a group that the module `user` created."""
     return "ansible.builtin.group" if entry.key.kind == "group" and bare_name(claim.module) == "user" else claim.module
 
 
@@ -50,23 +50,25 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: Entry, claim: Cla
         )
     if declared is not None:
         return (
-            _declared(declared, entry, ledger.arguments(claim.arguments) or {}) if declared.kind == kind else UndoRule()
+            _declared_rule(declared, entry, ledger.arguments(claim.arguments) or {})
+            if declared.kind == kind
+            else UndoRule()
         )
-    table = _own_table(name)
+    table = _builtin_table(name)
     if table.get("resource", {}).get("kind") != kind or (kind == "python_package" and claim.implied):
-        return UndoRule()  # pip would remove a dependency that others have come to use
+        return UndoRule()  # no rule; pip, for example, would remove a dependency that other packages now use
     return UndoRule(**table.get("undo", {}))
 
 
-def _declared(declared: Declaration, entry: Entry, arguments: Mapping[str, Any]) -> UndoRule:
-    """Return a declared rule. If one option names several resources, the call names only this one."""
+def _declared_rule(declared: Declaration, entry: Entry, arguments: Mapping[str, Any]) -> UndoRule:
+    """Return the rule from a `resources.yml`. If an option lists several resources, it is narrowed to `entry`."""
     rule = UndoRule(**to_stored(declared.undo or {}))
     if not declared.each or isinstance(rule.remove, bool):
         return rule
     for option in arguments.keys() & declared.each.partition("=")[0].split("|"):
         value = arguments[option]
         for member in value if value.__class__ is list else str(value).split(","):
-            wish = declared.desired_resources({**arguments, option: member})
-            if wish is not None and wish.names[0] in (entry.key.identity, entry.key.identity.partition("#")[2]):
+            desired = declared.desired_resources({**arguments, option: member})
+            if desired is not None and desired.names[0] in (entry.key.identity, entry.key.identity.partition("#")[2]):
                 return replace(rule, remove={**rule.remove, option: member})
     return rule

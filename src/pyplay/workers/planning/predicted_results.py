@@ -1,4 +1,8 @@
-"""The predicted result of a task that certainly runs: its keys are known, but most of its values are not."""
+"""Build the result that later tasks see during planning, for a task that the plan did not really run.
+
+The result is an `Unknown` with some known members. For example, a command's result certainly has `rc` and `stdout`, but
+their values are not known until apply.
+"""
 
 from __future__ import annotations
 
@@ -15,20 +19,24 @@ if TYPE_CHECKING:
     from pyplay.plan.model import Step
     from pyplay.playbook.model import Task
 
-FORESEEN = "_ansible_foreseen"
-"""The result key that holds the unknown value which later tasks see instead of the result."""
+PREDICTED_RESULT_KEY = "_ansible_foreseen"
+"""The result key that holds the `Unknown` which later tasks see instead of the result."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ResultShape:
-    """The results of `task`. `survives`: the host continues if it fails; `detached`: it leaves a job behind."""
+    """Builds the predicted results of `task`.
+
+    `survives` means that the host continues if the task fails, so that `failed` may be true. `detached` means that the
+    task starts an async job without waiting for it.
+    """
 
     task: Task
     survives: bool
     detached: bool
 
     def unknown(self, reason: str, decided_by: str = "", *, changed: bool | None, **known: Any) -> Unknown:
-        """Return a result of which only `known` is known. `changed` is None if that is unknown, too."""
+        """Return a result in which only the values in `known` are known. `changed` is None if that is unknown, too."""
         value = Unknown(reason, decided_by, defined=True)
         states = {"changed": value if changed is None else changed, "failed": value if self.survives else False}
         if self.detached:
@@ -37,9 +45,11 @@ class ResultShape:
         return value.derived(members={**dict.fromkeys(keys, value), **known, **states})
 
     def after(self, step: Step, args: Mapping[str, Any], answer: Mapping[str, Any], *, could_run: bool) -> Unknown:
-        """Return the result of `step`. Of the probe's `answer`, only the values that repeat `args` are known.
+        """Return the predicted result of `step`.
 
-        `could_run`: no change comes before it, so `check_mode: false` would let a plan run it.
+        `answer` is the module's result in check mode. Only its values that repeat `args`, such as `dest`, count as
+        known. `could_run` means that no change precedes the step, so `check_mode: false` would let the plan really run
+        it.
         """
         task = self.task
         sure = step.settled and (self._is_command or step.harmless or not answer.get("skipped"))

@@ -1,4 +1,8 @@
-"""Whether a task of an apply depends on what its plan could not see (`engine.planning.unforeseen`)."""
+"""Decide whether a task of an apply is exempt from being checked against the plan.
+
+It is exempt if the plan could not see the task, or if the task reads a variable that such a task has set.
+`engine.planning.unforeseen` tracks both, and sends them to the worker in an `OpenRound`.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +25,7 @@ class PlanExemption:
         self.granted = unseen or ANY_VARIABLE in variables
 
     def watching(self, base: Templar) -> Templar:
-        """Return the templar through which the task reads its variables."""
+        """Return a templar like `base` that grants the exemption when one of the variables is read."""
         if self.granted or not self._variables:
             return base
         scope: Any = _WatchedScope(base.scope, self)
@@ -35,17 +39,17 @@ class PlanExemption:
 
 
 class _WatchedScope:
-    """A proxy for a scope. It reports the scope's class, because callers check that to find its layers."""
+    """A proxy for a scope that reports each read. It imitates the scope's class, because callers use isinstance."""
 
-    def __init__(self, base: Scope, leeway: PlanExemption) -> None:
-        self._base, self._leeway = base, leeway
+    def __init__(self, base: Scope, exemption: PlanExemption) -> None:
+        self._base, self._exemption = base, exemption
 
     @property
     def __class__(self) -> type[Scope]:  # pyright: ignore[reportIncompatibleMethodOverride]  # never assigned
         return type(self._base)
 
     def get(self, name: str, /) -> Any:
-        self._leeway.note_read(name)
+        self._exemption.note_read(name)
         return self._base.get(name)
 
     def __getattr__(self, name: str) -> Any:

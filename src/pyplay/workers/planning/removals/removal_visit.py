@@ -1,4 +1,8 @@
-"""Making the removals of one machine, in order."""
+"""Carry out the removals on one machine, in order. A removal deletes a resource or restores its former state.
+
+Some resources, such as files, are handled *directly* by pyplay's own undo module, which takes many in one call. The
+others are undone by the module that manages them (see `by_module`). This runs in a worker as a visit (see `visits`).
+"""
 
 from __future__ import annotations
 
@@ -17,7 +21,7 @@ from pyplay.resources.observation import request
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.examine import Terms, examine
-from pyplay.workers.planning.removals.by_module import LONGEST_REASON, ModuleUndo, failure
+from pyplay.workers.planning.removals.by_module import MAX_REASON_LENGTH, ModuleUndo, failure
 from pyplay.workers.planning.removals.rules import bare_name
 
 if TYPE_CHECKING:
@@ -29,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.workers.planning.visits import Connect
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
-_MOST_BYTES = 4_000_000  # of items in one call
+_MAX_CALL_BYTES = 4_000_000  # the size at which a batch of direct removals is split
 _STOPS = (Status.LEFT, Status.FAILED)
 
 
@@ -45,11 +49,12 @@ class RemovalVisit:
         self._ledger, self._removals, self._check, self._machine = ledger, removals, check, machine
         self._leaving = {each.key.id for each in removals}
         self._users: list[Removal] = []  # with `check`: the user removals simulated so far
-        self._state: Any = None  # what the host has predicted so far; it is sent back only to that host
+        # With `check`: the host's simulated state after the removals so far. It is sent back only to that host.
+        self._state: Any = None
 
     async def __call__(self, connect: Connect) -> list[Outcome]:
-        """Return the outcomes in order. A real run ends where a resource has to be left, or fails."""
-        if await self._is_another(connect):
+        """Return the outcomes in order. Without `check`, stop at the first resource that is left or fails."""
+        if await self._is_different_machine(connect):
             return [
                 Outcome(
                     Status.FAILED,
@@ -59,7 +64,7 @@ class RemovalVisit:
         outcomes: list[Outcome] = []
         for removals, items in self._calls():
             try:
-                answers = await self._between_actions(connect, removals, items)
+                answers = await self._remove_with_actions(connect, removals, items)
             except HostUnreachable as error:
                 return [*outcomes, failure({"msg": error})]
             except (AuthorError, BecomeError, RunnerError) as error:
@@ -70,23 +75,23 @@ class RemovalVisit:
                 break
         return outcomes
 
-    async def _between_actions(
+    async def _remove_with_actions(
         self, connect: Connect, removals: Sequence[Removal], items: Sequence[Mapping[str, Any]]
     ) -> list[Outcome]:
-        """Make the removals of one call. Only the first has actions before it, and only the last after it."""
+        """Carry out the removals of one call, with the first one's `before` and the last one's `after` actions."""
         first = removals[0]
-        before, halts = await _act(connect, () if self._check else first.before)
+        before, halts = await _run_actions(connect, () if self._check else first.before)
         if halts:
             return [Outcome(Status.FAILED, "it is not removed", complaints=before, halts=True)]
         if items:
-            *others, answer = await self._directly(connect(first.claim.route, check_mode=self._check), items)
+            *others, answer = await self._remove_directly(connect(first.claim.route, check_mode=self._check), items)
         else:
-            others, answer = [], await self._by_module(connect, first)
+            others, answer = [], await self._remove_by_module(connect, first)
         done = len(others) + 1 == len(removals) and not any(each.status in _STOPS for each in (*others, answer))
-        after, halts = await _act(connect, () if self._check or not done else removals[-1].after)
+        after, halts = await _run_actions(connect, () if self._check or not done else removals[-1].after)
         return [*others, replace(answer, complaints=(*before, *after), halts=halts)]
 
-    async def _is_another(self, connect: Connect) -> bool:
+    async def _is_different_machine(self, connect: Connect) -> bool:
         own = [each for each in self._removals if each.key.scope == each.machine]
         if not self._machine or not own:
             return False
@@ -94,7 +99,7 @@ class RemovalVisit:
         return is_unproven(self._machine, finding.marks)
 
     def _calls(self) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
-        """Return the removals of each call, with their items if pyplay's own module makes them."""
+        """Group the removals into calls. Yield each group with its items for the undo module, if it is direct."""
         for (direct, _), run in groupby(self._removals, lambda each: (_is_direct(each), each.claim.route)):
             removals: list[Removal] = []
             items: list[dict[str, Any]] = []
@@ -105,16 +110,19 @@ class RemovalVisit:
                     removals, items, size = [], [], 0
                 removals.append(removal)
                 if direct:
-                    items.append(_item(removal, self._kept(removal)))
+                    items.append(_item(removal, self._undo_data(removal)))
                     size += len(json.dumps(items[-1]))
-                if not direct or removal.after or size > _MOST_BYTES:
+                if not direct or removal.after or size > _MAX_CALL_BYTES:
                     yield removals, items
                     removals, items, size = [], [], 0
             if removals:
                 yield removals, items
 
-    def _kept(self, removal: Removal) -> Mapping[str, Any]:
-        """Return the undo data. If it is unreadable, no content is treated as pyplay's or as restorable."""
+    def _undo_data(self, removal: Removal) -> Mapping[str, Any]:
+        """Return the data that was saved for undoing the change.
+
+        If it cannot be decrypted, assume that pyplay wrote none of the content, and that none can be restored.
+        """
         contents = [self._ledger.content(digest) for digest in removal.kept]
         if None in contents:
             return {"written": False, "content": False, "configured": True, "directory": "used"}
@@ -124,16 +132,16 @@ class RemovalVisit:
             lost.pop("written", None)
         return lost | kept
 
-    async def _by_module(self, connect: Connect, removal: Removal) -> Outcome:
+    async def _remove_by_module(self, connect: Connect, removal: Removal) -> Outcome:
         arguments = self._ledger.arguments(removal.claim.arguments)
         if arguments is None:
             return Outcome(Status.FAILED, "its arguments are encrypted with another key")
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
-        altered = self._kept(removal).get("altered", removal.entry.attributes or {})
+        altered = self._undo_data(removal).get("altered", removal.entry.attributes or {})
         if removal.key.kind == "group" and removal.fate is Fate.REMOVE:
             name = removal.key.identity
-            leaving = [each.key.identity for each in self._users if _leaves(each, name)]
-            [outcome] = await self._directly(remote, [{"kind": "group", "id": name, "leaving": leaving}])
+            leaving = [each.key.identity for each in self._users if _leaves_group(each, name)]
+            [outcome] = await self._remove_directly(remote, [{"kind": "group", "id": name, "leaving": leaving}])
             if outcome.status is not Status.DONE:
                 return outcome
         outcome = await ModuleUndo(removal, arguments, altered).run(remote, self._leaving, check=self._check)
@@ -141,9 +149,9 @@ class RemovalVisit:
             self._users.append(removal)
         return outcome
 
-    async def _directly(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[Outcome]:
-        how: dict[str, Any] = {"examiner": _own_module, "check_mode": self._check}
-        result = await remote.module("ansible.builtin.ping", {"items": items, "state": self._state}, **how)
+    async def _remove_directly(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[Outcome]:
+        options: dict[str, Any] = {"examiner": _undo_module, "check_mode": self._check}
+        result = await remote.module("ansible.builtin.ping", {"items": items, "state": self._state}, **options)
         answers = result.get("answers")
         if result.get("failed") or not is_list(answers) or not answers:
             return [failure(result)] * len(items)
@@ -151,7 +159,7 @@ class RemovalVisit:
         return [outcome_of(answer) for answer in answers[: len(items)]]
 
 
-async def _act(connect: Connect, actions: Sequence[Mapping[str, Any]]) -> tuple[tuple[str, ...], bool]:
+async def _run_actions(connect: Connect, actions: Sequence[Mapping[str, Any]]) -> tuple[tuple[str, ...], bool]:
     """Run `actions`; return their failure messages, and whether the last failure stops the host."""
     complaints: tuple[str, ...] = ()
     for action in actions:
@@ -162,18 +170,18 @@ async def _act(connect: Connect, actions: Sequence[Mapping[str, Any]]) -> tuple[
     return complaints, False
 
 
-def _own_module(_: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, None]:
-    """Return the module to send in place of the named one; it has no name that a playbook could call."""
+def _undo_module(_: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, None]:
+    """Return the undo module, to be sent instead of `ping`. It has no name, so that no playbook can call it."""
     return builder.build_file(_MODULE), None
 
 
 def _is_copied(removal: Removal) -> bool:
-    """Whether the recorded content of a file is one that the playbook gave it."""
+    """Whether the file's recorded content came from a `copy` or `template` task."""
     copies = (claim for claim in removal.claims if bare_name(claim.module) == "copy")
     return not removal.entry.accepted and any("content" in claim.watched for claim in copies)
 
 
-def _leaves(user: Removal, group: str) -> bool:
+def _leaves_group(user: Removal, group: str) -> bool:
     """Whether removing or restoring a user takes it out of `group`."""
     sides = user.entry.attributes or {}, user.former or {}
     now, formerly = (group in (each.get("group"), *each.get("groups", ())) for each in sides)
@@ -209,7 +217,7 @@ def outcome_of(answer: Any) -> Outcome:
     if not is_map(answer) or answer.get("status") not in list(Status):
         return Outcome(Status.FAILED, "the host's answer is not valid")
     edited = _texts(answer.get("edited"))
-    reason = str(answer.get("reason") or "")[:LONGEST_REASON]
+    reason = str(answer.get("reason") or "")[:MAX_REASON_LENGTH]
     return Outcome(
         Status(answer["status"]), reason, _texts(answer.get("needed_by")), edited if len(edited) == 3 else ()
     )
