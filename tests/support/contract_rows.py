@@ -302,7 +302,7 @@ SYSTEM = [
         {"name": os.uname().nodename, "use": "systemd"},
         "echo old > hostname",
         {"hostnamectl": HOSTNAMECTL},
-        constants={"Static.path": "@/hostname"},
+        constants={"HostnameFile.path": "@/hostname"},
     ),
     Row("iptables", "a rule", {"chain": "INPUT", "jump": "DROP"}, ": > rules", {"iptables": IPTABLES}),
     Row(

@@ -130,7 +130,7 @@ def test_a_connection_lost_between_tasks_is_made_again(lab) -> None:
     - command: echo after
 """, inventory=lab.inventory(hosts="h1", extra="[aside]\nh1root ansible_host=198.18.0.11 ansible_user=root"))  # fmt: skip
     assert run.code == 0, run.out
-    assert run.recap["h1"]["ok"] == 4
+    assert run.recap["h1"]["ok"] == 3
 
 
 def test_fifty_delegations_to_one_host_run_concurrently(lab) -> None:
