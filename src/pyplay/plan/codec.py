@@ -26,7 +26,7 @@ from pyplay.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat,
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.sealed import DecryptedText
 from pyplay.templating.secrecy.short import SecretPair
-from pyplay.templating.secrets import SecretWord
+from pyplay.templating.secrets import DerivedWord, SecretWord
 
 _TAG, _ROW, _TUPLE = _MARKS = "$", "@", "()"
 _SCALARS = frozenset({str, int, float, bool, type(None)})
@@ -70,6 +70,7 @@ _TYPE_CODECS: Mapping[type, _TypeCodec] = {
     SecretFloat: _TypeCodec("secret-float", lambda value: [float(value)], SecretFloat),
     SecretDate: _TypeCodec("secret-date", lambda value: [value.isoformat()], SecretDate.fromisoformat),
     SecretDateTime: _TypeCodec("secret-datetime", lambda value: [value.isoformat()], SecretDateTime.fromisoformat),
+    DerivedWord: _TypeCodec("secret-word", lambda value: [_text(value)], SecretWord),
     SecretWord: _TypeCodec("secret-word", lambda value: [_text(value)], SecretWord),
     SecretPair: _TypeCodec("secret-pair", lambda value: [_text(value)], SecretPair),
     VaultText: _TypeCodec("vault", lambda value: [_text(value), value.origin], VaultText),  # without its passwords

@@ -48,6 +48,15 @@ _UNMASKED_FIELDS = frozenset(
 )
 """Fields that reporters need unchanged for counting and lookups. `Output` masks them later, when they are printed."""
 
+_RESULT_KEYS = frozenset({
+    "after", "after_header", "ansible_facts", "ansible_job_id", "ansible_loop_var", "attempts", "before",
+    "before_header", "changed", "cmd", "code", "deprecations", "diff", "dst_binary", "dst_larger", "exception",
+    "failed", "failed_when_result", "finished", "help", "invocation", "item", "module_stderr", "module_stdout", "msg",
+    "origin", "prepared", "results", "retries", "skip_reason", "skipped", "src_binary", "src_larger", "stderr",
+    "stderr_lines", "stdout", "stdout_lines", "unreachable", "warnings",
+})  # fmt: skip
+"""Keys by which reporters and programs read a result. A host that knows a secret must not be able to hide them."""
+
 _EVENT_TYPES = (Event, Subject, TaskResult, ItemResult, JobReport, Diagnostic)
 
 
@@ -85,13 +94,21 @@ def mask_value(value: Any, mask: Mask) -> Any:
         return _mask_scalar(value, mask)
     if isinstance(value, dict):
         members = cast("dict[Any, Any]", value)
-        masked = {mask_value(key, mask): _mask_member(members, key, mask) for key in members}
+        masked = {_mask_key(key, mask): _mask_member(members, key, mask) for key in members}
         return _rebuild_lines(members, masked)
     if (letters := join_fragments(value)) and MASK in mask(letters):
         return [MASK]
     if isinstance(value, list | tuple):
         return [mask_value(member, mask) for member in cast("list[Any]", value)]
+    if isinstance(value, set | frozenset | bytes):
+        text = str(cast("object", value))
+        return cast("object", value) if mask(text) == text else mask(text)
     return value
+
+
+def _mask_key(key: Any, mask: Mask) -> Any:
+    is_ours = isinstance(key, str) and (key in _RESULT_KEYS or key.startswith("_ansible_"))
+    return key if is_ours else mask_value(key, mask)
 
 
 def _mask_member(members: dict[Any, Any], key: Any, mask: Mask) -> Any:

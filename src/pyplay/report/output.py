@@ -32,6 +32,8 @@ class Output:
         diff_context: The number of unchanged lines around each change in a diff.
         core_form: Whether warnings start with ansible-core's prefix, `[WARNING]:`.
         warned: The warnings shown so far. Reporters that are created later do not repeat them.
+
+    `mask` leaves out derived secrets, which were masked in the event. Other text needs `mask_all`.
     """
 
     out: Callable[[str], object]
@@ -43,6 +45,7 @@ class Output:
     verbosity: int = 0
     width: int = 79
     mask: Callable[[str], str] = str
+    mask_all: Callable[[str], str] = str
     muted: frozenset[str] = frozenset()
     palette: Mapping[str, str] = field(default_factory=lambda: PALETTE)
     diff_context: int = 3

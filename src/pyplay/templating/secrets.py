@@ -55,6 +55,18 @@ class SecretWord(str):
     __slots__ = ()
 
 
+class Derived(str):
+    """A secret that a template computed. A host that knows the original secret can make it any text."""
+
+    __slots__ = ()
+
+
+class DerivedWord(Derived, SecretWord):
+    """A derived secret that is masked only where it stands alone."""
+
+    __slots__ = ()
+
+
 class _DerivedCount(threading.local):
     """The number of values that the current template of a thread has derived from secrets."""
 
@@ -70,35 +82,66 @@ class SecretTexts:
 
     def __init__(self) -> None:
         self.expects_short = False
-        self._texts: dict[str, None] = {}
+        self._texts: dict[str, bool] = {}  # whether each was only derived
+        self._history: list[str] = []  # a derived text appears again if it turns out to be an original
+        self._originals: SecretTexts | None = None  # the texts that were not derived; made on first use
         self._pattern_secrets: list[str] = []
         self._prefix_counts: dict[str, int] = {}  # see _MAX_PREFIX_REPEATS
         self._pattern_chars = 0
         self._pattern: re.Pattern[str] | None = None
         self._pending_forms: dict[str, None] = {}  # forms that are not in the compiled pattern yet
         self._derived_count = _DerivedCount()
-        self._has_pairs = False
+        self._has_pairs = self._has_derived = False
         self._short_values: dict[str, set[str]] = {}  # name -> its short secrets, in lower case
 
     @cached_property
     def _index(self) -> index.SecretIndex:
         return index.SecretIndex()
 
-    def add(self, text: str) -> None:
+    def add(self, text: str, *, derived: bool = False) -> None:
         """Add the secret `text`. Each of its lines is added, too, because programs may print them separately."""
         if isinstance(text, short.SecretPair):
-            self._texts[text], self._has_pairs = None, True
+            self._has_pairs = True
+            self._remember(text)
             return
-        is_word = isinstance(text, SecretWord)
+        is_word, derived = isinstance(text, SecretWord), derived or isinstance(text, Derived)
+        kind = (DerivedWord if is_word else Derived) if derived else (SecretWord if is_word else str)
         for part in (text,) if is_word else (text, *text.splitlines()):
             stripped = str.__str__(part).strip()
-            if len(stripped) >= forms.MIN_LENGTH and stripped not in self._texts:
-                secret = SecretWord(stripped) if is_word else stripped
+            if len(stripped) < forms.MIN_LENGTH:
+                continue
+            secret = kind(stripped)
+            if secret not in self._texts:
                 if self._reserve_pattern_space(stripped):
                     self._add_to_pattern(secret)
                 else:
                     self._index.add(stripped, is_word=is_word)
-                self._texts[secret] = None
+            self._remember(secret)
+
+    def _remember(self, secret: str) -> None:
+        derived = isinstance(secret, Derived)
+        if secret in self._texts and (derived or not self._texts[secret]):
+            return
+        self._texts[secret] = derived
+        self._has_derived |= derived
+        self._history.append(secret)
+        if self._originals is not None and not derived:
+            self._originals.add(secret)
+
+    def mask_originals(self, text: str) -> str:
+        """Return `text` with only those secrets masked that no host can have chosen.
+
+        Use it for finished output whose values went through `mask`. Otherwise a host could hide pyplay's own words.
+        """
+        if not self._has_derived:
+            return self.mask(text)
+        if self._originals is None:
+            originals = SecretTexts()
+            for secret in self:
+                if not isinstance(secret, Derived):
+                    originals.add(secret)
+            self._originals = originals
+        return self._originals.mask(text)
 
     def add_scalar(self, value: float | dt.date) -> None:
         """Add a secret number or date. A date is also added in its ISO and `repr` forms."""
@@ -188,10 +231,10 @@ class SecretTexts:
         ]
         self._count(sum(map(_cost_of, new_texts)))
         for text in new_texts:
-            self.add(text)
+            self.add(text, derived=True)
         if self.has_split_secret([result]):
             self._count(len(result) // _CHARS_PER_LINE)
-            self.add(str(result))
+            self.add(str(result), derived=True)
         if joined == MASK:
             self._add_members(result)
 
@@ -244,13 +287,13 @@ class SecretTexts:
         return any(secret in joined for secret in self._pattern_secrets) or any(self._index.spans(joined))
 
     def __iter__(self) -> Iterator[str]:
-        return iter(list(self._texts))
+        return iter(list(self._history))
 
     def __contains__(self, text: str) -> bool:
         return text in self._texts
 
     def __len__(self) -> int:
-        return len(self._texts)
+        return len(self._history)
 
     def mask(self, text: str) -> str:
         """Return `text` with every secret masked, including its quoted and encoded forms."""

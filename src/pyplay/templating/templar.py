@@ -255,7 +255,7 @@ class Templar:
             return value
         result = self._render_template(value)
         if isinstance(result, str):
-            self.environment.secrets.add(result)
+            self.environment.secrets.add(result, derived=True)
         return result
 
     def variable(self, name: str) -> Any:

@@ -53,6 +53,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
         raise ActionRefused("the host name is too long, or contains unprintable characters")
     _OPTIONS.check(args)
     name, variables = _split_port(str(raw_name))
+    secrets = call.templar.environment.secrets
+    if secrets.mask(name) != secrets.mask_originals(name):  # host names are masked only in finished output
+        secrets.add(name)
     variables.update({key: value for key, value in args.items() if key not in _NON_VARIABLE_OPTIONS})
     groups = [group for key in _GROUP_OPTIONS for group in strings(args, key)]
     return {

@@ -109,7 +109,7 @@ def carry_out(
         session = Session({**proposal.options, **params}, earlier=earlier)
         replay.use_vault(session.vault)
         for secret in proposal.snapshot.secrets:
-            session.secrets.add(secret)
+            session.secrets.add(secret, derived=True)
         with session.screen.keeping_faults():
             options = ApplyOptions(
                 strict=bool(session.words.strict),

@@ -54,7 +54,7 @@ def show_graphs(params: Mapping[str, Any]) -> int:
         session = _session({**proposal.options, **no_login, "verbose": 0, **overrides})
         replay.use_vault(session.vault)
         for secret in proposal.snapshot.secrets:
-            session.secrets.add(secret)
+            session.secrets.add(secret, derived=True)
         return _print_graphs(session, proposal.plan)
 
 

@@ -154,7 +154,7 @@ class Project:
 
     def print_json(self, document: Any) -> None:
         """Print a document as one line of JSON."""
-        self.session.screen.output.line(json.dumps(document))
+        self.session.screen.output.line(self.session.secrets.mask(json.dumps(document)))
         sys.stdout.flush()
 
     def _check_tasks(self, tasks: SourceList) -> None:

@@ -126,7 +126,8 @@ class Screen:
             exact_err=not sys.stderr.isatty(),
             verbosity=self._options.verbosity,
             width=_columns(),
-            mask=self._mask,
+            mask=self._secrets.mask_originals,
+            mask_all=self._mask,
             muted=_muted_warnings(self._settings),
             palette=_palette(self._settings),
             diff_context=max(0, self._settings.diff_context),
@@ -170,7 +171,7 @@ class Screen:
         if self._log is not None:
             from pyplay.diagnostics.render import render_text  # noqa: PLC0415  # only needed for errors
 
-            self._log.add(render_text(diagnostic))
+            self._log.add(self._mask(render_text(diagnostic)))
 
     @cached_property
     def _log(self) -> RunLog | None:
@@ -183,7 +184,7 @@ class Screen:
         try:
             return RunLog(
                 path,
-                self._mask,
+                self._secrets.mask_originals,
                 on_error=lambda error: self._warn_log_failed(f"logging has stopped: cannot write {path}", error),
             )
         except OSError as error:

@@ -37,7 +37,7 @@ class Console:
         """
         output = self.output
         safe = output.safe_error if error else output.safe
-        parts = _COLOUR.split(output.mask(text))
+        parts = _COLOUR.split(output.mask_all(text))
         text = "".join(part if number % 2 else safe(part) for number, part in enumerate(parts))
         if log:
             self.log(text)

@@ -213,7 +213,7 @@ class TaskHost:
     def keep_secret(self, value: Any) -> None:
         """Mask the texts in `value` in all output."""
         for text in texts_in(value):
-            self._call.templar.environment.secrets.add(text)
+            self._call.templar.environment.secrets.add(text, derived=True)
 
     def stop_plan(self, reason: str) -> None:
         """During planning, end the plugin and leave its task undecided, because of `reason`. Otherwise do nothing."""
@@ -255,7 +255,8 @@ class TaskHost:
 
     def learn(self, secrets: Sequence[str], notices: Sequence[Diagnostic], records: Mapping[str, Any] | None) -> None:
         """Merge the secrets, notices and records from a forked plugin's process."""
-        self.keep_secret(secrets)
+        for secret in secrets:
+            self._call.templar.environment.secrets.add(secret)
         self._call.templar.notices.extend(notices)
         outside.view().add_records(records or {})
 
