@@ -19,7 +19,9 @@ def expand_options(args: Sequence[str], parameters: Sequence[click.Parameter]) -
 
     Source: the documentation of Python's argparse, "Argument abbreviations".
     """
-    options = {name: each for each in parameters if isinstance(each, click.Option) for name in each.opts}
+    options = {
+        name: parameter for parameter in parameters if isinstance(parameter, click.Option) for name in parameter.opts
+    }
     words = iter(args)
     for word in words:
         if word == "--":

@@ -97,7 +97,7 @@ class Command(click.Command):
         rest = super().parse_args(ctx, words)
         for pair in EXCLUSIVE:
             if all(ctx.params.get(name) for name in pair):
-                option_names = {each.name: each.opts[0] for each in parameters}
+                option_names = {parameter.name: parameter.opts[0] for parameter in parameters}
                 raise click.UsageError(
                     " and ".join(option_names[name] for name in pair) + " are mutually exclusive", ctx
                 )

@@ -51,5 +51,5 @@ def vault_secrets(
         match=settings.vault_id_match,
         on_warning=on_warning,
         to_encrypt=to_encrypt,
-        optional=[each for each in settings.vault_identity_list if each not in (words.vault_id or ())],
+        optional=[identity for identity in settings.vault_identity_list if identity not in (words.vault_id or ())],
     )

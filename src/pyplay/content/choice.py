@@ -45,13 +45,15 @@ def select_content(
     """
     options, fetched, entries = context.options, list["StagedContent"](), list["LockEntry"]()
     for kind, selector in ((ContentKind.COLLECTION, CollectionSelector), (ContentKind.ROLE, RoleSelector)):
-        of_kind = [each for each in requirements if each.kind is kind]
+        of_kind = [requirement for requirement in requirements if requirement.kind is kind]
         if not of_kind:
             continue
-        locked = {each.name: each for each in locks.values() if each.kind is kind and not options.upgrade}
-        installed = {each.name: each for each in reversed(present) if each.kind is kind and not options.force}
+        locked = {entry.name: entry for entry in locks.values() if entry.kind is kind and not options.upgrade}
+        installed = {
+            content.name: content for content in reversed(present) if content.kind is kind and not options.force
+        }
         staged, kept_entries = selector(context, scratch[kind], locked, installed).choose(of_kind)
         fetched += staged
-        entries += [*(each.locked for each in staged), *kept_entries]
+        entries += [*(item.locked for item in staged), *kept_entries]
     strict = options.frozen or options.locked
     return Selection(fetched, merge_with_lock(entries, locks, strict=strict, upgrade=options.upgrade))

@@ -81,11 +81,11 @@ class CollectionFetcher:
             ]
         elif not collections:
             collections = self._build_from_source(requirement, locked[0].commit if locked else "")
-        for each in collections:
-            check_requirement(requirement, each.locked)
+        for collection in collections:
+            check_requirement(requirement, collection.locked)
             verify_signatures(
-                each.locked.name,
-                each.directory,
+                collection.locked.name,
+                collection.directory,
                 requirement.signatures,
                 (),
                 keys=self._context.options.keys,
@@ -129,7 +129,8 @@ class CollectionFetcher:
             roots = sorted({path.parent for name in (GALAXY, MANIFEST) for path in root.glob(depth + name)})
             if roots:
                 return [
-                    self._unpack_and_verify(pack_collection(each, self._new_path("built")), source) for each in roots
+                    self._unpack_and_verify(pack_collection(collection_root, self._new_path("built")), source)
+                    for collection_root in roots
                 ]
         raise ContentError.of(
             "no-collection", f"{requirement.location} contains no collection: {GALAXY} is missing", requirement.origin,

@@ -77,16 +77,21 @@ class CollectionSelector:
         installed: Mapping[str, InstalledContent],
     ) -> None:
         self._context, self._locked, self._fetcher = context, locked, CollectionFetcher(context, scratch)
-        self._installed = {name: each for name, each in installed.items() if each.version}
+        self._installed = {name: collection for name, collection in installed.items() if collection.version}
 
     def choose(self, requirements: Sequence[Requirement]) -> tuple[list[StagedContent], list[LockEntry]]:
         """Return the collections to install, and the lock entries of the installed collections that are kept."""
-        located = self._fetch_located([each for each in requirements if each.type is not SourceType.GALAXY])
-        named = [each for each in requirements if each.type is SourceType.GALAXY]
-        for each in named:
-            if each.server:
-                self._context.sources.set_server(each.name, each.server)
-        versions, signatures = self._resolve_versions(named, located), {each.name: each.signatures for each in named}
+        located = self._fetch_located(
+            [requirement for requirement in requirements if requirement.type is not SourceType.GALAXY]
+        )
+        named = [requirement for requirement in requirements if requirement.type is SourceType.GALAXY]
+        for requirement in named:
+            if requirement.server:
+                self._context.sources.set_server(requirement.name, requirement.server)
+        versions, signatures = (
+            self._resolve_versions(named, located),
+            {requirement.name: requirement.signatures for requirement in named},
+        )
         chosen = [
             *located.values(),
             *map_in_threads(
@@ -94,35 +99,35 @@ class CollectionSelector:
                 [name for name in versions if name not in located],
             ),
         ]
-        kept_entries = [each.locked for each in chosen if each.archive is None]
+        kept_entries = [staged.locked for staged in chosen if staged.archive is None]
         for entry in kept_entries:
             self._context.print_line(f"{entry.name} {entry.version} is already installed")
-        return [each for each in chosen if each.archive is not None], kept_entries
+        return [staged for staged in chosen if staged.archive is not None], kept_entries
 
     def _fetch_located(self, requirements: Sequence[Requirement]) -> dict[str, StagedContent]:
         """Fetch the collections that are required by location, and recursively the git repositories they depend on."""
         located: dict[str, StagedContent] = {}
         while requirements:
-            level = [each for group in map_in_threads(self._get_from_location, requirements) for each in group]
-            new = [each for each in level if located.setdefault(each.locked.name, each) is each]
+            level = [staged for group in map_in_threads(self._get_from_location, requirements) for staged in group]
+            new = [staged for staged in level if located.setdefault(staged.locked.name, staged) is staged]
             requirements = [
-                collection_at(url, each.directory, "" if version == ANY else version, SourceType.GIT, None)
-                for each in new
-                for url, version in each.dependencies.items()
+                collection_at(url, staged.directory, "" if version == ANY else version, SourceType.GIT, None)
+                for staged in new
+                for url, version in staged.dependencies.items()
                 if url.startswith(_REPOSITORY_PREFIXES) and self._context.options.dependencies
             ]
         return located
 
     def _get_from_location(self, requirement: Requirement, position: tuple[int, int]) -> list[StagedContent]:
         source = self._context.source_of(requirement)
-        locked = [each for each in self._locked.values() if each.location == source]
+        locked = [entry for entry in self._locked.values() if entry.location == source]
         if not locked and self._context.options.frozen:
             raise lock_mismatch_error(f"the lock has no collection from {source}", requirement.origin)
-        if not locked or not all(not each.is_local and self._is_installed(each) for each in locked):
+        if not locked or not all(not entry.is_local and self._is_installed(entry) for entry in locked):
             return self._fetcher.fetch_from_location(requirement, locked, position)
-        for each in locked:
-            check_requirement(requirement, each)
-        return [self._keep_installed(each) for each in locked]
+        for entry in locked:
+            check_requirement(requirement, entry)
+        return [self._keep_installed(entry) for entry in locked]
 
     def _get_by_name(
         self, name: str, version: str, signatures: Sequence[str], position: tuple[int, int]
@@ -153,19 +158,26 @@ class CollectionSelector:
 
     def _resolve_versions(self, named: Sequence[Requirement], located: Mapping[str, StagedContent]) -> dict[str, str]:
         """Return the version of each collection. No server is contacted if the installed ones suffice."""
-        options, locked = self._context.options, {name: each.version for name, each in self._locked.items()}
+        options, locked = self._context.options, {name: entry.version for name, entry in self._locked.items()}
         needs = [
-            VersionRequirement(each.name, each.version or ANY, str(each.origin or "the command line")) for each in named
+            VersionRequirement(
+                requirement.name, requirement.version or ANY, str(requirement.origin or "the command line")
+            )
+            for requirement in named
         ]
         if options.frozen:
             _check_locked(needs, locked)
             needs += [
                 VersionRequirement(name, locked[name], "the lock")
-                for name, each in self._locked.items()
-                if each.by_name
+                for name, entry in self._locked.items()
+                if entry.by_name
             ]
-        needs += [VersionRequirement(name, each.locked.version, each.locked.location) for name, each in located.items()]
-        installed = {} if options.upgrade else {name: each.version for name, each in self._installed.items()}
+        needs += [
+            VersionRequirement(name, staged.locked.version, staged.locked.location) for name, staged in located.items()
+        ]
+        installed = (
+            {} if options.upgrade else {name: collection.version for name, collection in self._installed.items()}
+        )
         prefer, with_dependencies = installed | locked, options.dependencies and not options.frozen
 
         def solve(pinned: frozenset[str]) -> dict[str, str]:

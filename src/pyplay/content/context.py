@@ -182,9 +182,9 @@ class FetchContext:
 
 def check_listed_hashes(staged: StagedContent, release: Release) -> None:
     """Raise ContentError unless `staged` matches every hash that the server lists. Unknown schemes are ignored."""
-    schemes = {each.partition(":")[0] for each in staged.locked.hashes}
-    for each in release.hashes:
-        if each.partition(":")[0] in schemes and each not in staged.locked.hashes:
+    schemes = {digest.partition(":")[0] for digest in staged.locked.hashes}
+    for digest in release.hashes:
+        if digest.partition(":")[0] in schemes and digest not in staged.locked.hashes:
             message = (
                 f"{release.name} {release.version} from {display_url(release.url)} does not match its listed checksum"
             )

@@ -58,7 +58,7 @@ class GalaxyServer:
         if base is None:
             raise NotFoundError.of("not-found", f"{self.url} does not serve collections (no v3 API)")
         url = urljoin(base, f"collections/{address.namespace}/{address.name}/versions/?limit=100")
-        return [str(each.get("version")) for each in self._pages(url)]
+        return [str(version_info.get("version")) for version_info in self._pages(url)]
 
     def _pages(self, url: str) -> Iterator[dict[Any, Any]]:
         """Yield the items of a paginated list."""
@@ -96,7 +96,7 @@ class GalaxyServer:
             message = f"{url} is missing download_url or sha256"
             raise ContentError.of("bad-answer", message, help="report this to the server's maintainer")
         dependencies = _as_mapping(_as_mapping(table.get("metadata")).get("dependencies"))
-        signatures = tuple(str(each.get("signature")) for each in _mappings_in(table.get("signatures")))
+        signatures = tuple(str(signature.get("signature")) for signature in _mappings_in(table.get("signatures")))
         return Release(
             str(address),
             version,
@@ -120,13 +120,16 @@ class GalaxyServer:
 
     def _role_release(self, name: str, role: dict[Any, Any], version: str) -> Release:
         releases = {
-            str(each.get("name")): each
-            for each in _mappings_in(_as_mapping(role.get("summary_fields")).get("versions"))
+            str(version_info.get("name")): version_info
+            for version_info in _mappings_in(_as_mapping(role.get("summary_fields")).get("versions"))
         }
         if version not in releases:  # the summary may list only some of the versions
             listing = urljoin(self._api_urls["v1"], f"roles/{quote(str(role.get('id')), safe='')}/versions/")
             with suppress(NotFoundError):
-                releases |= {str(each.get("name")): each for each in self._pages(f"{listing}?page_size=50")}
+                releases |= {
+                    str(version_info.get("name")): version_info
+                    for version_info in self._pages(f"{listing}?page_size=50")
+                }
         branch = str(role.get("github_branch") or "master")
         chosen = version or newest_role(releases) or branch
         if releases and chosen not in {*releases, branch}:
@@ -156,4 +159,4 @@ def _as_mapping(value: Any) -> dict[Any, Any]:
 
 
 def _mappings_in(value: Any) -> list[dict[Any, Any]]:
-    return [each for each in value if is_map(each)] if is_list(value) else []
+    return [item for item in value if is_map(item)] if is_list(value) else []

@@ -40,7 +40,7 @@ class Installer:
 
     def install(self, requirements: Sequence[Requirement], locks: LockEntries) -> list[LockEntry]:
         """Install all `requirements`, or none if there is an error. Return the entries of the new lock."""
-        roots = {each.kind: self._roots[each.kind].resolve() for each in requirements}
+        roots = {requirement.kind: self._roots[requirement.kind].resolve() for requirement in requirements}
         with ExitStack() as stack:
             # Sorted, so that two installs never hold one directory each while waiting for the other.
             stages = {root: stack.enter_context(stage(root)) for root in sorted(set(roots.values()))}
@@ -53,10 +53,10 @@ class Installer:
             choice = select_content(
                 self._context, requirements, locks, {kind: stages[root] for kind, root in roots.items()}, present
             )
-            targets = {each.directory: self._prepare(each) for each in choice.fetched}
+            targets = {staged.directory: self._prepare(staged) for staged in choice.fetched}
             publish_all(targets)
-        for each in choice.fetched:
-            self._on_installed(each.locked, targets[each.directory])
+        for staged in choice.fetched:
+            self._on_installed(staged.locked, targets[staged.directory])
         return choice.entries
 
     def _prepare(self, staged: StagedContent) -> Path:

@@ -62,12 +62,12 @@ def _version(path: Path) -> str:
 def find(name: str, kind: ContentKind, roots: Sequence[Path]) -> InstalledContent:
     """Return the first installed role or collection called `name`. Raises ContentError if there is none."""
     candidates = list(collections(roots) if kind is ContentKind.COLLECTION else roles(roots))
-    for each in candidates:
-        if each.name == name:
-            return each
+    for content in candidates:
+        if content.name == name:
+            return content
     option = " --role" if kind is ContentKind.ROLE else ""
     message = f"the {kind} {name} is not installed"
-    help_ = did_you_mean(name, [each.name for each in candidates]) or f"pyplay install{option} {name}"
+    help_ = did_you_mean(name, [content.name for content in candidates]) or f"pyplay install{option} {name}"
     raise ContentError.of("not-installed", message, help=help_)
 
 

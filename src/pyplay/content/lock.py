@@ -82,7 +82,7 @@ class LockEntry:
     @property
     def content_hash(self) -> str:
         """The `h1:` hash, which does not depend on how the files were packed."""
-        return next((each for each in self.hashes if each.startswith("h1:")), "")
+        return next((digest for digest in self.hashes if digest.startswith("h1:")), "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -159,8 +159,8 @@ def read_lock(path: Path, *, required: bool = False) -> Lock:
             errors.append(Diagnostic("bad-lock", f"the {entry} is locked twice", origin, help="keep one of the lines"))
     if errors:
         raise ContentError(errors)
-    content = {(each.kind, each.name): each for each in entries.values() if isinstance(each, LockEntry)}
-    return Lock(content, tuple(each for each in entries.values() if isinstance(each, LockedProvider)))
+    content = {(entry.kind, entry.name): entry for entry in entries.values() if isinstance(entry, LockEntry)}
+    return Lock(content, tuple(entry for entry in entries.values() if isinstance(entry, LockedProvider)))
 
 
 def _format_line(*fields: str) -> str:
@@ -170,7 +170,7 @@ def _format_line(*fields: str) -> str:
 def _parse_line(line: str) -> LockEntry | LockedProvider | None:
     kind, *fields = map(unquote, line.split())
     hashes = tuple(fields[4 if kind == _PROVIDER else 3 :])
-    if not hashes or not all(each.startswith(_SCHEMES) for each in hashes):
+    if not hashes or not all(digest.startswith(_SCHEMES) for digest in hashes):
         return None
     name, version = fields[:2]
     if kind == _PROVIDER and is_version(version):

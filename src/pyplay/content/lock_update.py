@@ -20,8 +20,10 @@ def merge_with_lock(chosen: Sequence[LockEntry], locks: LockEntries, *, strict: 
 
     Raises ContentError if the content of a locked version has changed. With `strict`, any difference is an error.
     """
-    entries = [_merge_entry(each, locks.get((each.kind, each.name)), strict=strict, upgrade=upgrade) for each in chosen]
-    unused = sorted(locks.keys() - {(each.kind, each.name) for each in chosen})
+    entries = [
+        _merge_entry(entry, locks.get((entry.kind, entry.name)), strict=strict, upgrade=upgrade) for entry in chosen
+    ]
+    unused = sorted(locks.keys() - {(entry.kind, entry.name) for entry in chosen})
     if strict and unused:
         raise lock_mismatch_error(f"the lock has the {locks[unused[0]]}, which nothing requires")
     return entries

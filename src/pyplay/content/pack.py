@@ -144,7 +144,7 @@ def _check_inside(path: Path, directory: Path) -> None:
 
 def _is_ignored(name: str, patterns: list[str]) -> bool:
     last = name.rpartition("/")[2]
-    return last in _IGNORED_ANYWHERE or any(fnmatch.fnmatchcase(name, each) for each in patterns)
+    return last in _IGNORED_ANYWHERE or any(fnmatch.fnmatchcase(name, pattern) for pattern in patterns)
 
 
 def _manifest(directory: Path, info: CollectionInfo, listing: bytes) -> dict[str, Any]:
@@ -166,7 +166,7 @@ def _manifest(directory: Path, info: CollectionInfo, listing: bytes) -> dict[str
 def _as_list(value: Any) -> list[str]:
     if value is None:
         return []
-    return [str(value)] if isinstance(value, str) else [str(each) for each in value]
+    return [str(value)] if isinstance(value, str) else [str(item) for item in value]
 
 
 def _encode_json(data: Any) -> bytes:

@@ -199,8 +199,8 @@ class _RequirementsReader:
             return
         kind = SourceType(type_) if type_ else None
         signatures = tuple(
-            each if each.startswith(_HTTP_PREFIXES) else _resolve_path(each, base)
-            for each in _texts(entry.get("signatures"))
+            signature if signature.startswith(_HTTP_PREFIXES) else _resolve_path(signature, base)
+            for signature in _texts(entry.get("signatures"))
         )
         if kind in {None, SourceType.GALAXY} and not _is_location(location, base):
             requirement = parse_collection(location, base, origin)

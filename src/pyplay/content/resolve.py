@@ -84,7 +84,9 @@ def resolve(
 def _conflict_error(needs: list[VersionRequirement], index: Index) -> ConflictError:
     lines = sorted({f"{need.by} requires {need.name} {need.range}" for need in needs})
     name = needs[0].name
-    available = sorted((each for each in index.versions(name) if is_version(each)), key=lambda each: Version(each).key)
+    available = sorted(
+        (version for version in index.versions(name) if is_version(version)), key=lambda version: Version(version).key
+    )
     message = f"no version of {name} satisfies the requirements: {'; '.join(lines)}"
     shown = ", ".join(available[-8:]) or "none"
     return ConflictError.of("conflict", message, help=f"change a range; the newest versions are {shown}")
@@ -102,7 +104,7 @@ class _Provider(resolvelib.AbstractProvider[VersionRequirement, Candidate, str])
     ) -> Any:
         del resolutions, candidates
         is_in_conflict: bool = any(cause.requirement.name == identifier for cause in backtrack_causes)
-        exact: bool = any(Range(each.requirement.range).exact for each in information[identifier])
+        exact: bool = any(Range(info.requirement.range).exact for info in information[identifier])
         return not is_in_conflict, not exact, identifier
 
     def find_matches(
@@ -125,8 +127,10 @@ class _Provider(resolvelib.AbstractProvider[VersionRequirement, Candidate, str])
         return [Candidate(identifier, version) for version in matching]
 
     def _is_acceptable(self, version: str, ranges: list[Range], *, preferred: bool) -> bool:
-        allows_pre_release = preferred or self._pre or any(each.names_pre_release for each in ranges)
-        return all(version in each for each in ranges) and (allows_pre_release or not Version(version).is_pre_release)
+        allows_pre_release = preferred or self._pre or any(version_range.names_pre_release for version_range in ranges)
+        return all(version in version_range for version_range in ranges) and (
+            allows_pre_release or not Version(version).is_pre_release
+        )
 
     def is_satisfied_by(self, requirement: VersionRequirement, candidate: Candidate) -> bool:
         return candidate.version in Range(requirement.range)

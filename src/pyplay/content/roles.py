@@ -47,16 +47,22 @@ class RoleSelector:
         fetched: list[StagedContent] = []
         kept_entries: list[LockEntry] = []
         seen: dict[str, Requirement] = {}
-        while level := [seen.setdefault(each.name, each) for each in requirements if each.name not in seen]:
+        while level := [
+            seen.setdefault(requirement.name, requirement)
+            for requirement in requirements
+            if requirement.name not in seen
+        ]:
             requirements = []
-            for each, role in zip(level, map_in_threads(self._get_role, level), strict=True):
-                directory = role.directory if isinstance(role, StagedContent) else self._installed[each.name].path
+            for requirement, role in zip(level, map_in_threads(self._get_role, level), strict=True):
+                directory = (
+                    role.directory if isinstance(role, StagedContent) else self._installed[requirement.name].path
+                )
                 needs = role_dependencies(directory) if self._context.options.dependencies else []
-                requirements += [validate_requirement(replace(need, origin=each.origin)) for need in needs]
+                requirements += [validate_requirement(replace(need, origin=requirement.origin)) for need in needs]
                 if isinstance(role, StagedContent):
                     fetched.append(replace(role, dependencies={need.name: need.version for need in needs}))
                 else:
-                    self._context.print_line(f"{each.name} is already installed")
+                    self._context.print_line(f"{requirement.name} is already installed")
                     kept_entries.append(role)
         return fetched, kept_entries
 

@@ -63,7 +63,9 @@ def verify_signatures(
         )
     scratch = directory.with_name(f"{directory.name}.signatures")
     scratch.mkdir()
-    signature_files = [_fetch_signature(each, scratch / str(number), web) for number, each in enumerate(locations)]
+    signature_files = [
+        _fetch_signature(location, scratch / str(number), web) for number, location in enumerate(locations)
+    ]
     signature_files += [
         _write_signature(signature, scratch / f"served{number}") for number, signature in enumerate(served)
     ]

@@ -73,21 +73,21 @@ def api_document(*, roles: bool) -> dict[str, Any]:
 def _group_by_name(archives: Iterable[Archive]) -> dict[str, list[Archive]]:
     """Return the archives of each name; for duplicate versions, the first is used."""
     by_name: dict[str, dict[str, Archive]] = {}
-    for each in archives:
-        by_name.setdefault(each.name, {}).setdefault(each.version, each)
+    for archive in archives:
+        by_name.setdefault(archive.name, {}).setdefault(archive.version, archive)
     return {name: list(versions.values()) for name, versions in by_name.items()}
 
 
 def _collection_documents(name: str, archives: Sequence[Archive], base_url: str) -> Iterator[tuple[str, Any]]:
     namespace, short = name.split(".")
     base_path = f"api/v3/collections/{namespace}/{short}"
-    newest = sorted(archives, key=lambda each: Version(each.version).key, reverse=True)
+    newest = sorted(archives, key=lambda archive: Version(archive.version).key, reverse=True)
     updated_at = _updated_at(newest)
-    latest = next((each for each in newest if not Version(each.version).is_pre_release), newest[0])
+    latest = next((archive for archive in newest if not Version(archive.version).is_pre_release), newest[0])
     yield f"{base_path}/index.json", {
         "href": f"/{base_path}/", "namespace": namespace, "name": short, "deprecated": False,
-        "versions_url": f"/{base_path}/versions/", "created_at": _format_time(min(each.modified for each in newest)),
-        "updated_at": updated_at,
+        "versions_url": f"/{base_path}/versions/",
+        "created_at": _format_time(min(archive.modified for archive in newest)), "updated_at": updated_at,
         "highest_version": {"href": f"/{base_path}/versions/{latest.version}/", "version": latest.version},
     }  # fmt: skip
     yield (
@@ -97,23 +97,24 @@ def _collection_documents(name: str, archives: Sequence[Archive], base_url: str)
             "links": {"first": None, "previous": None, "next": None, "last": None},
             "data": [
                 {
-                    "version": each.version,
-                    "href": f"/{base_path}/versions/{each.version}/",
-                    "requires_ansible": each.requires_ansible,
+                    "version": archive.version,
+                    "href": f"/{base_path}/versions/{archive.version}/",
+                    "requires_ansible": archive.requires_ansible,
                 }
-                for each in newest
+                for archive in newest
             ],
         },
     )
-    for each in newest:
-        yield f"{base_path}/versions/{each.version}/index.json", {
-            "namespace": {"name": namespace}, "collection": {"name": short}, "name": short, "version": each.version,
-            "href": f"/{base_path}/versions/{each.version}/", "download_url": base_url + quote(each.path),
-            "artifact": {"filename": each.path.rpartition("/")[2], "sha256": each.sha256, "size": each.size},
-            "metadata": {"dependencies": dict(each.dependencies)}, "git_url": None,
-            "signatures": [_signature(text) for text in each.signatures], "requires_ansible": each.requires_ansible,
-            "git_commit_sha": None, "created_at": _format_time(each.modified),
-            "updated_at": _format_time(each.modified),
+    for archive in newest:
+        yield f"{base_path}/versions/{archive.version}/index.json", {
+            "namespace": {"name": namespace}, "collection": {"name": short}, "name": short, "version": archive.version,
+            "href": f"/{base_path}/versions/{archive.version}/", "download_url": base_url + quote(archive.path),
+            "artifact": {"filename": archive.path.rpartition("/")[2], "sha256": archive.sha256, "size": archive.size},
+            "metadata": {"dependencies": dict(archive.dependencies)}, "git_url": None,
+            "signatures": [_signature(text) for text in archive.signatures],
+            "requires_ansible": archive.requires_ansible,
+            "git_commit_sha": None, "created_at": _format_time(archive.modified),
+            "updated_at": _format_time(archive.modified),
         }  # fmt: skip
 
 
@@ -126,9 +127,10 @@ def _updated_at(archives: Sequence[Archive]) -> str:
 
     Its microseconds come from a hash of the archives, so it changes whenever one is added, replaced or removed.
     """
-    digest = hashlib.sha256("".join(f"{each.version} {each.sha256}\n" for each in archives).encode()).digest()
+    digest = hashlib.sha256("".join(f"{archive.version} {archive.sha256}\n" for archive in archives).encode()).digest()
     return _format_time(
-        int(max(each.modified for each in archives)) + int.from_bytes(digest[:4], "big") % _MICROSECONDS / _MICROSECONDS
+        int(max(archive.modified for archive in archives))
+        + int.from_bytes(digest[:4], "big") % _MICROSECONDS / _MICROSECONDS
     )
 
 
@@ -140,10 +142,10 @@ def role_response(query: str, roles: Iterable[Archive], base_url: str) -> dict[s
     """Return the response to `api/v1/roles/?QUERY`: the role that `query` names, with its versions."""
     parameters = parse_qs(query)
     owner, name = parameters.get("owner__username", [""])[0], parameters.get("name", [""])[0]
-    versions = [each for each in roles if each.name == f"{owner}.{name}"]
+    versions = [archive for archive in roles if archive.name == f"{owner}.{name}"]
     version_entries = [
-        {"name": each.version, "download_url": base_url.rstrip("/") + "/" + quote(each.path), "source": None}
-        for each in versions
+        {"name": archive.version, "download_url": base_url.rstrip("/") + "/" + quote(archive.path), "source": None}
+        for archive in versions
     ]
     results = [
         {

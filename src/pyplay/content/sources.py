@@ -39,8 +39,8 @@ class ConfiguredSource:
 
     def serves(self, name: str) -> bool:
         """Whether this source is used for `name`, which has the form NAMESPACE.NAME."""
-        is_included = not self.include or any(fnmatchcase(name, each) for each in self.include)
-        return is_included and not any(fnmatchcase(name, each) for each in self.exclude)
+        is_included = not self.include or any(fnmatchcase(name, pattern) for pattern in self.include)
+        return is_included and not any(fnmatchcase(name, pattern) for pattern in self.exclude)
 
 
 class Sources:
@@ -64,8 +64,8 @@ class Sources:
         This implements the `source` key of a requirement. Mirrors are still used.
         """
         configured = [
-            each.server for each in self._sources
-            if each.direct and server.rstrip("/") in (each.server.url.rstrip("/"), each.server.name)
+            source.server for source in self._sources
+            if source.direct and server.rstrip("/") in (source.server.url.rstrip("/"), source.server.name)
         ]  # fmt: skip
         self._explicit_servers[name] = configured[0] if configured else self._make_server(server)
 
@@ -114,7 +114,7 @@ class Sources:
 
         Returns that mirror and the result, or None if no mirror has the item.
         """
-        return self._query([each for each in self._sources_for(name) if not each.direct], query)
+        return self._query([source for source in self._sources_for(name) if not source.direct], query)
 
     def role(self, name: str, version: str) -> tuple[ContentServer, Release]:
         """Return the first source that has the role, and its release."""
@@ -133,7 +133,9 @@ class Sources:
         if self._offline:
             message = f"the {kind} {name} is not installed, and --offline prevents downloading it"
             raise NotFoundError.of("offline", message, help="install it once without --offline")
-        tried = ", ".join(each.server.url for each in sources) or "any source, because no source is configured for it"
+        tried = (
+            ", ".join(source.server.url for source in sources) or "any source, because no source is configured for it"
+        )
         raise NotFoundError.of(
             "not-found", f"the {kind} {name} was not found at {tried}", help="check its name and version"
         )
@@ -156,14 +158,14 @@ class Sources:
 
     def _sources_for(self, name: str) -> list[ConfiguredSource]:
         """Return the sources to try for `name`, in order."""
-        chosen = [each for each in self._sources if each.serves(name)]
+        chosen = [source for source in self._sources if source.serves(name)]
         explicit_server = self._explicit_servers.get(name)
         if explicit_server is None:
             return chosen
-        first = next((number for number, each in enumerate(chosen) if each.direct), len(chosen))
+        first = next((number for number, source in enumerate(chosen) if source.direct), len(chosen))
         replacement = (
             replace(chosen[first], server=explicit_server)
             if first < len(chosen)
             else ConfiguredSource(explicit_server, direct=True)
         )
-        return [*chosen[:first], replacement, *(each for each in chosen[first:] if not each.direct)]
+        return [*chosen[:first], replacement, *(source for source in chosen[first:] if not source.direct)]

@@ -66,7 +66,7 @@ def read_sources(path: Path) -> list[SourceEntry]:
             _error("`sources` is not a list", _key_origin(data, "sources", path), "start each entry with `- `")
         )
         entries = []
-    sources = [each for entry in entries for each in _parse_entry(entry, path, errors)]
+    sources = [source for entry in entries for source in _parse_entry(entry, path, errors)]
     if errors:
         raise ContentError(errors)
     return sources
@@ -84,7 +84,7 @@ def _parse_entry(entry: Any, path: Path, errors: list[Diagnostic]) -> Iterator[S
         return
     errors_before = len(errors)
     _check_keys(entry, _KEYS, path, errors)
-    methods = [each for each in SourceMethod if each in entry]
+    methods = [method for method in SourceMethod if method in entry]
     if len(methods) != 1:
         problem = "has no location" if not methods else f"names {' and '.join(methods)}"
         errors.append(_error(f"a source {problem}", origin, f"give it one of {', '.join(SourceMethod)}"))

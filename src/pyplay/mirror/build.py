@@ -60,11 +60,11 @@ class ProviderBuild:
         """
         with lock_mirror(self._layout.root):
             plan: _Plan = {}
-            for each in requirements:
+            for requirement in requirements:
                 try:
-                    self._add_to_plan(plan, each, frozen=frozen)
+                    self._add_to_plan(plan, requirement, frozen=frozen)
                 except ContentError as error:
-                    raise error.with_origin(each.origin) from error
+                    raise error.with_origin(requirement.origin) from error
             try:
                 self._download(plan)
             finally:
@@ -92,9 +92,12 @@ class ProviderBuild:
         with ThreadPoolExecutor(MAX_CONCURRENT_DOWNLOADS) as pool:
             try:
                 for (address, version), missing in plan.items():
-                    names = {ArchiveName(address.type, version, platform): each for platform, each in missing.items()}
+                    names = {
+                        ArchiveName(address.type, version, platform): source for platform, source in missing.items()
+                    }
                     fetches = [
-                        pool.submit(self._fetch, address, *each, (next(numbers), total)) for each in names.items()
+                        pool.submit(self._fetch, address, *download, (next(numbers), total))
+                        for download in names.items()
                     ]
                     if fetches:
                         queue.append((address, version, fetches))
@@ -106,12 +109,12 @@ class ProviderBuild:
                 self._stopped.set()
                 pool.shutdown(cancel_futures=True)
                 for address, version, fetches in queue:
-                    if all(not each.cancelled() and each.exception() is None for each in fetches):
+                    if all(not fetch.cancelled() and fetch.exception() is None for fetch in fetches):
                         self._publish_version(address, version, fetches)
                 raise
 
     def _publish_version(self, address: ProviderAddress, version: str, fetches: list[_Fetch]) -> None:
-        self._layout.add_version(address, version, dict(each.result() for each in fetches), self._watcher.print_line)
+        self._layout.add_version(address, version, dict(fetch.result() for fetch in fetches), self._watcher.print_line)
 
     def _write_indexes(self, plan: _Plan) -> None:
         """Add every published version in `plan` to its `index.json`.

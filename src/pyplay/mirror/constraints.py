@@ -43,13 +43,17 @@ class Constraint:
 
     def select(self, versions: Iterable[str]) -> list[str]:
         """Return the matching `versions`, newest first."""
-        return sorted((each for each in versions if each in self), key=version_sort_key, reverse=True)
+        return sorted((version for version in versions if version in self), key=version_sort_key, reverse=True)
 
     def _clause(self, text: str) -> Callable[[_Key], bool]:
         match = _CLAUSE.fullmatch(text)
         if match is None:
             raise ValueError(f"'{text.strip()}' is not a version constraint such as >= 1.2.0 or ~> 1.2")
-        sign, numbers, pre = match[1] or "=", [each for each in match.groups()[1:4] if each is not None], match[5] or ""
+        sign, numbers, pre = (
+            match[1] or "=",
+            [number for number in match.groups()[1:4] if number is not None],
+            match[5] or "",
+        )
         if pre and len(numbers) < 3:
             raise ValueError(f"'{text.strip()}' has a pre-release suffix on an incomplete version")
         full_version = ".".join([*numbers, "0", "0"][:3]) + pre
@@ -69,7 +73,7 @@ def version_sort_key(version: str) -> tuple[Any, str]:
 
 def _upper_bound(numbers: list[str]) -> tuple[int, ...]:
     """Return the exclusive upper bound of a `~>` constraint: `~> 1.2.3` → `(1, 3)`, and `~> 1.2` → `(2,)`."""
-    prefix = [int(each) for each in numbers[: max(1, len(numbers) - 1)]]
+    prefix = [int(number) for number in numbers[: max(1, len(numbers) - 1)]]
     return (*prefix[:-1], prefix[-1] + 1)
 
 

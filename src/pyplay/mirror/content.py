@@ -83,9 +83,9 @@ class ContentMirror:
         with lock_mirror(self.root), tempfile.TemporaryDirectory() as name:
             fetched = select_content(context, requirements, locks, dict.fromkeys(ContentKind, Path(name))).fetched
             try:
-                for each in _dependencies_first(fetched):
-                    if added := self._add(each, context, Path(name)):
-                        dependents = ", ".join(other.locked.name for other in fetched if _depends_on(other, each))
+                for staged in _dependencies_first(fetched):
+                    if added := self._add(staged, context, Path(name)):
+                        dependents = ", ".join(other.locked.name for other in fetched if _depends_on(other, staged))
                         context.print_line(f"added {added}" + (f" (needed by {dependents})" if dependents else ""))
             finally:
                 self._write_galaxy(self.base_url)
@@ -161,18 +161,18 @@ class ContentMirror:
             return
         content_url = url.rstrip("/") + "/" + CONTENT + "/"
         published = list(self._published_versions())
-        collections = [each.archive for each in published if each.kind is ContentKind.COLLECTION]
-        roles = [each.archive for each in published if each.kind is ContentKind.ROLE]
+        collections = [item.archive for item in published if item.kind is ContentKind.COLLECTION]
+        roles = [item.archive for item in published if item.kind is ContentKind.ROLE]
         by_path = {**documents(collections, content_url), **role_documents(roles, content_url)}
         by_path[_API_INDEX]["base_url"] = url
-        for path in sorted(by_path, key=lambda each: each.count("/"), reverse=True):
+        for path in sorted(by_path, key=lambda document_path: document_path.count("/"), reverse=True):
             write_document(root / path, by_path[path])
 
     def entries(self) -> list[str]:
         """Return a line for each version: kind, address, version."""
         return [
-            f"{each.kind} {each.address.host}/{each.address} {each.archive.version}"
-            for each in self._published_versions()
+            f"{item.kind} {item.address.host}/{item.address} {item.archive.version}"
+            for item in self._published_versions()
         ]
 
     def find_problems(self) -> Iterator[str]:
@@ -276,7 +276,9 @@ def _dependencies_first(fetched: Sequence[StagedContent]) -> Iterator[StagedCont
     remaining = list(fetched)
     while remaining:
         unblocked = (
-            number for number, each in enumerate(remaining) if not any(_depends_on(each, other) for other in remaining)
+            number
+            for number, staged in enumerate(remaining)
+            if not any(_depends_on(staged, other) for other in remaining)
         )
         yield remaining.pop(next(unblocked, 0))
 
@@ -286,7 +288,7 @@ def _describe_archive(address: ContentAddress, version: str, path: Path, root: P
     if not file.is_file():
         return None
     status, document = file.stat(), read_document(path)
-    sha256 = next((each[3:] for each in hashes if each.startswith("zh:")), "")
+    sha256 = next((digest[3:] for digest in hashes if digest.startswith("zh:")), "")
     needs, signatures = document.get("dependencies"), document.get("signatures")
     return Archive(
         str(address), version, file.relative_to(root).as_posix(), sha256, status.st_size, status.st_mtime,

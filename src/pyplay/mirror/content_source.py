@@ -66,8 +66,8 @@ class MirrorServer:
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
         """Write the archive to `target`. Raises ContentError if it does not match its announced hashes."""
         sha256 = self._web.download(release.url, target, progress=progress)
-        listed_hashes = [each for each in release.hashes if each.startswith("zh:")]
-        if any(each != f"zh:{sha256}" for each in listed_hashes):
+        listed_hashes = [digest for digest in release.hashes if digest.startswith("zh:")]
+        if any(digest != f"zh:{sha256}" for digest in listed_hashes):
             target.unlink(missing_ok=True)
             message = (
                 f"{release.name} {release.version} from {display_url(release.url)} does not match the checksum that "
@@ -108,7 +108,7 @@ class MirrorServer:
         )  # fmt: skip
 
     def _check_hashes(self, hashes: tuple[str, ...], document_url: str) -> None:
-        if any(each.startswith(_SCHEMES) for each in hashes):
+        if any(digest.startswith(_SCHEMES) for digest in hashes):
             return
         if hashes:
             message = f"{document_url} has only unsupported hash schemes: {', '.join(hashes)[:100]}"

@@ -65,7 +65,7 @@ def _parse_package(entry: Any, platform: str, location: str) -> Package:
     hashes: Any = entry.get("hashes")
     if hashes is None:
         hashes = []
-    if not is_list(hashes) or not all(isinstance(each, str) for each in hashes):
+    if not is_list(hashes) or not all(isinstance(digest, str) for digest in hashes):
         raise _document_error(location, f"has `hashes` for {platform} that are not a list of strings")
     return Package(url, tuple(hashes))
 
@@ -77,7 +77,7 @@ def index_document(versions: Iterable[str]) -> dict[str, Any]:
 
 def packages_document(packages: Mapping[str, Package]) -> dict[str, Any]:
     """Return the content of a `VERSION.json` that lists `packages`, which are keyed by platform."""
-    archives = {key: {"url": each.url, "hashes": list(each.hashes)} for key, each in sorted(packages.items())}
+    archives = {key: {"url": package.url, "hashes": list(package.hashes)} for key, package in sorted(packages.items())}
     return {"archives": archives}
 
 

@@ -43,9 +43,9 @@ def check_listed(listed: Iterable[str], name: str, *, unverified: bool = False) 
             "unverified", f"the mirror lists no hash for {name}",
             help="rebuild the mirror with hashes, or set `unverified: true` on this source",
         )  # fmt: skip
-    supported = tuple(each for each in listed if each.startswith(_SUPPORTED_SCHEMES))
+    supported = tuple(digest for digest in listed if digest.startswith(_SUPPORTED_SCHEMES))
     if not supported:
-        schemes = escape(", ".join(sorted({each.partition(":")[0] for each in listed})))[:200]
+        schemes = escape(", ".join(sorted({digest.partition(":")[0] for digest in listed})))[:200]
         raise ContentError.of(
             "unknown-hash", f"{name} has only unsupported hash schemes: {schemes}", help="list one with h1: or zh:"
         )
@@ -58,19 +58,19 @@ def check_hashes(path: Path, listed: Iterable[str], name: str, *, unverified: bo
     if not supported:
         return
     actual = archive_hashes(path)
-    for each in supported:
-        if each not in actual:
-            actual_hash = next(candidate for candidate in actual if candidate[:3] == each[:3])
+    for digest in supported:
+        if digest not in actual:
+            actual_hash = next(candidate for candidate in actual if candidate[:3] == digest[:3])
             raise ContentError.of(
-                "wrong-hash", f"{name} has {actual_hash}, but {escape(each)[:100]} is listed",
+                "wrong-hash", f"{name} has {actual_hash}, but {escape(digest)[:100]} is listed",
                 help="do not use this archive; download it again from its publisher",
             )  # fmt: skip
 
 
 def hashes_conflict(one: Iterable[str], other: Collection[str]) -> bool:
     """Whether two lists of hashes describe different archives, because they differ in a scheme that both use."""
-    schemes = {each.partition(":")[0] for each in other}
-    return any(each.partition(":")[0] in schemes and each not in other for each in one)
+    schemes = {digest.partition(":")[0] for digest in other}
+    return any(digest.partition(":")[0] in schemes and digest not in other for digest in one)
 
 
 def _h1(path: Path) -> str:

@@ -69,8 +69,8 @@ class MirrorLayout:
         Raises ContentError if one differs from the archive already published for it.
         """
         by_address: dict[ProviderAddress, list[ProviderArchive]] = {}
-        for each in sources:
-            by_address.setdefault(each.address, []).append(each)
+        for source in sources:
+            by_address.setdefault(source.address, []).append(source)
         with lock_mirror(self.root):
             for address, group in sorted(by_address.items(), key=lambda item: str(item[0])):
                 self._publish(address, group, print_line)
@@ -78,7 +78,9 @@ class MirrorLayout:
     def published(self, address: ProviderAddress, version: str) -> dict[str, Package]:
         """Return the packages of a version whose archives exist, by platform."""
         packages = self.packages(address, version).items()
-        return {key: each for key, each in packages if (path := self.archive(address, each)) and path.is_file()}
+        return {
+            key: package for key, package in packages if (path := self.archive(address, package)) and path.is_file()
+        }
 
     def add_version(
         self,
@@ -93,12 +95,12 @@ class MirrorLayout:
         """
         old = self.packages(address, version)
         new = dict(old)
-        for each, hashes in sources.items():
-            new[each.name.platform] = self._move_archive(each, hashes, old.get(each.name.platform))
+        for source, hashes in sources.items():
+            new[source.name.platform] = self._move_archive(source, hashes, old.get(source.name.platform))
         if new != old:
             write_document(self._directory(address) / f"{version}.json", packages_document(new))
-        for each in sources:
-            print_line(f"added {address} {version} {each.name.platform}")
+        for source in sources:
+            print_line(f"added {address} {version} {source.name.platform}")
 
     def add_to_index(self, address: ProviderAddress, versions: Iterable[str]) -> None:
         """Add versions to the index of a provider."""
@@ -118,7 +120,7 @@ class MirrorLayout:
                     continue
                 write_document(directory / "index.json", index_document(versions[len(removed) :]))
                 for version in removed:
-                    archives = [self.archive(address, each) for each in self.packages(address, version).values()]
+                    archives = [self.archive(address, package) for package in self.packages(address, version).values()]
                     (directory / f"{version}.json").unlink(missing_ok=True)
                     for path in archives:
                         if path is not None:
@@ -161,13 +163,15 @@ class MirrorLayout:
         directory = self._directory(address)
         directory.mkdir(parents=True, exist_ok=True)
         by_version: dict[str, list[ProviderArchive]] = {}
-        for each in group:
-            by_version.setdefault(each.name.version, []).append(each)
+        for source in group:
+            by_version.setdefault(source.name.version, []).append(source)
         for version, sources in by_version.items():
             old = self.packages(address, version)
             new = dict(old)
-            for each in sources:
-                new[each.name.platform] = self._copy_archive(directory, each, new.get(each.name.platform), print_line)
+            for source in sources:
+                new[source.name.platform] = self._copy_archive(
+                    directory, source, new.get(source.name.platform), print_line
+                )
             if new != old:
                 write_document(directory / f"{version}.json", packages_document(new))
         self.add_to_index(address, by_version)

@@ -77,7 +77,10 @@ class NetworkMirror:
             message = f"the mirror {self.shown} lists {address} {version}, but does not have it"
             raise ContentError.of("bad-mirror", message, help="report this to the mirror's maintainer") from error
         packages = read_packages(document, display_url(document_url))
-        return {key: Package(self._archive_url(document_url, each.url), each.hashes) for key, each in packages.items()}
+        return {
+            key: Package(self._archive_url(document_url, package.url), package.hashes)
+            for key, package in packages.items()
+        }
 
     def _archive_url(self, document_url: str, url: str) -> str:
         """Return the absolute URL of an archive.

@@ -35,8 +35,8 @@ class ProviderLock:
     def __init__(self, entries: Iterable[LockedProvider] = (), *, upgrade: bool = False) -> None:
         self._upgrade = upgrade
         self._entries: dict[str, dict[str, dict[str, LockedProvider]]] = {}
-        for each in entries:
-            self._entries.setdefault(each.address, {}).setdefault(each.version, {})[each.platform] = each
+        for entry in entries:
+            self._entries.setdefault(entry.address, {}).setdefault(entry.version, {})[entry.platform] = entry
 
     def archives(self, address: ProviderAddress, version: str) -> dict[str, LockedProvider]:
         """Return the entries of one version by platform."""
@@ -55,7 +55,7 @@ class ProviderLock:
                     "no-version", message, requirement.origin, help=f"its newest versions are {newest}"
                 )
             chosen += versions
-        if missing := [each for each in chosen if each not in available]:
+        if missing := [version for version in chosen if version not in available]:
             message = f"{source.shown} does not have {requirement.address} {missing[0]}, which is locked"
             raise ContentError.of(
                 "no-version", message, requirement.origin, help="use --upgrade to choose another version"
@@ -71,12 +71,14 @@ class ProviderLock:
 
     def check_requirements(self, requirements: Sequence[ProviderRequirement]) -> None:
         """Raise ContentError unless the lock meets every requirement and has no other versions."""
-        for each in requirements:
-            if missing_part := self._describe_missing(each):
+        for requirement in requirements:
+            if missing_part := self._describe_missing(requirement):
                 raise _lock_mismatch_error(
-                    f"the lock does not have the provider {each.address} {missing_part}", each.origin
+                    f"the lock does not have the provider {requirement.address} {missing_part}", requirement.origin
                 )
-        used = {(entry.address, entry.version) for each in requirements for entry in self._entries_for(each)}
+        used = {
+            (entry.address, entry.version) for requirement in requirements for entry in self._entries_for(requirement)
+        }
         if unused := {(address, version) for address, versions in self._entries.items() for version in versions} - used:
             raise _lock_mismatch_error(f"the lock has the provider {' '.join(min(unused))}, which nothing requires")
 
@@ -93,11 +95,11 @@ class ProviderLock:
         satisfy it, unless `refresh` or `upgrade` is set.
         """
         entries: dict[str, LockedProvider] = {}
-        for each in requirements:
-            mirror = mirror_of(each) if refresh or self._upgrade or self._describe_missing(each) else None
+        for requirement in requirements:
+            mirror = mirror_of(requirement) if refresh or self._upgrade or self._describe_missing(requirement) else None
             entries |= {
                 str(entry): entry
-                for entry in (self._read_from_mirror(each, mirror) if mirror else self._entries_for(each))
+                for entry in (self._read_from_mirror(requirement, mirror) if mirror else self._entries_for(requirement))
             }
         return list(entries.values())
 
@@ -113,7 +115,7 @@ class ProviderLock:
                 self.check_hashes(address, version, platform, hashes)
                 entry = entries.get(platform) or LockedProvider(str(address), version, platform, mirror.url, ())
                 entries[platform] = replace(entry, hashes=tuple(sorted({*entry.hashes, *hashes})))
-            if missing := [each for each in requirement.platforms if each not in entries]:
+            if missing := [platform for platform in requirement.platforms if platform not in entries]:
                 raise no_platform_error(address, version, missing[0], entries, mirror.shown).with_origin(
                     requirement.origin
                 )
@@ -133,7 +135,7 @@ class ProviderLock:
             if not versions:
                 return f"({constraint})"
             for version in versions:
-                if missing := [each for each in requirement.platforms if each not in locked[version]]:
+                if missing := [platform for platform in requirement.platforms if platform not in locked[version]]:
                     return f"{version} for {missing[0]}"
         return ""
 

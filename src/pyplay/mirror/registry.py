@@ -122,12 +122,12 @@ class Registry:
         if not is_list(versions):
             raise _registry_error(document_url, "has no `versions` list")
         by_version: dict[str, list[str]] = {}
-        for each in versions:
-            version = each.get("version") if is_map(each) else None
+        for entry in versions:
+            version = entry.get("version") if is_map(entry) else None
             if not isinstance(version, str):
                 raise _registry_error(document_url, "lists a version without `version`")
             if is_version(version):
-                by_version[version] = _platforms(each.get("platforms"), document_url)
+                by_version[version] = _platforms(entry.get("platforms"), document_url)
         return by_version
 
     def _fetch_download_info(self, address: ProviderAddress, version: str, platform: str) -> _DownloadInfo:
@@ -144,7 +144,9 @@ class Registry:
             raise _registry_error(document_url, "is missing `download_url` or a plain `filename`")
         keys: Any = table.get("signing_keys")
         listed: Any = keys.get("gpg_public_keys") if is_map(keys) else None
-        armours = tuple(_text(each, "ascii_armor") for each in listed if is_map(each)) if is_list(listed) else ()
+        armours = (
+            tuple(_text(key_info, "ascii_armor") for key_info in listed if is_map(key_info)) if is_list(listed) else ()
+        )
         links = [resolve_link(document_url, _text(table, key)) if _text(table, key) else "" for key in _LINKS]
         return _DownloadInfo(
             resolve_link(document_url, url), file, sha256.lower(), links[0], links[1], tuple(filter(None, armours))
@@ -187,7 +189,7 @@ def _platforms(value: Any, document_url: str) -> list[str]:
         return []
     if not is_list(value):
         raise _registry_error(document_url, "has `platforms` that are not a list")
-    names = [f"{_text(each, 'os')}_{_text(each, 'arch')}" for each in value if is_map(each)]
+    names = [f"{_text(item, 'os')}_{_text(item, 'arch')}" for item in value if is_map(item)]
     return [name for name in names if is_platform(name)]
 
 

@@ -161,9 +161,9 @@ def _parse_constraints(value: Any) -> tuple[Constraint, ...]:
     texts: list[Any] = value if is_list(value) else [value]
     if not texts:
         raise ValueError("`versions` is empty: add a version, or remove the key to get the newest")
-    if any(isinstance(each, float) for each in texts):
+    if any(isinstance(text, float) for text in texts):
         raise ValueError("YAML reads this version as a number: put it in quotes")
-    return tuple(Constraint(str(each)) for each in texts)
+    return tuple(Constraint(str(text)) for text in texts)
 
 
 def _parse_platforms(value: Any) -> tuple[str, ...]:
@@ -171,7 +171,7 @@ def _parse_platforms(value: Any) -> tuple[str, ...]:
         return (own_platform(),)
     if value == ALL:
         return ()
-    names = [str(each) for each in value] if is_list(value) else [str(value)]
+    names = [str(item) for item in value] if is_list(value) else [str(value)]
     invalid = [name for name in names if not is_platform(name) or "_" not in name]
     if invalid or not names:
         raise ContentError.of(

@@ -55,13 +55,13 @@ def _host_lines(host: str, part: Mapping[str, Any], output: Output) -> Iterator[
         sign, colour, suffix = _SIGNS[resource["drift"]]
         others = [f"for {_format_hosts(resource['for_hosts'], output)}"] if resource["for_hosts"] else []
         yield f"    {sign} {_resource_name(host, resource)}{suffix}  [{', '.join(resource['tasks'] + others)}]", colour
-        for each in resource["attributes"]:
+        for attribute in resource["attributes"]:
             change = (
                 "differs"
-                if each["applied"] == each["found"]
-                else f"{_format_value(each['applied'])} -> {_format_value(each['found'])}"
+                if attribute["applied"] == attribute["found"]
+                else f"{_format_value(attribute['applied'])} -> {_format_value(attribute['found'])}"
             )
-            yield f"        {each['name']}: {change}", ""
+            yield f"        {attribute['name']}: {change}", ""
     for resource in part["not_probed"]:
         yield f"    ? {_resource_name(host, resource)}: not probed ({resource['reason']})", "warn"
 

@@ -122,9 +122,9 @@ class PlanText:
                 kind, name + (", may change" if change == "none" and not settled else ""), task_label
             )
             yield from (
-                _detail_line(_format_attribute(each))
-                for each in resource["attributes"]
-                if each["name"] != "content" or not step["diff"]
+                _detail_line(_format_attribute(attribute))
+                for attribute in resource["attributes"]
+                if attribute["name"] != "content" or not step["diff"]
             )
         if not resources:
             subject = f"{short_name(step['module'])} {step['subject']}".strip()

@@ -85,7 +85,7 @@ def candidates(typed: Sequence[str]) -> list[str]:
     if not before and not word.startswith("-"):
         return _with_prefix(word, [*COMMANDS, "help"])
     subcommand, rest = _find_subcommand(importlib.import_module(COMMANDS[name]).command, before[name in before[:1] :])
-    options = [each for each in subcommand.params if isinstance(each, click.Option)]
+    options = [parameter for parameter in subcommand.params if isinstance(parameter, click.Option)]
     if rest and (option := _option_expecting_value(rest[-1], options)) is not None:
         return _complete_value(option, before, word)
     if word.startswith("-"):
@@ -97,8 +97,8 @@ def candidates(typed: Sequence[str]) -> list[str]:
         return _complete_in_list(word, _hosts(before))
     if name == "help" and not positionals:
         return _with_prefix(word, [*COMMANDS, *TOPICS])
-    arguments = [each for each in subcommand.params if isinstance(each, click.Argument)]
-    choices = next((each.type.choices for each in arguments if isinstance(each.type, click.Choice)), ())
+    arguments = [parameter for parameter in subcommand.params if isinstance(parameter, click.Argument)]
+    choices = next((argument.type.choices for argument in arguments if isinstance(argument.type, click.Choice)), ())
     return [] if positionals else _with_prefix(word, (str(choice) for choice in choices if choice != _WORDS_SUBCOMMAND))
 
 
@@ -121,14 +121,14 @@ def _positional_arguments(words: Sequence[str], options: Sequence[click.Option])
 
 
 def _long_option_names(options: Iterable[click.Option]) -> Iterator[str]:
-    for each in options:
-        if not each.hidden:
-            yield from (name for name in (*each.opts, *each.secondary_opts) if name.startswith("--"))
+    for option in options:
+        if not option.hidden:
+            yield from (name for name in (*option.opts, *option.secondary_opts) if name.startswith("--"))
 
 
 def _option_expecting_value(word: str, options: Iterable[click.Option]) -> click.Option | None:
     """Return the option `word` if it expects a value next, otherwise None."""
-    option = next((each for each in options if word in each.opts), None)
+    option = next((option for option in options if word in option.opts), None)
     return None if option is None or option.is_flag or option.count else option
 
 

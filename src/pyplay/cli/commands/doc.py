@@ -142,7 +142,7 @@ def _is_supported(kind: str, name: str) -> bool:
 
 def _is_chosen(name: str, names: Collection[str]) -> bool:
     """Whether `name` is selected by `names`, which may include collections and namespaces."""
-    return not names or any(name == each or name.startswith(f"{each}.") for each in map(short_name, names))
+    return not names or any(name == prefix or name.startswith(f"{prefix}.") for prefix in map(short_name, names))
 
 
 def _describe(context: click.Context, files: DocFiles, params: Mapping[str, Any]) -> str:

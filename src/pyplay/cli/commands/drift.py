@@ -49,7 +49,7 @@ def command(**params: Any) -> int:
         document = find_drift(session, ledger, o.running_program().zygote)
     for host_report in document["hosts"].values():
         host_report["reason"] = session.secrets.mask(host_report["reason"])
-        for attribute in (each for resource in host_report["drifted"] for each in resource["attributes"]):
+        for attribute in (attribute for resource in host_report["drifted"] for attribute in resource["attributes"]):
             attribute["found"] = mask_value(attribute["found"], session.secrets.mask)
     if params["as_json"]:
         session.screen.output.out(json.dumps(document, indent=2) + "\n")

@@ -136,7 +136,7 @@ def role(**_flags: Any) -> None:
 def install_both(names: tuple[str, ...], **flags: Any) -> int:
     """Install roles and, unless -p is given, the collections in the same requirements file."""
     requirements = _read_requirements(names, flags["requirements"], ContentKind.ROLE)
-    selected = [each for each in requirements if each.kind is ContentKind.ROLE]
+    selected = [requirement for requirement in requirements if requirement.kind is ContentKind.ROLE]
     if not flags["path"]:
         selected = requirements
     elif len(selected) < len(requirements):
@@ -153,7 +153,7 @@ def install_both(names: tuple[str, ...], **flags: Any) -> int:
 def install_roles(names: tuple[str, ...], **flags: Any) -> int:
     """Install roles."""
     requirements = _read_requirements(names, flags["requirements"], ContentKind.ROLE)
-    return _install([each for each in requirements if each.kind is ContentKind.ROLE], flags)
+    return _install([requirement for requirement in requirements if requirement.kind is ContentKind.ROLE], flags)
 
 
 @collection.command("install", cls=o.Command, context_settings=HELP)
@@ -168,8 +168,8 @@ def install_collections(names: tuple[str, ...], **flags: Any) -> int:
     """Install collections."""
     requirements = _read_requirements(names, flags["requirements"], ContentKind.COLLECTION)
     selected = [
-        replace(each, signatures=(*each.signatures, *flags["signatures"]))
-        for each in requirements if each.kind is ContentKind.COLLECTION
+        replace(requirement, signatures=(*requirement.signatures, *flags["signatures"]))
+        for requirement in requirements if requirement.kind is ContentKind.COLLECTION
     ]  # fmt: skip
     return _install(selected, flags)
 
@@ -198,11 +198,11 @@ def _install(requirements: Sequence[Requirement], flags: Mapping[str, Any]) -> i
     if not flags["ignore_errors"]:
         installer.install(requirements, {})
         return 0
-    for each in requirements:
+    for requirement in requirements:
         try:
-            installer.install([each], {})
+            installer.install([requirement], {})
         except ContentError as error:
-            _print_line(f"[WARNING]: {each.shown} was not installed: {error}")
+            _print_line(f"[WARNING]: {requirement.shown} was not installed: {error}")
     return 0
 
 
@@ -254,13 +254,13 @@ def download(names: tuple[str, ...], **flags: Any) -> int:
     target.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
         selector = CollectionSelector(_fetch_context(_environment(flags), flags), Path(scratch), {}, {})
-        selected = [each for each in requirements if each.kind is ContentKind.COLLECTION]
+        selected = [requirement for requirement in requirements if requirement.kind is ContentKind.COLLECTION]
         lines: list[dict[str, str]] = []
-        for each in selector.choose(selected)[0]:
-            locked = each.locked
+        for staged in selector.choose(selected)[0]:
+            locked = staged.locked
             archive = f"{locked.name.replace('.', '-')}-{locked.version}.tar.gz"
-            if each.archive is not None:
-                shutil.copyfile(each.archive, target / archive)
+            if staged.archive is not None:
+                shutil.copyfile(staged.archive, target / archive)
             lines.append({"name": archive, "version": locked.version})
             _print_line(f"Collection '{locked.name}:{locked.version}' was downloaded successfully")
     (target / "requirements.yml").write_text(_dump_yaml({"collections": lines}), encoding="utf-8")
@@ -282,9 +282,11 @@ def list_collections(name: str | None, path: str | None, form: str, **_flags: An
     environment = current_environment()
     roots = [*(environment.collections(path) if path else ()), *environment.collections()]
     by_root: dict[str, dict[str, str]] = {}
-    for each in installed.collections(list(dict.fromkeys(roots))):
-        if name in {None, each.name}:
-            by_root.setdefault(str(each.root / installed.COLLECTIONS_DIRECTORY), {})[each.name] = each.version or "*"
+    for present in installed.collections(list(dict.fromkeys(roots))):
+        if name in {None, present.name}:
+            by_root.setdefault(str(present.root / installed.COLLECTIONS_DIRECTORY), {})[present.name] = (
+                present.version or "*"
+            )
     table = {root: {key: {"version": value} for key, value in rows.items()} for root, rows in by_root.items()}
     if form == "json":
         _print_line(json.dumps(table))
@@ -303,7 +305,7 @@ def list_collections(name: str | None, path: str | None, form: str, **_flags: An
 def _format_table(root: str, rows: Mapping[str, str]) -> str:
     name_width = max(len("Collection"), *map(len, rows))
     version = max(len("Version"), *map(len, rows.values()))
-    lines = [f"{name:{name_width}} {each:{version}}" for name, each in sorted(rows.items())]
+    lines = [f"{name:{name_width}} {row_version:{version}}" for name, row_version in sorted(rows.items())]
     head = f"{'Collection':{name_width}} {'Version':{version}}\n{'-' * name_width} {'-' * version}"
     return "\n".join((f"\n# {root}", head, *lines))
 
@@ -315,12 +317,12 @@ def _format_table(root: str, rows: Mapping[str, str]) -> str:
 def list_roles(name: str | None, path: str | None, **_flags: Any) -> int:
     """List the roles that are installed."""
     last_root = None
-    for each in installed.roles(current_environment().roles(path)):
-        if name in {None, each.name}:
-            if each.root != last_root:
-                _print_line(f"# {each.root}")
-                last_root = each.root
-            _print_line(f"- {each.name}, {each.version or '(unknown version)'}")
+    for present in installed.roles(current_environment().roles(path)):
+        if name in {None, present.name}:
+            if present.root != last_root:
+                _print_line(f"# {present.root}")
+                last_root = present.root
+            _print_line(f"- {present.name}, {present.version or '(unknown version)'}")
     if name and last_root is None:
         _print_line(f"- the role {name} was not found")
     return 0
@@ -334,8 +336,8 @@ def list_roles(name: str | None, path: str | None, **_flags: Any) -> int:
 def info_of_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     """Show the version and location of installed roles."""
     for name in names:
-        each = installed.find(name, ContentKind.ROLE, current_environment().roles(path))
-        _print_line(f"Role: {each.name}\n  version: {each.version or 'unknown'}\n  path: {each.path}")
+        present = installed.find(name, ContentKind.ROLE, current_environment().roles(path))
+        _print_line(f"Role: {present.name}\n  version: {present.version or 'unknown'}\n  path: {present.path}")
     return 0
 
 
@@ -347,7 +349,7 @@ def remove_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int
     """Remove roles that are installed."""
     roots = current_environment().roles(path)
     for name in names:
-        if any(each.name == name for each in installed.roles(roots)):
+        if any(role.name == name for role in installed.roles(roots)):
             installed.remove(installed.find(name, ContentKind.ROLE, roots))
             _print_line(f"- successfully removed {name}")
         else:
@@ -365,22 +367,22 @@ def remove_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int
 def verify(names: tuple[str, ...], **flags: Any) -> int:
     """Verify collections against their own checksums and against their server."""
     requirements = [
-        each
-        for each in _read_requirements(names, flags["requirements"], ContentKind.COLLECTION)
-        if each.kind is ContentKind.COLLECTION
+        requirement
+        for requirement in _read_requirements(names, flags["requirements"], ContentKind.COLLECTION)
+        if requirement.kind is ContentKind.COLLECTION
     ]
     environment, code = _environment(flags), 0
-    for each in requirements:
+    for requirement in requirements:
         try:
-            problems = _find_problems(each, environment, flags)
+            problems = _find_problems(requirement, environment, flags)
         except ContentError as error:
             if not flags["ignore_errors"]:
                 raise
             problems = [str(error)]
         for problem in problems:
-            _print_line(f"{each.shown}: {problem}")
+            _print_line(f"{requirement.shown}: {problem}")
         if not problems:
-            _print_line(f"Successfully verified that checksums for '{each.shown}' match its manifest.")
+            _print_line(f"Successfully verified that checksums for '{requirement.shown}' match its manifest.")
         code = 1 if problems and not flags["ignore_errors"] else code
     return code
 

@@ -91,7 +91,9 @@ def add(names: tuple[str, ...], **flags: Any) -> int:
     if options.locked:
         provider_lock.check_requirements(providers)
     elif path and not strict:
-        locked_providers = provider_lock.updated(providers, lambda each: environment.provider_mirror(each, context))
+        locked_providers = provider_lock.updated(
+            providers, lambda requirement: environment.provider_mirror(requirement, context)
+        )
     installer = Installer(
         context,
         environment.collections(flags["path"])[0],
@@ -122,8 +124,8 @@ def _read_requirements(
 def list_(path: str | None, **_flags: Any) -> int:
     """List installed roles and collections, with their locations."""
     environment = current_environment()
-    for each in (*installed.collections(environment.collections(path)), *installed.roles(environment.roles(path))):
-        _print_line(f"{each.kind} {each.name} {each.version or '-'} {each.path}")
+    for item in (*installed.collections(environment.collections(path)), *installed.roles(environment.roles(path))):
+        _print_line(f"{item.kind} {item.name} {item.version or '-'} {item.path}")
     return 0
 
 
@@ -136,10 +138,10 @@ def info(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: Any)
     """Show version, location and dependencies."""
     kind = ContentKind.ROLE if role else ContentKind.COLLECTION
     for name in names:
-        each = installed.find(name, kind, current_environment().roots(kind, path))
-        _print_line(f"{each.name} {each.version or '-'}\n  path: {each.path}")
+        item = installed.find(name, kind, current_environment().roots(kind, path))
+        _print_line(f"{item.name} {item.version or '-'}\n  path: {item.path}")
         if kind is ContentKind.COLLECTION:
-            for other, version_range in sorted(read_collection(each.path).dependencies.items()):
+            for other, version_range in sorted(read_collection(item.path).dependencies.items()):
                 _print_line(f"  depends on: {other} {version_range}")
     return 0
 
@@ -153,9 +155,9 @@ def remove(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: An
     """Remove installed roles or collections."""
     kind = ContentKind.ROLE if role else ContentKind.COLLECTION
     roots = current_environment().roots(kind, path)
-    for each in [installed.find(name, kind, roots) for name in names]:
-        installed.remove(each)
-        _print_line(f"removed {each.name} from {each.path}")
+    for item in [installed.find(name, kind, roots) for name in names]:
+        installed.remove(item)
+        _print_line(f"removed {item.name} from {item.path}")
     return 0
 
 
@@ -170,9 +172,9 @@ def verify(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
         installed.collections(roots)
     )
     code = 0
-    for each in chosen:
-        problems = installed.verify(each)
-        _print_line(f"{each.name} {each.version or '-'}: {'intact' if not problems else ''}".rstrip())
+    for collection in chosen:
+        problems = installed.verify(collection)
+        _print_line(f"{collection.name} {collection.version or '-'}: {'intact' if not problems else ''}".rstrip())
         for problem in problems:
             _print_line(f"  {problem}")
         code = 1 if problems else code

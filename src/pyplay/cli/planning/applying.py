@@ -49,7 +49,7 @@ def apply_plan(
     """Run the playbooks, check each task against `plan`, and return the exit code. Raises AuthorError as a run does."""
     applier = Applier(plan)
     # tasks that replace resources must not be sent before earlier results are back
-    if any(each.removes_first or each.watches for _, _, each in plan.replacements):
+    if any(replacement.removes_first or replacement.watches for _, _, replacement in plan.replacements):
         session.disable_look_ahead()
     with applying(session, plan, locks) as recording:
         mode, follower = ApplyMode(plan, options), recording and recording.bookkeeper

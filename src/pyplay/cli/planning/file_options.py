@@ -36,7 +36,7 @@ def saved_plan_overrides(context: click.Context, apply_options: Sequence[Callabl
     plan.
     """
     allowed = _ALLOWED_OPTIONS | {
-        each.name for each in click.command()(o.shared(apply_options, o.CONNECTION)(lambda: None)).params
+        parameter.name for parameter in click.command()(o.shared(apply_options, o.CONNECTION)(lambda: None)).params
     }
     options: dict[str, Any] = {}
     for parameter in context.command.params:
@@ -54,7 +54,7 @@ def saved_plan_overrides(context: click.Context, apply_options: Sequence[Callabl
 def _with_absolute_paths(name: str, value: Any) -> Any:
     """Make the paths in an option's value absolute, because the apply changes to the directory the plan was made in."""
     if value.__class__ is tuple:
-        return tuple(_with_absolute_paths(name, each) for each in value)
+        return tuple(_with_absolute_paths(name, item) for item in value)
     if name == "vault_id":
         label, at, source = value.partition("@") if "@" in value else ("", "", value)
         return value if source in ("prompt", "prompt_ask_vault_pass") else label + at + _absolute(source)

@@ -49,7 +49,7 @@ def take_snapshot(recorder: Recorder, session: Session, plan: Plan) -> Snapshot:
         for directory in (*roles, *projects):
             reserve.add_project(directory)
         if plan.undecided_plays or any(step.open_ended for step in steps):
-            for directory in (*(os.path.join(each, "roles") for each in projects), *session.settings.roles_path):
+            for directory in (*(os.path.join(project, "roles") for project in projects), *session.settings.roles_path):
                 reserve.add_roles(directory)
         reserve.add_variables()
     return recorder.finish(projects, roles, session.secrets)

@@ -212,10 +212,13 @@ class Project:
         secrets = [value for _, value in values_of(self.params, *SECRET_FILES)] + list(settings.vault_identity_list)
         files = [
             *(self.path, *self._inventory_sources(()), "/proc/self/fd/1", "/proc/self/fd/2", settings.log_path),
-            *(*secrets, *(each.partition("@")[2] for each in secrets), os.environ.get("PYPLAY_KEY_FILE")),
+            *(*secrets, *(secret.partition("@")[2] for secret in secrets), os.environ.get("PYPLAY_KEY_FILE")),
             *(settings.vault_password_file, settings.become_password_file, settings.connection_password_file),
             *(settings.private_key_file, *(f"{settings.ledger_url}{end}" for end in ("", "-wal", "-shm"))),
-            *(self.path.parent / each for each in _token_files([[*p.generators, *p.notify] for p in self.playsets])),
+            *(
+                self.path.parent / token_file
+                for token_file in _token_files([[*p.generators, *p.notify] for p in self.playsets])
+            ),
         ]
         excluded = {Path(os.path.realpath(file)) for file in files if file}
         return Snapshots(self._private_directory / playset.name / "snapshots", self.path.parent, repositories, excluded)
@@ -224,7 +227,7 @@ class Project:
 def _token_files(value: Any) -> list[str]:
     if is_map(value):
         return [str(value["token_file"])] if "token_file" in value else _token_files(list(value.values()))
-    return [file for each in value for file in _token_files(each)] if is_list(value) else []
+    return [file for item in value for file in _token_files(item)] if is_list(value) else []
 
 
 def check_names(kind: str, names: Iterable[str], valid_names: Collection[str]) -> None:

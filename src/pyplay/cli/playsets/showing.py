@@ -33,7 +33,11 @@ if TYPE_CHECKING:
 def reconcile_all(project: Project, *, ignore_ledger: bool = False) -> list[Reconciled]:
     """Reconcile all playsets without storing anything, and check the names of `--app`. Raises AuthorError."""
     results = [project.reconcile(playset, ignore_ledger=ignore_ledger) for playset in project.playsets]
-    check_names("application", project.params["app"], {each.name for result in results for each in result.differences})
+    check_names(
+        "application",
+        project.params["app"],
+        {difference.name for result in results for difference in result.differences},
+    )
     return results
 
 
@@ -42,9 +46,9 @@ def render(project: Project) -> int:
     names = project.params["app"]
     document = {
         result.playset.name: [
-            application_document(each, result.playset)
-            for each in result.applications.values()
-            if not names or each.name in names
+            application_document(application, result.playset)
+            for application in result.applications.values()
+            if not names or application.name in names
         ]
         for result in reconcile_all(project, ignore_ledger=True)
     }
@@ -67,20 +71,24 @@ def plan(project: Project, *, probe: bool) -> int:
     failed = has_work = False
     for result in reconcile_all(project):
         syncs = _pending_syncs(project, result, probe=probe)
-        failed |= any(each.alarming for each in result.differences) or any("error" in each for each in syncs)
-        has_work |= bool(syncs) or any(each.spec is None and not each.held for each in result.differences)
+        failed |= any(difference.alarming for difference in result.differences) or any(
+            "error" in sync for sync in syncs
+        )
+        has_work |= bool(syncs) or any(
+            difference.spec is None and not difference.held for difference in result.differences
+        )
         if project.params["as_json"]:
             project.print_json(reconcile_document(result) | {"apply": syncs})
             continue
         project.print_lines(reconcile_lines(reconcile_document(result)))
         project.print_lines([Line(f"  apply     {pluralize(len(syncs), 'application')} to sync")])
-        project.print_lines(Line(f"    {each['name']}: {each['waits'] or 'would start'}") for each in syncs)
-        for each in syncs if probe else ():
-            project.print_lines([Line(""), Line(f"Application {each['name']}", "highlight")])
-            if "plan" in each:
-                PlanText(project.session.screen.output).write(each["plan"])
+        project.print_lines(Line(f"    {sync['name']}: {sync['waits'] or 'would start'}") for sync in syncs)
+        for sync in syncs if probe else ():
+            project.print_lines([Line(""), Line(f"Application {sync['name']}", "highlight")])
+            if "plan" in sync:
+                PlanText(project.session.screen.output).write(sync["plan"])
             else:
-                project.print_lines([Line(f"error: {each['error']}", "error")])
+                project.print_lines([Line(f"error: {sync['error']}", "error")])
     return 1 if failed else 2 if has_work and project.params.get("detailed_exitcode") else 0
 
 
@@ -96,7 +104,7 @@ def _pending_syncs(project: Project, result: Reconciled, *, probe: bool) -> list
         and (member.name in names if names else index is not None and member.phase is not Phase.HEALTHY)
     ]
     waits = {
-        each.name: f"{each.health}: {each.reason}" for each in members if each.phase is Phase.PROGRESSING
+        member.name: f"{member.health}: {member.reason}" for member in members if member.phase is Phase.PROGRESSING
     } | gates.waits
     syncs: list[dict[str, Any]] = [{"name": member.name, "waits": waits.get(member.name)} for member in members]
     if not probe:

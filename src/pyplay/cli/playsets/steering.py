@@ -29,7 +29,7 @@ def adopt(project: Project) -> int:
     selected_names, dry_run = project.params["app"], project.params["dry_run"]
     for result in reconcile_all(project):
         playset, store = result.playset, project.stores[result.playset.name]
-        conflicts = [each.name for each in result.differences if each.action is Action.CONFLICT]
+        conflicts = [difference.name for difference in result.differences if difference.action is Action.CONFLICT]
         owners = store.foreign([name for name in conflicts if not selected_names or name in selected_names])
         if owners and not dry_run:
             applications = project.reconcile(playset, ignore_ledger=True).applications
@@ -74,7 +74,9 @@ def give_order(project: Project, verb: str) -> int:
     names: tuple[str, ...] = project.params.get("app", ())
     before = {name: store.read() for name, store in project.stores.items()}
     check_names("application", names, {name for rollout in before.values() for name in rollout.members})
-    playsets = [each for each in project.playsets if not names or before[each.name].members.keys() & set(names)]
+    playsets = [
+        playset for playset in project.playsets if not names or before[playset.name].members.keys() & set(names)
+    ]
     if len(playsets) > 1 and not names and not project.params["playset"]:
         raise OptionsError.of(
             "playset-option", "the file has several playsets", help=f"choose one: --playset {playsets[0].name}"

@@ -55,14 +55,16 @@ class Syncer:
     def __init__(self, project: Project, only: Collection[str] | None, interval: float | None = None) -> None:
         self._project, self._only, self._interval = project, only, interval
         managed = [
-            ManagedPlayset(each, project.stores[each.name], project.stores[each.name].read())
-            for each in project.playsets
+            ManagedPlayset(playset, project.stores[playset.name], project.stores[playset.name].read())
+            for playset in project.playsets
         ]
         self._controller = Controller(managed, project.jobs, self._emit, only)
         self._locks = Locks(project.ledger, "playset sync")
         self._notifier = Notifier(project.endpoint, _warn)
         self._initial_reasons = {
-            each.playset.name: _current_reason(each, only) for each in managed if each.playset.notify
+            managed_playset.playset.name: _current_reason(managed_playset, only)
+            for managed_playset in managed
+            if managed_playset.playset.notify
         }
         self._next_reconcile: float | None = None
 
@@ -70,9 +72,11 @@ class Syncer:
         """Reconcile and sync; return the exit code."""
         with self._take_control():
             self._reconcile_all(first=True)
-            if self._only and not any(each.seen.error for each in self._controller.managed):
+            if self._only and not any(managed.seen.error for managed in self._controller.managed):
                 application_names = {
-                    name for each in self._controller.managed for name in (*each.seen.members, *each.seen.alarms)
+                    name
+                    for managed in self._controller.managed
+                    for name in (*managed.seen.members, *managed.seen.alarms)
                 }
                 check_names("application", self._only, application_names)
                 for managed in self._controller.managed:
@@ -118,9 +122,9 @@ class Syncer:
         self._controller.run(self._poll, forever=self._interval is not None)
         if self._controller.stopping:
             return 0 if self._interval else INTERRUPTED
-        statuses = {each.announced.status for each in self._controller.managed if each.announced}
+        statuses = {managed.announced.status for managed in self._controller.managed if managed.announced}
         stalled = [
-            each for managed in self._controller.managed for each in managed.seen.members.values() if each.stalled
+            member for managed in self._controller.managed for member in managed.seen.members.values() if member.stalled
         ]
         if any(member.removal for member in stalled):
             _warn(
@@ -170,7 +174,8 @@ class Syncer:
         project, playset = self._project, managed.playset
         reconciled = project.reconcile(playset)
         has_changes = any(
-            each.action in (Action.CREATE, Action.UPDATE) and not each.held for each in reconciled.differences
+            difference.action in (Action.CREATE, Action.UPDATE) and not difference.held
+            for difference in reconciled.differences
         )
         if (first or has_changes) and not project.params.get("as_json"):
             project.print_lines(reconcile_lines(reconcile_document(reconciled)))
@@ -178,7 +183,10 @@ class Syncer:
         if self._interval or project.params.get("refresh"):
             self._controller.change(managed, partial(refresh, playset=playset))
         used = {
-            each.snapshot for m in managed.seen.members.values() for each in (m.desired, m.live, m.fallback) if each
+            application.snapshot
+            for m in managed.seen.members.values()
+            for application in (m.desired, m.live, m.fallback)
+            if application
         }
         remove_unused(project.directory / playset.name / "snapshots", used, time.time())
 

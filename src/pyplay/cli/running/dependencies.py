@@ -41,5 +41,5 @@ def target_selector(session: Session) -> Callable[[Task], bool]:
     from pyplay.engine.graph.targets import Targets  # noqa: PLC0415  # only with --target
 
     loader = session.new_loader()  # a separate loader, because loading includes changes their plays
-    plays = [play for _, each in session.load_plays(loader) for play in each]
+    plays = [play for _, playbook_plays in session.load_plays(loader) for play in playbook_plays]
     return Targets(survey_of(session, plays), loader).selector(session.options.targets, session.warn)

@@ -21,15 +21,15 @@ def listing_text(session: Session, params: Mapping[str, Any], plays: Sequence[Lo
 
 def _lines(session: Session, params: Mapping[str, Any], plays: Sequence[LoadedPlaybook]) -> Iterator[str]:
     sections = {"hosts": params["list_hosts"], "tasks": params["list_tasks"], "tags": params["list_tags"]}
-    all_plays = [play for _, each in plays for play in each]
+    all_plays = [play for _, playbook_plays in plays for play in playbook_plays]
     variables = LazyVariables(session, all_plays)
     check_plays(all_plays, variables)
     if params["syntax_check"]:
         from pyplay.cli.running import checks  # noqa: PLC0415  # slow, and only needed for --syntax-check
 
         checks.check_plays(session, all_plays, variables, run=False)
-    for playbook, each in plays:
+    for playbook, playbook_plays in plays:
         yield f"\nplaybook: {playbook}\n"
         if any(sections.values()):
-            for listed in list_plays(each, session.inventory, variables, session.options):
+            for listed in list_plays(playbook_plays, session.inventory, variables, session.options):
                 yield "\n" + as_text(listed, **sections, addresses=session.options.verbosity > 0)

@@ -119,7 +119,7 @@ def _run_plays(
     from pyplay.engine.record import Recorder  # noqa: PLC0415
     from pyplay.engine.run import PlaybookRun  # noqa: PLC0415
 
-    plays = [play for _, each in playbooks for play in each]
+    plays = [play for _, playbook_plays in playbooks for play in playbook_plays]
     variables = LazyVariables(session, plays)
     if _has_templated_names(session.loader.tasks.values()):
         variables.load()

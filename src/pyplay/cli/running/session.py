@@ -174,7 +174,7 @@ class Session:
     @cached_property
     def vars_plugins(self) -> VarsPlugins | None:
         """The vars plugins of users and collections, or None if there are none. Raises AuthorError."""
-        sources = [outside.abspath(outside.expanduser(each)) for each in self.options.inventory_sources]
+        sources = [outside.abspath(outside.expanduser(source)) for source in self.options.inventory_sources]
         inventory_folders = [
             f"{os.path.dirname(path) if outside.is_file(path) else path}/vars_plugins"  # noqa: PTH120
             for path in sources

@@ -37,8 +37,8 @@ def unwinding_on_signals() -> Generator[None]:
     def handle_signal(number: int, frame: FrameType | None) -> None:
         del frame
         caught.append(number)
-        for each in handled:
-            signal.signal(each, signal.SIG_DFL)
+        for handled_signal in handled:
+            signal.signal(handled_signal, signal.SIG_DFL)
         raise Terminated(number)
 
     for number in handled:

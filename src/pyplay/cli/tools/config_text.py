@@ -103,17 +103,17 @@ def dump_settings(
         entries.append(
             {"GALAXY_SERVERS": {name: _entries(servers[name], only_changed=only_changed) for name in servers}}
         )
-    for each in _types(type_):
+    for plugin_type in _types(type_):
         of_type: list[Any] = [
             {plugin: _entries(options, only_changed=only_changed)}
-            for plugin, options in catalogue.plugins(each, plugins).items()
+            for plugin, options in catalogue.plugins(plugin_type, plugins).items()
         ]
         if only_changed:
             of_type = [entry for entry in of_type if any(entry.values())]
         if type_ != ALL:
             entries += of_type
         elif of_type or not only_changed:
-            entries.append({f"{each.upper()}_PLUGINS": of_type})
+            entries.append({f"{plugin_type.upper()}_PLUGINS": of_type})
     return entries
 
 

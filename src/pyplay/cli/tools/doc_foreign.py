@@ -114,7 +114,10 @@ def _string_assignments(path: Path, class_name: str = "") -> dict[str, str]:
         return {}
     if class_name:
         body = [
-            each for node in body if isinstance(node, ast.ClassDef) and node.name == class_name for each in node.body
+            statement
+            for node in body
+            if isinstance(node, ast.ClassDef) and node.name == class_name
+            for statement in node.body
         ]
     return {
         target.id: node.value.value
@@ -156,7 +159,7 @@ def _as_list(value: Any) -> list[Any]:
 
 
 def _as_names(value: Any) -> list[str]:
-    return [str(each) for each in (value.split(",") if isinstance(value, str) else _as_list(value))]
+    return [str(item) for item in (value.split(",") if isinstance(value, str) else _as_list(value))]
 
 
 def _as_mapping(value: Any) -> dict[str, Any]:

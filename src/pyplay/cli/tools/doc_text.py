@@ -69,7 +69,7 @@ class DocEntry:
 def _core_option(option: Mapping[str, Any]) -> dict[str, Any]:
     fields = {key: value for key, value in option.items() if key not in ("doc", "options")}
     suboptions: Mapping[str, Mapping[str, Any]] = option.get("options") or {}
-    inner = {name: _core_option(each) for name, each in suboptions.items()}
+    inner = {name: _core_option(option) for name, option in suboptions.items()}
     return {"description": [str(option.get("doc", ""))], **fields, **({"suboptions": inner} if inner else {})}
 
 
@@ -101,7 +101,7 @@ def _usage(name: str, kind: str, function: Callable[..., Any]) -> str:
         all_parameters = list(inspect.signature(function).parameters.values())
     except (TypeError, ValueError):  # a function written in C has no signature
         all_parameters = []
-    shown = [_parameter(each) for each in all_parameters[(2 if kind == "lookup" else 1) :]]
+    shown = [_parameter(parameter) for parameter in all_parameters[(2 if kind == "lookup" else 1) :]]
     words = ", ".join(word for word in shown if word)
     if kind == "lookup":
         return f"lookup('{name}', term, …{', ' if words else ''}{words})"
@@ -203,7 +203,7 @@ def snippet(entry: DocEntry) -> str:
     else:
         lines = [f"- name: {entry.summary}", f"  {entry.name}:"]
         margin = " " * 6
-    for name in sorted(entry.options, key=lambda each: (not entry.options[each].get("required"), each)):
+    for name in sorted(entry.options, key=lambda key: (not entry.options[key].get("required"), key)):
         option = entry.options[name]
         comment = f"{'(required) ' if option.get('required') else ''}{option.get('doc', '')}".strip()
         lines.append(f"{margin}{name + ':':<22} # {shorten(comment, 70)}" if comment else f"{margin}{name}:")

@@ -56,9 +56,9 @@ class TerminalDownloadReporter(DownloadReporter):
 
     def _draw(self) -> None:
         self._last_drawn = self._clock()
-        done = sum(each for each, _ in self._running.values())
+        done = sum(received for received, _ in self._running.values())
         totals = [total for _, total in self._running.values()]
-        of_total = f" of {_format_size(sum(each or 0 for each in totals))}" if all(totals) and totals else ""
+        of_total = f" of {_format_size(sum(total or 0 for total in totals))}" if all(totals) and totals else ""
         before = f", {_format_size(self._received)} before" if self._received else ""
         self._write(f"\r\x1b[Kfetching {self._number} of {self._count}: {_format_size(done)}{of_total}{before}")
 

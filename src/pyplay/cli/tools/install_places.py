@@ -60,11 +60,15 @@ class InstallEnvironment:
 
     def collections(self, path: str | None = None) -> list[Path]:
         """Return the directories that hold collections, or only `path` if it is given."""
-        return [_collections_root(path)] if path else [Path(each) for each in self.settings.collections_path]
+        return [_collections_root(path)] if path else [Path(directory) for directory in self.settings.collections_path]
 
     def roles(self, path: str | None = None) -> list[Path]:
         """Return the directories that hold roles, or only `path` if it is given."""
-        return [Path(path).expanduser().absolute()] if path else [Path(each) for each in self.settings.roles_path]
+        return (
+            [Path(path).expanduser().absolute()]
+            if path
+            else [Path(directory) for directory in self.settings.roles_path]
+        )
 
     def roots(self, kind: ContentKind, path: str | None) -> list[Path]:
         """Return the directories that hold content of `kind`."""
@@ -121,7 +125,7 @@ class InstallEnvironment:
         else:
             path = self._cwd / SOURCES
             entries = self._read_entries(path) if path.is_file() else []
-            entries = [each for each in entries if not (building and building.is_at(each.location))]
+            entries = [entry for entry in entries if not (building and building.is_at(entry.location))]
             sources = [
                 source
                 for entry in entries or [SourceEntry(SourceMethod.DIRECT, "")]
@@ -131,9 +135,9 @@ class InstallEnvironment:
 
     def server(self, server_name: str) -> GalaxyServer:
         """Return the Galaxy server for `server_name`, which is a name from the settings or a URL."""
-        return next((each for each in self._configured_servers() if each.name == server_name), None) or self._server_at(
-            server_name
-        )
+        return next(
+            (server for server in self._configured_servers() if server.name == server_name), None
+        ) or self._server_at(server_name)
 
     def mirror(self, location: str, *, unverified: bool = False) -> MirrorServer:
         """Return the mirror at a URL or in a directory."""
@@ -174,7 +178,9 @@ class InstallEnvironment:
         else:
             servers = self._configured_servers() or [self._default_server()]
         direct = entry.method is SourceMethod.DIRECT
-        return [ConfiguredSource(each, entry.include, entry.exclude, direct, entry.next_on_error) for each in servers]
+        return [
+            ConfiguredSource(server, entry.include, entry.exclude, direct, entry.next_on_error) for server in servers
+        ]
 
     def _read_entries(self, path: Path) -> list[SourceEntry]:
         """Return the entries of `pyplay.yml`. Neither the file nor its directory may be world-writable."""

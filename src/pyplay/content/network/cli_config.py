@@ -90,8 +90,8 @@ def _parse_json(text: str, path: Path) -> Block:
     origin = Origin(str(path))
     blocks: list[Block] = []
     for type_, labelled in data.items() if is_map(data) else ():
-        for each in labelled if is_list(labelled) else [labelled]:
-            for label, values in each.items() if is_map(each) else ():
+        for mapping in labelled if is_list(labelled) else [labelled]:
+            for label, values in mapping.items() if is_map(mapping) else ():
                 if is_map(values):
                     blocks.append(Block(str(type_), (str(label),), {str(k): v for k, v in values.items()}, (), origin))
     return Block("", (), {}, tuple(blocks), origin)

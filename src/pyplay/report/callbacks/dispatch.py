@@ -61,7 +61,7 @@ class Callback:
             self._pacer.wait_for(getattr(owner, name, None))
         for method in (f"v2_{event_name}", "v2_on_any"):
             if not getattr(plugin, "disabled", False) and hasattr(plugin, method):
-                arg_copies = [each.clean_copy() if isinstance(each, CallbackTaskResult) else each for each in args]
+                arg_copies = [arg.clean_copy() if isinstance(arg, CallbackTaskResult) else arg for arg in args]
                 self._call(method, arg_copies, kwargs)
 
     def _call(self, method: str, args: list[Any], kwargs: Mapping[str, Any]) -> None:

@@ -146,7 +146,7 @@ class Play(_View, playbook.Play):
         """Update the name, hosts, strategy and check mode with their rendered values when the play starts."""
         self.name, self.check_mode = str(event.name), event.check_mode
         self.hosts = [
-            str(each) for each in self._shown(list(flattened(self._run.render(self.source, self.source.hosts))))
+            str(host) for host in self._shown(list(flattened(self._run.render(self.source, self.source.hosts))))
         ]
         self.strategy = str(self._run.render(self.source, self.source.strategy) or self.strategy)
 
@@ -159,7 +159,7 @@ class Play(_View, playbook.Play):
 
     def get_tasks(self) -> list[list[Any]]:
         """Return the tasks outside of roles, one list per block."""
-        return [each.block + each.rescue + each.always for each in self.pre_tasks + self.tasks + self.post_tasks]
+        return [block.block + block.rescue + block.always for block in self.pre_tasks + self.tasks + self.post_tasks]
 
     def get_handlers(self) -> list[Block]:
         """Return the play's own handlers."""

@@ -48,7 +48,7 @@ def destroy(params: Mapping[str, Any]) -> int:
         check_stack(session, ledger, stack, project_of(session))
         scopes = ledger.scopes(stack)
         if not scopes:
-            stacks = sorted({str(each.body.get("stack")) for each in ledger.documents(RUN)} - {stack})
+            stacks = sorted({str(run.body.get("stack")) for run in ledger.documents(RUN)} - {stack})
             hint = did_you_mean(stack, stacks)
             remover.print_line(
                 f"Nothing to destroy: the ledger has no resources for the stack {stack}{f'; {hint}' if hint else '.'}"
@@ -56,7 +56,7 @@ def destroy(params: Mapping[str, Any]) -> int:
             return 0
 
         def is_ending(entry: Entry, claim: Claim) -> bool:
-            is_shared = any(each.stack != stack and each.present for each in entry.claims)
+            is_shared = any(other_claim.stack != stack and other_claim.present for other_claim in entry.claims)
             is_protected = claim.unreadable or (is_shared and claim.lifecycle.get(RULE))
             return claim.stack == stack and remover.covers(claim) and not is_protected
 
@@ -72,7 +72,7 @@ def destroy(params: Mapping[str, Any]) -> int:
             refuse(errors)
             code = _confirm_and_remove(remover, remover.probe(remover.spare_shared(removals)), stack, "destroy")
             if not code and not params["check"]:
-                hosts = {each.claim.host for each in removals} & read_owed(ledger, stack).keys()
+                hosts = {removal.claim.host for removal in removals} & read_owed(ledger, stack).keys()
                 write_owed(ledger, stack, {host: {} for host in hosts})
             return code
 
@@ -98,17 +98,21 @@ def undo(params: Mapping[str, Any]) -> int:
             for scope in covered:
                 entries = ledger.entries(scope)
                 decided = changes.decide(scope, entries, remover.rule, with_data=params["with_data"])
-                decided = [each for each in decided if remover.covers(each.claim)]
+                decided = [removal for removal in decided if remover.covers(removal.claim)]
                 removals += decided
-                errors += check_removals((each for each in decided if each.fate is Fate.REMOVE), entries, "undo")
+                errors += check_removals(
+                    (removal for removal in decided if removal.fate is Fate.REMOVE), entries, "undo"
+                )
             refuse(errors)
             remover.print_line(
                 f"Run {run.name} of {stack}, by {run.body['who']}. Commands and handlers cannot be undone."
             )
             # the playbook still manages these resources, so keep them in the ledger if they stay on the host
             probed = [
-                replace(each, fate=Fate.KEEP) if each.fate is Fate.FORGET and (each.former or not each.gone) else each
-                for each in remover.probe(remover.spare_shared(removals))
+                replace(removal, fate=Fate.KEEP)
+                if removal.fate is Fate.FORGET and (removal.former or not removal.gone)
+                else removal
+                for removal in remover.probe(remover.spare_shared(removals))
             ]
             return _confirm_and_remove(remover, probed, stack, "undo")
 
@@ -123,11 +127,11 @@ def _check_own_run(ledger: Ledger, run: Document) -> None:
 def _find_run(ledger: Ledger, name: str) -> Document:
     runs = ledger.documents(RUN)
     applies = [
-        each for each in runs if each.body["operation"] not in _REVERTING_OPERATIONS and each.body.get("changed", True)
+        run for run in runs if run.body["operation"] not in _REVERTING_OPERATIONS and run.body.get("changed", True)
     ]
-    matching = applies[-1:] if name == "last" else [each for each in runs if each.name.startswith(name)]
+    matching = applies[-1:] if name == "last" else [run for run in runs if run.name.startswith(name)]
     if len(matching) != 1:
-        newest = ", ".join(each.name for each in reversed((matching or applies)[-5:]))
+        newest = ", ".join(run.name for run in reversed((matching or applies)[-5:]))
         hint = (
             f"the most recent runs are {newest}"
             if newest

@@ -83,8 +83,8 @@ class IdleTasks:
         included = self._load_included(task)
         if included is None:
             yield replace(_placeholder_step(task), action=UNREAD_INCLUDE)
-        for each in included or ():
-            yield from self._expand(each, (*enclosing_includes, task.origin.shown))
+        for included_task in included or ():
+            yield from self._expand(included_task, (*enclosing_includes, task.origin.shown))
 
     def _load_included(self, task: Task) -> list[Task] | None:
         """Return the tasks of an include, or None if they cannot be read without running it."""
@@ -151,7 +151,7 @@ class IdleTasks:
 
     def _reads(self, task: Task, value: Any) -> set[str]:
         """Return the variables that the conditions of `task` and the unrendered `value` read, even indirectly."""
-        conditions = [each for each in task.when if isinstance(each, str)]
+        conditions = [condition for condition in task.when if isinstance(condition, str)]
         reads, fact_names = Reads(), set[str]()
         for text in (*conditions, *templates_in(value)):
             self._variables_of(task).follow(text, task, reads, bare=not is_template(text))

@@ -39,10 +39,10 @@ def _edges(session: Session) -> Iterator[tuple[str, str]]:
         opened_play = ExpandedPlay(survey, play, loader)
         reasons = (Reason.DEPENDS_ON, Reason.REFERENCE) if survey.uses_graph(play) else (Reason.DEPENDS_ON,)
         if survey.uses_graph(play) or any(task.depends_on for task in loader.tasks.values()):
-            for each in survey.analysis(play, opened_play.items, opened_play.names).dependencies():
-                if each.reason in reasons:
+            for dependency in survey.analysis(play, opened_play.items, opened_play.names).dependencies():
+                if dependency.reason in reasons:
                     yield from (
                         (stable_address(task.address), stable_address(needed.address))
-                        for task in opened_play.with_included(each.task)
-                        for needed in opened_play.with_included(each.needs)
+                        for task in opened_play.with_included(dependency.task)
+                        for needed in opened_play.with_included(dependency.needs)
                     )

@@ -67,7 +67,7 @@ def with_removals(session: Session, ledger: Ledger, plan: Plan, basis: Basis) ->
     from pyplay.cli.planning.removing import replacing  # noqa: PLC0415  # few plans replace resources
 
     plan = replacing.with_replacements(remover, plan, basis, orphans.removals)
-    replaced = [removal for _, _, each in plan.replacements for removal in each.removals]
+    replaced = [removal for _, _, replacement in plan.replacements for removal in replacement.removals]
     orphans, probed = _probe_removals(remover, orphans, remover.spare_shared(replaced, plan, basis.machines))
     return replace(replacing.apply_probe_results(plan, basis.stack, probed), orphans=orphans)
 
@@ -79,13 +79,15 @@ def _probe_removals(
 
     A resource that is being replaced is dropped from the orphans. The orphans are probed only with `--prune`.
     """
-    replaced_keys = {each.key for each in replaced}
-    others = tuple(each for each in orphans.removals if each.key not in replaced_keys or each.fate is Fate.RELEASE)
+    replaced_keys = {removal.key for removal in replaced}
+    others = tuple(
+        removal for removal in orphans.removals if removal.key not in replaced_keys or removal.fate is Fate.RELEASE
+    )
     if not orphans.prunes:
         return replace(orphans, removals=others), remover.probe(replaced) if replaced else ()
-    by_scope = group_removals(others, lambda each: each.key.scope).items()
+    by_scope = group_removals(others, lambda removal: removal.key.scope).items()
     entries = remover.ledger.entries
-    refuse(fault for scope, each in by_scope for fault in check_removals(each, entries(scope), "--prune"))
+    refuse(fault for scope, group in by_scope for fault in check_removals(group, entries(scope), "--prune"))
     _check_max_prune(remover.session, others)
     probed = remover.probe([*replaced, *others])
     return replace(orphans, removals=tuple(with_actions(probed[len(replaced) :]))), probed[: len(replaced)]
@@ -132,7 +134,7 @@ def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
     tasks, handlers = loader.tasks.values(), [task for blocks in sections for task in walk(blocks)]
     dormant = {
         stable_address(task.address)
-        for task in (*handlers, *(each for each in tasks if "never" in flattened(each.tags)))
+        for task in (*handlers, *(task for task in tasks if "never" in flattened(task.tags)))
     }
     actions = {task.resolved_action for task in handlers}
 
@@ -157,7 +159,7 @@ def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
 def _check_max_prune(session: Session, removals: Sequence[Removal]) -> None:
     max_prune = session.settings.max_prune if session.words.max_prune is None else session.words.max_prune
     counts = Counter(
-        each.key.scope for each in removals if each.changes and not all(one.implied for one in each.claims)
+        removal.key.scope for removal in removals if removal.changes and not all(one.implied for one in removal.claims)
     )
     for scope, count in counts.most_common(1):
         if 0 < max_prune < count:
@@ -177,7 +179,7 @@ def prune(session: Session, ledger: Ledger, orphans: Orphans, stack: str, run: s
             remover.print_line("Nothing was pruned, because not all tasks were applied.")
         return code
     if not orphans.has_work and not orphans.has_failures:
-        remover.record(each for each in orphans.removals if orphans.prunes or each.fate is Fate.RELEASE)
+        remover.record(removal for removal in orphans.removals if orphans.prunes or removal.fate is Fate.RELEASE)
         return 0
     code, counts = remover.carry_out(list(recheck_orphans(remover, orphans.removals, run)), stack, "prune")
     remover.print_line(f"Pruned: {counts}.")
@@ -190,11 +192,11 @@ def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> 
     If the run has claimed or needed any orphan of a scope, all removals in that scope are skipped, and the deviation
     from the plan is reported.
     """
-    for scope, planned in group_removals(removals, lambda each: each.key.scope).items():
+    for scope, planned in group_removals(removals, lambda removal: removal.key.scope).items():
         entries = remover.ledger.entries(scope)
-        applied = (each for each in entries.values() if each.run == run and each.attributes is not None)
+        applied = (entry for entry in entries.values() if entry.run == run and entry.attributes is not None)
         needed = {need for entry in applied for need in needs_of(entry.key.id, ())}
-        for removal in (each for each in planned if each.changes):
+        for removal in (removal for removal in planned if removal.changes):
             current_entry, planned_entry = entries.get(removal.key), removal.entry
             has_changed = current_entry is None or (current_entry.claims, current_entry.ownership) != (
                 planned_entry.claims,

@@ -114,7 +114,7 @@ class Remover:
     def _keep_if_undecryptable(self, removal: Removal) -> Removal:
         """Return `removal`, changed to keep the resource if the content to restore cannot be decrypted with our key."""
         contents = map(self.ledger.content, removal.kept if removal.fate is Fate.RESTORE else ())
-        if any(each is None or has_lost_original(json.loads(each)) for each in contents):
+        if any(content is None or has_lost_original(json.loads(content)) for content in contents):
             return replace(removal, fate=Fate.KEEP, reason="its previous content is encrypted with another key")
         return removal
 
@@ -125,20 +125,24 @@ class Remover:
 
         def on_outcomes(requested: Sequence[Removal], answers: Sequence[Outcome]) -> None:
             missing = answers[-1] if answers[-1].status is Status.FAILED else Outcome(Status.FAILED, "no answer")
-            outcomes.update(dict.fromkeys((each.key for each in requested), missing))
-            outcomes.update(zip((each.key for each in requested), answers, strict=False))
+            outcomes.update(dict.fromkeys((removal.key for removal in requested), missing))
+            outcomes.update(zip((removal.key for removal in requested), answers, strict=False))
 
         self._visit(removals, on_outcomes, check=True)
-        users_by_key = {each.key: users_named(each, outcomes[each.key]) for each in removals if each.changes}
-        leaving = {
-            each.key
-            for each in removals
-            if (each.changes or each.fate is Fate.FORGET)
-            and not any(user.id in each.neighbours for user in users_by_key.get(each.key, ()))
+        users_by_key = {
+            removal.key: users_named(removal, outcomes[removal.key]) for removal in removals if removal.changes
         }
-        users = {user for each in users_by_key.values() for user in each} - leaving
+        leaving = {
+            removal.key
+            for removal in removals
+            if (removal.changes or removal.fate is Fate.FORGET)
+            and not any(user.id in removal.neighbours for user in users_by_key.get(removal.key, ()))
+        }
+        users = {user for named_users in users_by_key.values() for user in named_users} - leaving
         staying = self.ledger.find(list(users)) if users else {}
-        return tuple(apply_probe(each, outcomes[each.key], staying) if each.changes else each for each in removals)
+        return tuple(
+            apply_probe(removal, outcomes[removal.key], staying) if removal.changes else removal for removal in removals
+        )
 
     def _visit(
         self,
@@ -147,7 +151,9 @@ class Remover:
         *,
         check: bool,
     ) -> None:
-        requested = group_removals((each for each in removals if each.changes), lambda each: each.machine)
+        requested = group_removals(
+            (removal for removal in removals if removal.changes), lambda removal: removal.machine
+        )
         if not requested:
             return
         from pyplay.cli.planning.visits import VisitFailure, visit_hosts  # noqa: PLC0415  # these load the workers' code
@@ -164,18 +170,18 @@ class Remover:
             )
 
         visits = {
-            name: RemovalVisit(self.ledger, each, check=check, machine=machine_records[name])
-            for name, each in requested.items()
+            name: RemovalVisit(self.ledger, group, check=check, machine=machine_records[name])
+            for name, group in requested.items()
         }
         words = {name: body.get("words", {}) for name, body in machine_records.items()}
         visit_hosts(self.session, visits, words=words, on_answer=on_answer)
 
     def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, Outcome] | None = None) -> None:
         """Record in the ledger that `removals` were carried out. Raises LedgerError."""
-        for scope, each in group_removals(removals, lambda each: each.key.scope).items():
-            completed = [(removal, (outcomes or {}).get(removal.key, Outcome(Status.DONE))) for removal in each]
+        for scope, group in group_removals(removals, lambda removal: removal.key.scope).items():
+            completed = [(removal, (outcomes or {}).get(removal.key, Outcome(Status.DONE))) for removal in group]
             update(self.ledger, partial(self._batch, scope, completed))
-            self._counts.update(removal.fate for removal in each)
+            self._counts.update(removal.fate for removal in group)
 
     def _batch(self, scope: str, completed: Sequence[tuple[Removal, Outcome]]) -> Batch:
         return batch_of(self.ledger.entries(scope), completed, self._settle)
@@ -186,16 +192,16 @@ class Remover:
         If any removal on a machine failed its probe, all removals on that machine are skipped, because the resource
         that stays may depend on the others.
         """
-        failing = {each.machine for each in removals if each.fate is Fate.FAIL}
+        failing = {removal.machine for removal in removals if removal.fate is Fate.FAIL}
         by_machine = group_removals(
-            (each for each in removals if each.machine not in failing), lambda each: each.machine
+            (removal for removal in removals if removal.machine not in failing), lambda removal: removal.machine
         )
         run, self._code = new_run(stack, operation), max(self._code, FAILED if failing else 0)
-        for each in by_machine.values():
-            if not any(removal.changes for removal in each):
-                self.record(each)
+        for group in by_machine.values():
+            if not any(removal.changes for removal in group):
+                self.record(group)
         self._visit(
-            (one for each in by_machine.values() for one in each),
+            (one for group in by_machine.values() for one in group),
             partial(self._record_outcomes, by_machine),
             check=False,
         )
@@ -207,13 +213,13 @@ class Remover:
     def _record_outcomes(
         self, by_machine: Mapping[str, Sequence[Removal]], requested: Sequence[Removal], answers: Sequence[Outcome]
     ) -> None:
-        outcomes = dict(zip((each.key for each in requested), answers, strict=False))
-        completed = {key for key, each in outcomes.items() if each.status in (Status.DONE, Status.GONE)}
-        first_incomplete = next((each for each in requested if each.key not in completed), None)
+        outcomes = dict(zip((removal.key for removal in requested), answers, strict=False))
+        completed = {key for key, outcome in outcomes.items() if outcome.status in (Status.DONE, Status.GONE)}
+        first_incomplete = next((removal for removal in requested if removal.key not in completed), None)
         self.record(
             by_machine[requested[0].machine]
             if first_incomplete is None
-            else (each for each in requested if each.key in completed),
+            else (removal for removal in requested if removal.key in completed),
             outcomes,
         )
         for outcome in answers:

@@ -63,7 +63,9 @@ class _TaskIndex:
 
         The later ones have `#2`, `#3` … in their addresses, but the first one has no number.
         """
-        return tuple({f"{each[: match.start()]} > " for each in self._tasks if (match := _ORDINAL.search(each))})
+        return tuple(
+            {f"{address[: match.start()]} > " for address in self._tasks if (match := _ORDINAL.search(address))}
+        )
 
     def needed_by(self, address: str) -> set[str]:
         """Return the addresses of the tasks that the task at `address` depends on.
@@ -72,9 +74,9 @@ class _TaskIndex:
         """
         needed, waiting = set[str](), [self._tasks[address]] if address in self._tasks else []
         while waiting:
-            new = [each for each in self._needs_of(waiting.pop()) if each.address not in needed]
-            needed.update(each.address for each in new)
-            waiting += [each for each in new if not talks(each)]
+            new = [dependency for dependency in self._needs_of(waiting.pop()) if dependency.address not in needed]
+            needed.update(dependency.address for dependency in new)
+            waiting += [dependency for dependency in new if not talks(dependency)]
         return needed
 
     def _needs_of(self, task: Task) -> Sequence[Task]:
@@ -84,7 +86,7 @@ class _TaskIndex:
 
             plays = self._session.loader.plays
             lineage = Lineage(plays[task.play_id])
-            lineage.add(each for each in self._tasks.values() if each.play_id == task.play_id)
+            lineage.add(other for other in self._tasks.values() if other.play_id == task.play_id)
             profiles = survey_of(self._session, list(plays.values())).profiles(plays[task.play_id])
             self._needs[task.play_id] = lineage.needs(profiles)
         return self._needs[task.play_id].get(task, ())
@@ -97,7 +99,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     inputs = ReplacementInputs(
         stack=basis.stack,
         entries=lambda scope: {} if scope in basis.void else entries(scope),
-        orphans=group_removals(orphans, lambda each: each.key.scope),
+        orphans=group_removals(orphans, lambda removal: removal.key.scope),
         rules=remover.rule,
         asks=tasks.asks,
         is_named=tasks.is_named,
@@ -112,7 +114,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
 
 def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> Plan:
     """Return `plan` with its replacements updated from the probed `removals`. Raises ProtectedError."""
-    probed, hosts, errors = {each.key: each for each in removals}, dict(plan.hosts), list[Diagnostic]()
+    probed, hosts, errors = {removal.key: removal for removal in removals}, dict(plan.hosts), list[Diagnostic]()
     for name, host in planned_hosts(plan):
         rules = {claimant_of(stack, name, step): step.lifecycle for step in host.steps if step.lifecycle}
         steps, removed_ids = list(host.steps), set[ResourceId]()
@@ -129,7 +131,7 @@ def apply_probe_results(plan: Plan, stack: str, removals: Sequence[Removal]) -> 
             if objections and not replacement.sure:
                 replacement, objections = downgrade_to_reapply(replacement, f"it is protected by {RULE}"), []
             errors += objections
-            removed_ids.update(each.key.id for each in replacement.removals if replacement.sure)
+            removed_ids.update(removal.key.id for removal in replacement.removals if replacement.sure)
             steps[number] = replace(step, replacement=replacement)
         hosts[name] = replace(host, steps=tuple(steps))
     refuse(errors)

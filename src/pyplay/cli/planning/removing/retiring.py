@@ -42,12 +42,16 @@ def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: in
         remover.print_line(
             f"The old resources on {', '.join(sorted(kept_hosts))} are kept until an apply finishes without failures."
         )
-    if any(each.removes_first for each in replacing.started.values()) or any(each.changes for each in due_removals):
+    if any(replacement.removes_first for replacement in replacing.started.values()) or any(
+        removal.changes for removal in due_removals
+    ):
         update(remover.ledger, partial(_mark_irreversible, remover.ledger, run))
     if not due_removals:
         return code
     ordered = [
-        one for each in group_removals(due_removals, lambda each: each.key.scope).values() for one in in_order(each)
+        one
+        for group in group_removals(due_removals, lambda removal: removal.key.scope).values()
+        for one in in_order(group)
     ]
     code, counts = remover.carry_out(list(recheck_orphans(remover, ordered, run)), stack, "prune")
     remover.print_line(f"Old resources: {counts}.")
