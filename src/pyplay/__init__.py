@@ -1,1 +1,1 @@
-"""pyplay: an agentless push configuration manager that speaks Ansible's language."""
+"""pyplay: an agentless configuration manager that runs Ansible playbooks."""

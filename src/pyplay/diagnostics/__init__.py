@@ -1,1 +1,1 @@
-"""Diagnostics as values, and their renderings."""
+"""Error messages and warnings: the `Diagnostic` class, how it is rendered, and pyplay's exceptions."""

@@ -1,4 +1,8 @@
-"""Final messages for unexpected errors: our own bugs, whose traceback goes to a file, and resource exhaustion."""
+"""Messages for unexpected exceptions, used by the top-level exception handler of each pyplay process.
+
+There are two cases. If the system ran out of processes, file descriptors or memory, the user is told which limits to
+raise. Anything else is a bug in pyplay, and its traceback is saved to a file for the bug report.
+"""
 
 from __future__ import annotations
 
@@ -6,14 +10,14 @@ import errno
 
 BUG_STATUS = 70
 OUT_OF_RESOURCES_STATUS = 71
-"""The exit codes of our processes that have no output. Source: EX_SOFTWARE and EX_OSERR of sysexits.h."""
+"""The exit codes with which a helper process reports each case. Source: EX_SOFTWARE and EX_OSERR of sysexits.h."""
 
-_REFUSALS = frozenset({errno.EAGAIN, errno.EMFILE, errno.ENFILE, errno.ENOMEM})
+_RESOURCE_ERRNOS = frozenset({errno.EAGAIN, errno.EMFILE, errno.ENFILE, errno.ENOMEM})
 
 
 def is_out_of_resources(error: BaseException) -> bool:
-    """Whether `error` says that the system has no more processes, open files or memory for us."""
-    return isinstance(error, MemoryError) or (isinstance(error, OSError) and error.errno in _REFUSALS)
+    """Whether `error` means that the system has run out of processes, file descriptors or memory."""
+    return isinstance(error, MemoryError) or (isinstance(error, OSError) and error.errno in _RESOURCE_ERRNOS)
 
 
 def describe_crash(error: BaseException, directory: str | None = None) -> tuple[str, str]:
@@ -23,23 +27,24 @@ def describe_crash(error: BaseException, directory: str | None = None) -> tuple[
     """
     if is_out_of_resources(error):
         return describe_out_of_resources((isinstance(error, OSError) and error.strerror) or "out of memory")
-    return f"internal error in pyplay: {type(error).__name__}: {error}", _report(error, directory)
+    return f"internal error in pyplay: {type(error).__name__}: {error}", _save_traceback(error, directory)
 
 
-def describe_out_of_resources(what: str) -> tuple[str, str]:
-    """Return the message and advice for a resource that the system refused with the error `what`."""
-    return f"out of system resources: {what}", "raise the limits (see ulimit -a), or run on fewer hosts at once"
+def describe_out_of_resources(reason: str) -> tuple[str, str]:
+    """Return the message and the advice for running out of a resource. `reason` is the system's error text."""
+    return f"out of system resources: {reason}", "raise the limits (see ulimit -a), or run on fewer hosts at once"
 
 
-def _report(error: BaseException, directory: str | None) -> str:
+def _save_traceback(error: BaseException, directory: str | None) -> str:
+    """Write the traceback to a new file in `directory`, and return the advice that names the file."""
     try:
-        import tempfile  # noqa: PLC0415  # only if something broke
-        import traceback  # noqa: PLC0415  # as above
+        import tempfile  # noqa: PLC0415  # needed only after a crash
+        import traceback  # noqa: PLC0415  # needed only after a crash
 
         with tempfile.NamedTemporaryFile(
             "w", prefix="pyplay-bug-", suffix=".txt", dir=directory, delete=False
         ) as report:
             traceback.print_exception(error, file=report)
-    except Exception as fault:  # noqa: BLE001  # report the error without a file
-        return f"please report this bug; the report file could not be written: {fault}"
+    except Exception as write_error:  # noqa: BLE001  # report the error without a file
+        return f"please report this bug; the report file could not be written: {write_error}"
     return f"please report this bug and attach {report.name} (check it for secrets first)"

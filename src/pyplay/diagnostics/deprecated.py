@@ -1,7 +1,8 @@
-"""Deprecated spellings: what ansible-core 2.21 still accepts with a deprecation warning, and what to write instead.
+"""The features that ansible-core 2.21 accepts with a deprecation warning, and what to use instead.
 
-This is the only table of them; `deprecated` builds the warning for a row. Module-specific deprecations are reported by
-the modules themselves, on the host. Source: observed by running ansible-core 2.21.
+All of pyplay's deprecation warnings are listed here, and `deprecated` builds the diagnostic for one of them. The
+exception is deprecated module options, which the modules report themselves on the host.
+Source: observed by running ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -64,13 +65,13 @@ SPELLINGS: Mapping[str, tuple[str, str]] = {
     "setting": ("the setting {name} is deprecated", "{instead}"),
 }
 
-"""Each deprecated spelling and its replacement; the caller fills in the fields in braces."""
+"""The message and the advice for each warning code. Both are format strings, which `deprecated` fills in."""
 
 ONCE_PER_RUN = frozenset({"injected-fact"})
-"""Spellings so common that they are reported only once per run for each set of field values."""
+"""Warnings that are so common that each distinct message is shown only once per run, wherever it occurs."""
 
 ONCE_PER_LOCATION = frozenset({"bool-coercion", "first-found-split", "from-yaml-object"})
-"""Spellings whose fields vary between hosts, so they are reported once per location."""
+"""Warnings whose text can differ from host to host. Only the first one for each source location is shown."""
 
 YAML_TAGS: Mapping[str, str] = {
     "!vault-encrypted": "!vault",
@@ -100,9 +101,9 @@ ADHOC_OPTIONS: Mapping[str, str] = {
 
 
 class OldSetting:
-    """A deprecated setting, by its environment variables and its keys in a section of ansible.cfg.
+    """A deprecated setting: its environment variables, its `keys` in a `section` of ansible.cfg, and advice.
 
-    A plain class, because these are created at every start.
+    This is not a dataclass, because defining one would slow down every start of pyplay.
     """
 
     __slots__ = ("env", "instead", "keys", "section")
@@ -146,18 +147,21 @@ SETTINGS: Mapping[str, OldSetting] = {
     ),
     "_TEMPLAR_SANDBOX_MODE": OldSetting(env=("_ANSIBLE_TEMPLAR_SANDBOX_MODE",)),
 }
-"""Deprecated settings by Ansible's names."""
+"""Deprecated settings, keyed by the name that `ansible-config` uses."""
 
 
-def deprecated(code: str, words: Mapping[str, str], origin: Origin | None = None, length: int = 0) -> Diagnostic:
-    """Return the warning `code`, formatted with `words`. Raises KeyError for an unknown code or a missing field."""
-    what, instead = SPELLINGS[code]
+def deprecated(code: str, fields: Mapping[str, str], origin: Origin | None = None, length: int = 0) -> Diagnostic:
+    """Return the deprecation warning `code`, with the placeholders in its text filled in from `fields`.
+
+    Raises KeyError for an unknown code or a missing field.
+    """
+    message, instead = SPELLINGS[code]
     return Diagnostic(
         code,
-        what.format(**words),
+        message.format(**fields),
         origin,
         length=length,
-        help=instead.format(**words),
+        help=instead.format(**fields),
         severity=Severity.DEPRECATION,
-        key=words.get("name", "") if code in ONCE_PER_RUN else "",
+        key=fields.get("name", "") if code in ONCE_PER_RUN else "",
     )

@@ -1,4 +1,4 @@
-"""The tree of exceptions that cross package borders.
+"""The exceptions that are shared between pyplay's packages.
 
     PyplayError
     ├── AuthorError            something a user wrote is wrong; holds every Diagnostic found
@@ -6,12 +6,12 @@
     │   ├── InventoryError     in an inventory source or a host pattern
     │   ├── OptionsError       in options, settings or their combination
     │   └── TemplateError      in a template or an expression (often found only on a host)
-    │       └── UndefinedError a variable or attribute that is not defined
+    │       └── UndefinedError a variable or attribute is not defined
     ├── HostUnreachable        no connection to a host, or it was lost
-    │   └── RunnerEnded        the Runner exited; the host may still be up
+    │   └── RunnerEnded        the Runner (pyplay's process on the host) exited; the host may still be up
     ├── BecomeError            becoming another user was refused
     ├── RunnerError            a host was reached but could not run our code (no usable Python, …)
-    └── WorkerError            there is no process for a worker: refused by the system, or the zygote is gone
+    └── WorkerError            a worker process could not be started
 
 A task that failed is not an exception: it is a `TaskResult`. Any other exception is a bug and is caught in `cli.edge`.
 """
@@ -34,7 +34,7 @@ class PyplayError(Exception):
 
 
 class AuthorError(PyplayError):
-    """Something a user wrote is wrong. `diagnostics` holds every fault found, at least one."""
+    """An error in something that the user wrote. `diagnostics` lists all the problems found, at least one."""
 
     exit_code = 1  # unless `cli.edge` maps it to one of Ansible's exit codes
 
@@ -53,32 +53,32 @@ class AuthorError(PyplayError):
         help: str = "",  # noqa: A002  # the field's name
         length: int = 0,
     ) -> Self:
-        """Return the error that holds one diagnostic made of these parts."""
+        """Create the error with a single diagnostic. The arguments are fields of `Diagnostic`."""
         return cls([Diagnostic(code, message, origin, label=label, help=help, length=length)])
 
     def with_origin(self, origin: Origin | None) -> Self:
         """Return the same error with `origin` set on every diagnostic that has none."""
         return type(self)(d if d.origin is not None else replace(d, origin=origin) for d in self.diagnostics)
 
-    def with_prefix(self, lead: str) -> Self:
-        """Return the same error with every message prefixed by the context `lead`, such as `KEYWORD:`."""
-        return type(self)(replace(d, message=f"{lead} {d.message}") for d in self.diagnostics)
+    def with_prefix(self, prefix: str) -> Self:
+        """Return the same error with `prefix`, such as `environment:`, put in front of every message."""
+        return type(self)(replace(d, message=f"{prefix} {d.message}") for d in self.diagnostics)
 
 
 class PlaybookError(AuthorError):
-    """A fault in a playbook, role or vars file."""
+    """An error in a playbook, role or vars file."""
 
 
 class InventoryError(AuthorError):
-    """A fault in an inventory source or a host pattern."""
+    """An error in an inventory source or a host pattern."""
 
 
 class OptionsError(AuthorError):
-    """A fault in options, settings or their combination."""
+    """An error in command-line options, settings or their combination."""
 
 
 class TemplateError(AuthorError):
-    """A fault in a template or an expression."""
+    """An error in a template or an expression."""
 
 
 class UndefinedError(TemplateError):
@@ -94,7 +94,7 @@ class HostUnreachable(PyplayError):  # noqa: N818  # the established term
 
 
 class RunnerEnded(HostUnreachable):
-    """The Runner exited unexpectedly: it was killed, or the host is shutting down."""
+    """The Runner, pyplay's process on the host, exited unexpectedly: it was killed, or the host is shutting down."""
 
 
 class BecomeError(PyplayError):
@@ -116,7 +116,11 @@ class RunnerError(PyplayError):
 
 
 class WorkerError(PyplayError):
-    """A worker process cannot be created. `is_bug`: the zygote crashed and has reported that."""
+    """A worker process could not be started.
+
+    `is_bug` is true if the cause is a crash of the zygote, the process that forks the workers. In that case the zygote
+    has already printed a request for a bug report.
+    """
 
     def __init__(self, message: str, *, is_bug: bool = False) -> None:
         super().__init__(message)

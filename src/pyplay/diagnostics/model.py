@@ -1,4 +1,7 @@
-"""Diagnostics as values: the problem, its location, and a suggested fix."""
+"""`Diagnostic`, an error or warning for the user, and `Origin`, the source location that it points at.
+
+These are plain data. `diagnostics.render` turns them into text.
+"""
 
 from __future__ import annotations
 
@@ -20,17 +23,17 @@ class Severity(StrEnum):
 
 
 PLUGIN_MESSAGE = "plugin-message"
-"""The code of text that a plugin displays: it is shown unchanged, and repeats are not suppressed."""
+"""The diagnostic code for a message that a user's plugin displays. It is shown as it is, even if it is repeated."""
 
 AD_HOC = "<adhoc>"
 """The `path` of the play generated for an ad-hoc command. Locations in it are not shown."""
 
 
 class Origin(NamedTuple):
-    """Where a piece of user-written text starts. Every string in every file has one, so it must be cheap to create.
+    """The location at which a piece of user-written text starts.
 
-    `path` is a file, or a name in angle brackets such as `<command line>`; `line` and `column` count from 1,
-    0 says that they are not known.
+    `path` is a file, or a name in angle brackets such as `<command line>`. `line` and `column` count from 1, and are 0
+    if unknown. Every string in every parsed file has an origin, so creating one must be cheap.
     """
 
     path: str
@@ -44,27 +47,36 @@ class Origin(NamedTuple):
         return f"{self.path}:{self.line}:{self.column}" if self.column else f"{self.path}:{self.line}"
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Pickle in a third of `NamedTuple`'s time, since thousands of these are sent to workers."""
-        return _placed, tuple(self)
+        """Pickle three times faster than `NamedTuple` does, because thousands of origins are sent to the workers."""
+        return _unpickle_origin, tuple(self)
 
     @property
     def shown(self) -> str:
-        """The location for display, or "" for generated text."""
+        """The location as it is displayed, or "" for a location in the generated play of an ad-hoc command."""
         return "" if self.path == AD_HOC else str(self)
 
 
-def _placed(*place: Any) -> Origin:
-    return _new(Origin, place)
+def _unpickle_origin(*fields: Any) -> Origin:
+    return _new(Origin, fields)
 
 
 @dataclass(frozen=True, slots=True)
 class Diagnostic:
-    """One fault in what a user wrote.
+    """An error, warning or note about something that the user wrote.
 
-    `code` is stable and greppable (`unknown-keyword`); `message` is one self-contained sentence. `length` is the number
-    of faulty characters from `origin`. `label` appears next to the caret, and `help` suggests a fix. `source` is the
-    line at `origin` if it is not in a file, or "" if it may contain a secret. A checker that does not know the location
-    leaves `origin` empty and names the faulty `key`; the caller adds the location.
+    Attributes:
+        code: A stable identifier that users can search for, such as `unknown-keyword`.
+        message: One sentence that can be understood by itself.
+        origin: Where the problem starts.
+        length: How many characters to underline, starting at `origin`.
+        label: A short text to show next to the underline.
+        help: A suggested fix.
+        severity: Whether this is an error, a warning, a deprecation or a note.
+        key: The option or key that is wrong. Code that does not know the location sets this instead of `origin`,
+            and its caller looks the location up.
+        notes: Additional remarks, each shown on its own line.
+        source: The source line to show. None means to read it from the file at `origin`, and "" means to show no
+            line, because it may contain a secret.
     """
 
     code: str

@@ -1,4 +1,4 @@
-"""A diagnostic as text, with the line and a caret."""
+"""Render a diagnostic as text, with the source line and a caret under the problem."""
 
 from __future__ import annotations
 
@@ -22,16 +22,16 @@ SEVERITY_COLORS = {
     Severity.NOTE: "\x1b[36m",
 }
 MAX_SHOWN = 160
-"""Widest piece of a source line that is shown, in columns."""
+"""The maximum number of characters of a source line that are shown."""
 
 
 def render_text(diagnostic: Diagnostic, *, color: bool = False, show_source: bool = True) -> str:
-    """Return `diagnostic` as text for people, without a newline at its end.
+    """Return `diagnostic` as human-readable text, without a trailing newline.
 
-    The source line is read from the file named by the origin, if that is a readable file; a line that may hold a
-    secret is left out with `show_source` false. Control characters are escaped.
+    The source line is read from the file that the origin names, if that file is readable. Pass `show_source=False` to
+    leave the line out, for example if it may contain a secret. Control characters are escaped.
     """
-    paint = _Paint(color)
+    paint = _Painter(color)
     head = paint(SEVERITY_COLORS[diagnostic.severity], f"{diagnostic.severity}[{diagnostic.code}]")
     lines = [f"{head}: {paint(BOLD, escape(diagnostic.message))}"]
     origin = diagnostic.origin
@@ -43,15 +43,16 @@ def render_text(diagnostic: Diagnostic, *, color: bool = False, show_source: boo
 
 
 CORE_TAGS = {Severity.DEPRECATION: "DEPRECATION WARNING"}
-"""ansible-core's labels for severities, if they differ from ours."""
+"""The labels that ansible-core uses for severities, where they differ from pyplay's."""
 
 
 def render_core_form(diagnostic: Diagnostic, *, color: bool = False) -> str:
-    """Return `diagnostic` as `render_text` does, but with first lines in the form of ansible-core's.
+    """Like `render_text`, but format the message and the location as ansible-core does.
 
-    Programs that parse them (ansible-lint, editors) look for `[ERROR]: what` and `Origin: path:line:column`.
+    Tools such as ansible-lint and editors parse the output, and look for `[ERROR]: message` and `Origin:
+    path:line:column`.
     """
-    paint = _Paint(color)
+    paint = _Painter(color)
     tag = f"[{CORE_TAGS.get(diagnostic.severity, diagnostic.severity.upper())}]"
     lines = [f"{paint(SEVERITY_COLORS[diagnostic.severity], tag)}: {paint(BOLD, escape(diagnostic.message))}"]
     origin = diagnostic.origin
@@ -70,7 +71,7 @@ def _source(diagnostic: Diagnostic) -> str | None:
 def source_line(origin: Origin) -> str | None:
     """Return the line that `origin` points at, without its newline.
 
-    Returns None unless it is in a file that can be read again.
+    Returns None if the line is unknown, or if the origin is not a regular, readable, unencrypted file.
     """
     if not origin.line or origin.path.startswith("<") or not is_file(origin.path):
         return None
@@ -87,13 +88,13 @@ def source_line(origin: Origin) -> str | None:
 
 
 def escape(text: str) -> str:
-    """Return `text` with control characters (newline and tab aside) made visible, so that no terminal obeys them."""
+    """Escape all control characters except newline and tab, so that `text` cannot control the user's terminal."""
     if text.isprintable():
         return text
     return "".join(c if c.isprintable() or c in "\n\t" else c.encode("unicode_escape").decode() for c in text)
 
 
-class _Paint:
+class _Painter:
     """Wraps text in terminal colours, if they are enabled."""
 
     def __init__(self, color: bool) -> None:  # noqa: FBT001  # its only argument
@@ -107,8 +108,8 @@ def _gutter(origin: Origin | None, source: str | None) -> str:
     return " " * len(str(origin.line)) if origin and source is not None else " "
 
 
-def _details(diagnostic: Diagnostic, source: str | None, gutter: str, paint: _Paint) -> list[str]:
-    """Return the lines below message and place: the excerpt, notes, help."""
+def _details(diagnostic: Diagnostic, source: str | None, gutter: str, paint: _Painter) -> list[str]:
+    """Return the lines that follow the message and the location: the source excerpt, the notes and the help."""
     lines: list[str] = []
     if diagnostic.origin and source is not None:
         lines += _excerpt(diagnostic, diagnostic.origin, source, gutter, paint)
@@ -120,29 +121,29 @@ def _details(diagnostic: Diagnostic, source: str | None, gutter: str, paint: _Pa
     return lines
 
 
-def _footer(kind: str, text: str, gutter: str, paint: _Paint) -> str:
+def _footer(kind: str, text: str, gutter: str, paint: _Painter) -> str:
     first, *rest = escape(text).splitlines() or [""]
     body = "\n".join([first, *(f"{gutter}   {' ' * len(kind)}  {line}" for line in rest)])
     return f"{gutter} {paint(BLUE, '=')} {paint(BOLD, kind)}: {body}"
 
 
-def _excerpt(diagnostic: Diagnostic, origin: Origin, source: str, gutter: str, paint: _Paint) -> list[str]:
+def _excerpt(diagnostic: Diagnostic, origin: Origin, source: str, gutter: str, paint: _Painter) -> list[str]:
     bar = paint(BLUE, "|")
     column = min(origin.column - 1, len(source)) if origin.column else -1
-    before, marked, after = _cut(source, max(column, 0), diagnostic.length)
+    before, marked, after = _split_at_caret(source, max(column, 0), diagnostic.length)
     lines = [f"{gutter} {bar}", f"{paint(BLUE, str(origin.line))} {bar} {before}{marked}{after}".rstrip()]
     if column >= 0:
-        caret = "^" * max(1, _width(marked))
+        caret = "^" * max(1, _display_width(marked))
         label = f" {escape(diagnostic.label)}" if diagnostic.label else ""
         lines.append(
-            f"{gutter} {bar} {' ' * _width(before)}{paint(SEVERITY_COLORS[diagnostic.severity], caret + label)}"
+            f"{gutter} {bar} {' ' * _display_width(before)}{paint(SEVERITY_COLORS[diagnostic.severity], caret + label)}"
         )
     elif diagnostic.label:
         lines.append(f"{gutter} {bar} {escape(diagnostic.label)}")
     return lines
 
 
-def _cut(source: str, column: int, length: int) -> tuple[str, str, str]:
+def _split_at_caret(source: str, column: int, length: int) -> tuple[str, str, str]:
     """Split a source line into the parts before, under and after the caret, all safe to print and not too wide."""
     start = 0
     if column > MAX_SHOWN - 40:
@@ -158,7 +159,7 @@ def _cut(source: str, column: int, length: int) -> tuple[str, str, str]:
     return shown[0], shown[1], shown[2]
 
 
-def _width(text: str) -> int:
+def _display_width(text: str) -> int:
     """Return how many terminal columns `text` takes."""
     if text.isascii():
         return len(text)

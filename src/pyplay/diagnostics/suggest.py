@@ -9,22 +9,23 @@ if TYPE_CHECKING:
 
 
 def distance(left: str, right: str, limit: int) -> int:
-    """Count the edits (insert, delete, replace, swap neighbours) from `left` to `right`; above `limit`, `limit + 1`.
+    """Return the number of edits that turn `left` into `right`, or `limit + 1` if more than `limit` are needed.
 
+    An edit inserts, deletes or replaces a character, or swaps two adjacent ones.
     Source: the optimal string alignment distance.
     """
     if abs(len(left) - len(right)) > limit:
         return limit + 1
-    before: list[int] = []
+    row_above: list[int] = []
     row = list(range(len(right) + 1))
     for i, a in enumerate(left, 1):
-        earlier, before, row = before, row, [i]
+        two_rows_up, row_above, row = row_above, row, [i]
         for j, b in enumerate(right, 1):
-            cost = min(before[j] + 1, row[j - 1] + 1, before[j - 1] + (a != b))
+            cost = min(row_above[j] + 1, row[j - 1] + 1, row_above[j - 1] + (a != b))
             if i > 1 and j > 1 and a == right[j - 2] and b == left[i - 2]:
-                cost = min(cost, earlier[j - 2] + 1)
+                cost = min(cost, two_rows_up[j - 2] + 1)
             row.append(cost)
-        if min(row) > limit and min(before) >= limit:  # a swap counts from the row before
+        if min(row) > limit and min(row_above) >= limit:  # a swap can skip one row, so check both
             return limit + 1
     return min(row[-1], limit + 1)
 
@@ -38,14 +39,14 @@ def nearest(word: str, known: Iterable[str]) -> str | None:
     limit = 1 if len(word) < 5 else 2 if len(word) < 10 else 3
     best: tuple[int, str] | None = None
     for candidate in known:
-        away = distance(folded, _fold(candidate), limit)
-        if away <= limit and (best is None or (away, candidate) < best) and away < len(word):
-            best = (away, candidate)
+        edits = distance(folded, _fold(candidate), limit)
+        if edits <= limit and (best is None or (edits, candidate) < best) and edits < len(word):
+            best = (edits, candidate)
     return best[1] if best else None
 
 
 def did_you_mean(word: str, known: Iterable[str]) -> str:
-    """Return a help text that names the nearest word of `known`, empty if there is none."""
+    """Return `did you mean 'x'?` for the closest word in `known`, or "" if no word is close enough."""
     match = nearest(word, known)
     return f"did you mean '{match}'?" if match is not None else ""
 

@@ -1,4 +1,7 @@
-"""Import click, deferring what a run does not need: `inspect`, translations, and the patterns of `platform`."""
+"""Import click quickly. The rest of pyplay imports click from here.
+
+click's imports of `inspect` and `gettext`, and the regular expressions in `platform`, are deferred until first use.
+"""
 
 from __future__ import annotations
 

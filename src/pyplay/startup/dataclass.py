@@ -1,11 +1,14 @@
-"""A faster `dataclasses.dataclass`: every run starts by defining more than a hundred dataclasses.
+"""A faster replacement for `dataclasses.dataclass`, which matters because pyplay defines over a hundred at start-up.
 
-The standard decorator inspects each field and compiles up to six methods per class, which takes about 0.4 ms. This one
-compiles `__init__` only once a class has more than a few instances. The other methods are shared or generated on first
-call, so most classes never get them. It collects fields itself, in a third of the time; the standard library inspects a
-class only when one of its own functions needs it. Class variables are supported only in classes without slots.
+The standard decorator inspects each field and compiles up to six methods per class, which takes about 0.4 ms. This
+decorator puts off as much of that work as it can:
 
-Without this trick, W1 on one host takes 19 % longer, and `--syntax-check` needs 20 % more instructions.
+- `__init__` starts out generic, and is compiled only after the class has had several instances.
+- The other methods are either shared by all classes or generated when they are first called.
+- For a class with slots, the standard library's metadata is computed only if a function such as `dataclasses.fields`
+  asks for it. Such classes cannot have class variables.
+
+Without this trick, the W1 benchmark takes 19 % longer on one host, and `--syntax-check` needs 20 % more instructions.
 """
 
 from __future__ import annotations
@@ -28,7 +31,7 @@ with late_modules("copy", "inspect"), late_patterns():
 __all__ = ["dataclass", "replace"]
 
 _Field: Any = Field  # Any, because pyright does not know all its members
-_DISPLAYS: dict[Any, str] = {dict: "{}", list: "[]"}
+_EMPTY_LITERALS: dict[Any, str] = {dict: "{}", list: "[]"}
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -40,7 +43,7 @@ else:
     def replace(instance: Any, /, **changes: Any) -> Any:
         """Return a copy of an instance with some fields changed, like `dataclasses.replace`."""
         cls = type(instance)
-        values = {name: getattr(instance, name) for name in _taken(cls)}
+        values = {name: getattr(instance, name) for name in _init_field_names(cls)}
         values.update(changes)
         return cls(**values)
 
@@ -58,84 +61,87 @@ else:
         """Make a class a dataclass. Supports the subset of `dataclasses.dataclass` that pyplay uses."""
 
         def make(plain: type) -> type:
-            hashed = _has_own_hash(plain)
+            has_own_hash = _has_own_hash(plain)
             plain.__doc__ = plain.__doc__ or plain.__name__  # avoids a slow signature lookup
-            made = _slotted(plain, kw_only=kw_only) if slots else _looked_at(plain, kw_only=kw_only)
+            new_class = _copy_with_slots(plain, kw_only=kw_only) if slots else _add_metadata(plain, kw_only=kw_only)
             if init:
-                _add(made, __init__=_first_init(made, frozen=frozen))
+                _add_methods(new_class, __init__=_generic_init(new_class, frozen=frozen))
             if repr:
-                _add(made, __repr__=_repr)
+                _add_methods(new_class, __repr__=_repr)
             if eq:
-                _add_comparison(made, frozen=frozen, hashed=hashed)
+                _add_comparison(new_class, frozen=frozen, has_own_hash=has_own_hash)
             if frozen:
-                _add(made, __setattr__=_refuse_set, __delattr__=_refuse_delete)
+                _add_methods(new_class, __setattr__=_refuse_set, __delattr__=_refuse_delete)
             if slots:
-                _add_state(made, frozen=frozen)
-            return made
+                _add_pickling(new_class, frozen=frozen)
+            return new_class
 
         return make if cls is None else make(cls)
 
 
 # -- fields ----------------------------------------------------------------------------------------------------------
 
-_FOUND = ("__dataclass_fields__", "__dataclass_params__", "__match_args__")
+_METADATA_ATTRIBUTES = ("__dataclass_fields__", "__dataclass_params__", "__match_args__")
 """The class attributes in which the standard library stores its metadata."""
 
-_OF_INSTANCES = frozenset({"__dict__", "__weakref__"})
-_BY_HAND, _BY_LOOP = 16, 200  # instances
-_MANY = 6  # fields; filling fewer is not worth a `_thawed` class
-_NO_FIELDS = ("ClassVar", "InitVar", "KW_ONLY")
-_LOOKING = RLock()
+_INSTANCE_ATTRIBUTES = frozenset({"__dict__", "__weakref__"})
+_GENERIC_INIT_CALLS, _GENERIC_PICKLE_CALLS = 16, 200  # calls of a generic method before a compiled one replaces it
+_MIN_FIELDS_TO_THAW = 6  # with fewer fields, switching to the `_thawed` subclass costs more than it saves
+_NON_FIELD_MARKERS = ("ClassVar", "InitVar", "KW_ONLY")
+_METADATA_LOCK = RLock()
 
 
-def _looked_at(plain: Any, *, kw_only: bool) -> Any:
-    """Return the class with the standard library's dataclass metadata."""
+def _add_metadata(plain: Any, *, kw_only: bool) -> Any:
+    """Let the standard library add its dataclass metadata to the class `plain`, but no methods. Returns the class."""
     return dataclasses.dataclass(init=False, repr=False, eq=False, kw_only=kw_only)(plain)
 
 
-def _slotted(plain: Any, *, kw_only: bool) -> Any:
-    """Return a copy of `plain` with slots. Its fields are inspected on demand."""
+def _copy_with_slots(plain: Any, *, kw_only: bool) -> Any:
+    """Return a copy of the class `plain` that has `__slots__`. Its dataclass metadata is computed on first access."""
     bases = plain.__mro__[1:-1]
-    taken = {slot for base in bases for slot in base.__dict__.get("__slots__", ())}
+    inherited_slots = {slot for base in bases for slot in base.__dict__.get("__slots__", ())}
     holders = [plain, *(base for base in bases if "__dataclass_fields__" in base.__dict__)]
     names = dict.fromkeys(name for holder in reversed(holders) for name in holder.__annotations__)
     own: dict[str, Any] = plain.__dict__
-    body = {key: value for key, value in own.items() if key not in names and key not in _OF_INSTANCES}
-    body |= {"__slots__": tuple(name for name in names if name not in taken)}
-    body |= {name: _LateFields(plain, kw_only=kw_only) for name in _FOUND}
-    made = type(plain)(plain.__name__, plain.__bases__, body)
-    made.__qualname__ = plain.__qualname__
-    return made
+    body = {key: value for key, value in own.items() if key not in names and key not in _INSTANCE_ATTRIBUTES}
+    body |= {"__slots__": tuple(name for name in names if name not in inherited_slots)}
+    body |= {name: _LateFields(plain, kw_only=kw_only) for name in _METADATA_ATTRIBUTES}
+    new_class = type(plain)(plain.__name__, plain.__bases__, body)
+    new_class.__qualname__ = plain.__qualname__
+    return new_class
 
 
 class _LateFields:
-    """A descriptor that computes the dataclass metadata of `plain`, the class without slots, on first access."""
+    """A descriptor that computes an attribute such as `__dataclass_fields__` when it is first accessed.
 
-    _made: type
+    It is installed on the slotted copy of a class. `plain` is the original class, which still has the default values.
+    """
+
+    _slotted_class: type
     _name: str
 
     def __init__(self, plain: type, *, kw_only: bool) -> None:
         self._plain, self._kw_only = plain, kw_only
 
     def __set_name__(self, owner: type, name: str) -> None:
-        self._made, self._name = owner, name
+        self._slotted_class, self._name = owner, name
 
     def __get__(self, _instance: object, _owner: type) -> Any:
         attributes = self._plain.__dict__
-        with _LOOKING:
+        with _METADATA_LOCK:
             if self._name not in attributes:
-                _looked_at(self._plain, kw_only=self._kw_only)
-                for name in _FOUND:
-                    setattr(self._made, name, attributes[name])
+                _add_metadata(self._plain, kw_only=self._kw_only)
+                for name in _METADATA_ATTRIBUTES:
+                    setattr(self._slotted_class, name, attributes[name])
         return attributes[self._name]
 
     def fields(self) -> tuple[Field[Any], ...]:
         """Return the same as `dataclasses.fields`, usually without calling the standard library."""
-        inherited = {field.name: field for base in reversed(self._made.__mro__[1:]) for field in _fields(base)}
+        inherited = {field.name: field for base in reversed(self._slotted_class.__mro__[1:]) for field in _fields(base)}
         hints = self._plain.__annotations__
-        with _LOOKING:
-            if self._name in self._plain.__dict__ or not all(map(_is_simple, hints.values())):
-                return dataclasses.fields(self._made)
+        with _METADATA_LOCK:
+            if self._name in self._plain.__dict__ or not all(map(_is_plain_field, hints.values())):
+                return dataclasses.fields(self._slotted_class)
             return tuple((inherited | {name: self._field(name) for name in hints}).values())
 
     def _field(self, name: str) -> Field[Any]:
@@ -149,13 +155,13 @@ class _LateFields:
         return field
 
 
-def _is_simple(hint: Any) -> bool:
-    """Whether this annotation certainly declares a field."""
-    return isinstance(hint, str) and not any(word in hint for word in _NO_FIELDS)
+def _is_plain_field(hint: Any) -> bool:
+    """Whether this annotation certainly declares an ordinary field, and not a `ClassVar`, `InitVar` or `KW_ONLY`."""
+    return isinstance(hint, str) and not any(word in hint for word in _NON_FIELD_MARKERS)
 
 
 def _fields(cls: type) -> tuple[Field[Any], ...]:
-    """Return the fields of a class and those that it inherits, if it is itself a dataclass."""
+    """Return the fields of `cls`, including inherited ones, or () if `cls` was not itself decorated as a dataclass."""
     declared = cls.__dict__.get("__dataclass_fields__", ())
     if isinstance(declared, _LateFields):
         return declared.fields()
@@ -163,7 +169,7 @@ def _fields(cls: type) -> tuple[Field[Any], ...]:
 
 
 @cache
-def _taken(cls: type) -> tuple[str, ...]:
+def _init_field_names(cls: type) -> tuple[str, ...]:
     """Return the names of the fields that `__init__` takes. Raises TypeError if `cls` is not a dataclass."""
     for base in cls.__mro__:
         if "__dataclass_fields__" in base.__dict__:
@@ -173,20 +179,21 @@ def _taken(cls: type) -> tuple[str, ...]:
 
 @cache
 def _thawed(cls: type) -> type:
-    """Return a subclass of the frozen `cls` whose fields can be assigned.
+    """Return a subclass of the frozen `cls` that allows assignment to its fields.
 
-    An instance belongs to it while it is filled, because assignments are much faster than calls of setters.
+    Generated methods switch an instance to this subclass while they fill in its fields, because plain assignments are
+    much faster than calling the setters of the slots.
     """
     body = {"__slots__": (), "__setattr__": object.__setattr__, "__delattr__": object.__delattr__}
     return type(cls.__name__, (cls,), body)
 
 
 def _while_thawed(lines: list[str]) -> list[str]:
-    """Return the source that runs `lines`, which assign fields of a frozen `self`."""
+    """Wrap the source `lines`, which assign to fields of a frozen `self`, in a switch to `_thawed` and back."""
     return ["_class = self.__class__", "_set(self, '__class__', _thawed(_class))", *lines, "self.__class__ = _class"]
 
 
-def _add(cls: type, **methods: Any) -> None:
+def _add_methods(cls: type, **methods: Any) -> None:
     """Add the methods that `cls` does not define itself."""
     for name, method in methods.items():
         if name not in cls.__dict__:
@@ -201,22 +208,22 @@ def _has_own_hash(cls: type) -> bool:
 # -- __init__ --------------------------------------------------------------------------------------------------------
 
 
-def _first_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
+def _generic_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
     """Return a generic `__init__` that replaces itself with a compiled one after the first instances.
 
     Compiling costs as much as initializing about twenty instances generically.
     """
     put = object.__setattr__ if frozen else setattr
     fields: tuple[Field[Any], ...] = ()
-    left = _BY_HAND
+    calls_left = _GENERIC_INIT_CALLS
 
     def __init__(self: Any, *args: Any, **kwargs: Any) -> None:  # noqa: N807  # becomes a method
-        nonlocal fields, left
-        fields, left = fields or _fields(cls), left - 1
-        values = _values(fields, args, kwargs) if left >= 0 else None
+        nonlocal fields, calls_left
+        fields, calls_left = fields or _fields(cls), calls_left - 1
+        values = _bind_arguments(fields, args, kwargs) if calls_left >= 0 else None
         if values is None:  # the compiled version also reports bad arguments
-            cls.__init__ = written = _written_init(cls, frozen=frozen)
-            written(self, *args, **kwargs)
+            cls.__init__ = compiled = _compile_init(cls, frozen=frozen)
+            compiled(self, *args, **kwargs)
             return
         for name, value in values.items():
             put(self, name, value)
@@ -226,8 +233,13 @@ def _first_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
     return __init__
 
 
-def _values(fields: tuple[Field[Any], ...], args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, Any] | None:
-    """Return the value of each field that is set, None for arguments that do not fit."""
+def _bind_arguments(
+    fields: tuple[Field[Any], ...], args: tuple[Any, ...], kwargs: dict[str, Any]
+) -> dict[str, Any] | None:
+    """Map the arguments of `__init__` to field names and fill in defaults.
+
+    Returns None if the arguments are invalid.
+    """
     arguments = dict(zip([field.name for field in fields if field.init and not field.kw_only], args, strict=False))
     if len(arguments) < len(args) or not arguments.keys().isdisjoint(kwargs):
         return None
@@ -245,86 +257,87 @@ def _values(fields: tuple[Field[Any], ...], args: tuple[Any, ...], kwargs: dict[
     return None if arguments else values
 
 
-def _written_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
+def _compile_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
     """Generate and compile the `__init__` of a dataclass."""
-    names: dict[str, Any] = {"_set": object.__setattr__, "_thawed": _thawed, "_left_out": MISSING}
+    namespace: dict[str, Any] = {"_set": object.__setattr__, "_thawed": _thawed, "_left_out": MISSING}
     fields = _fields(cls)
-    thaws = frozen and len(fields) >= _MANY
-    positional = [_parameter(field, names) for field in fields if field.init and not field.kw_only]
-    keywords = [_parameter(field, names) for field in fields if field.init and field.kw_only]
+    thaws = frozen and len(fields) >= _MIN_FIELDS_TO_THAW
+    positional = [_parameter(field, namespace) for field in fields if field.init and not field.kw_only]
+    keywords = [_parameter(field, namespace) for field in fields if field.init and field.kw_only]
     star = ["*"] if keywords else []
-    lines = [_assignment(cls, field, names, frozen=frozen and not thaws) for field in fields]
+    lines = [_assignment(cls, field, namespace, frozen=frozen and not thaws) for field in fields]
     lines = _while_thawed(lines) if thaws else lines
     if hasattr(cls, "__post_init__"):
         lines.append("self.__post_init__()")
     head = f"def __init__({', '.join(['self', *positional, *star, *keywords])}):"
-    exec("\n ".join([head, *(line for line in lines if line), "return"]), names)  # noqa: S102  # only field names
-    written = names["__init__"]
-    written.__qualname__ = f"{cls.__qualname__}.__init__"
-    return written
+    exec("\n ".join([head, *(line for line in lines if line), "return"]), namespace)  # noqa: S102  # only field names
+    compiled = namespace["__init__"]
+    compiled.__qualname__ = f"{cls.__qualname__}.__init__"
+    return compiled
 
 
-def _parameter(field: Field[Any], names: dict[str, Any]) -> str:
-    """Return the source of a field's parameter, and add its default value to `names`."""
+def _parameter(field: Field[Any], namespace: dict[str, Any]) -> str:
+    """Return the source of a field's parameter, and add its default value to `namespace`."""
     if field.default is not MISSING:
-        names[f"_default_{field.name}"] = field.default
+        namespace[f"_default_{field.name}"] = field.default
         return f"{field.name}=_default_{field.name}"
     return f"{field.name}=_left_out" if field.default_factory is not MISSING else field.name
 
 
-def _assignment(cls: Any, field: Field[Any], names: dict[str, Any], *, frozen: bool) -> str:
-    """Return the line that sets a field, "" for one that is not set."""
+def _assignment(cls: Any, field: Field[Any], namespace: dict[str, Any], *, frozen: bool) -> str:
+    """Return the line of `__init__` that sets a field, or "" for a field with `init=False` and no default."""
     name = field.name
     value = name if field.init else f"_default_{name}"
     if field.default_factory is not MISSING:
-        value = _made(field, names) + (f" if {name} is _left_out else {name}" if field.init else "")
+        value = _factory_source(field, namespace) + (f" if {name} is _left_out else {name}" if field.init else "")
     elif not field.init:
         if field.default is MISSING:
             return ""
-        names[value] = field.default
+        namespace[value] = field.default
     if not frozen:
         return f"self.{name} = {value}"
     slot = getattr(cls, name, None)
     if isinstance(slot, MemberDescriptorType):
-        names[f"_set_{name}"] = slot.__set__
+        namespace[f"_set_{name}"] = slot.__set__
         return f"_set_{name}(self, {value})"
     return f"_set(self, '{name}', {value})"
 
 
-def _made(field: Field[Any], names: dict[str, Any]) -> str:
+def _factory_source(field: Field[Any], namespace: dict[str, Any]) -> str:
     """Return the source of a field's factory call. Empty lists and dicts become literals, which are faster."""
     factory: Any = field.default_factory
     plain = factory.__origin__ if isinstance(factory, GenericAlias) else factory
-    if plain in _DISPLAYS:
-        return _DISPLAYS[plain]
-    names[f"_factory_{field.name}"] = plain
+    if plain in _EMPTY_LITERALS:
+        return _EMPTY_LITERALS[plain]
+    namespace[f"_factory_{field.name}"] = plain
     return f"_factory_{field.name}()"
 
 
-# -- what all share --------------------------------------------------------------------------------------------------
+# -- comparison, pickling and repr -----------------------------------------------------------------------------------
 
 
-def _add_comparison(cls: Any, *, frozen: bool, hashed: bool) -> None:
+def _add_comparison(cls: Any, *, frozen: bool, has_own_hash: bool) -> None:
     """Add comparison by fields, and hashing if the class is frozen.
 
     The methods are generated on first call.
     """
 
     def __eq__(self: object, other: object) -> bool:  # noqa: N807  # becomes a method
-        cls.__eq__ = _comparison(cls)
+        cls.__eq__ = _make_eq(cls)
         return self == other
 
-    def __hash__(self: object) -> int:  # noqa: N807  # as above
-        cls.__hash__ = _hashing(cls)
+    def __hash__(self: object) -> int:  # noqa: N807  # becomes a method
+        cls.__hash__ = _make_hash(cls)
         return hash(self)
 
-    _add(cls, __eq__=__eq__)
-    if not hashed:
+    _add_methods(cls, __eq__=__eq__)
+    if not has_own_hash:
+        # pyright rejects the assignment
         setattr(cls, "__hash__", __hash__ if frozen else None)  # noqa: B010  # pyright knows no such class
 
 
-def _comparison(cls: type) -> Callable[[object, object], bool]:
-    values = _compared(cls)
+def _make_eq(cls: type) -> Callable[[object, object], bool]:
+    values = _compared_fields_getter(cls)
 
     def __eq__(self: object, other: object) -> bool:  # noqa: N807  # becomes a method
         return values(self) == values(other) if other.__class__ is self.__class__ else NotImplemented
@@ -332,8 +345,8 @@ def _comparison(cls: type) -> Callable[[object, object], bool]:
     return __eq__
 
 
-def _hashing(cls: type) -> Callable[[object], int]:
-    values = _compared(cls)
+def _make_hash(cls: type) -> Callable[[object], int]:
+    values = _compared_fields_getter(cls)
 
     def __hash__(self: object) -> int:  # noqa: N807  # becomes a method
         return hash(values(self))
@@ -341,80 +354,80 @@ def _hashing(cls: type) -> Callable[[object], int]:
     return __hash__
 
 
-def _compared(cls: type) -> Callable[[Any], Any]:
+def _compared_fields_getter(cls: type) -> Callable[[Any], Any]:
     """Return a function that extracts the compared fields from an instance."""
     names = [field.name for field in _fields(cls) if field.compare]
-    return attrgetter(*names) if names else _nothing
+    return attrgetter(*names) if names else _no_fields
 
 
-def _nothing(_instance: object) -> tuple[()]:
+def _no_fields(_instance: object) -> tuple[()]:
     return ()
 
 
-def _add_state(cls: Any, *, frozen: bool) -> None:
+def _add_pickling(cls: Any, *, frozen: bool) -> None:
     """Add support for pickling and copying. The methods are generated on first call.
 
     The state is the tuple of all field values. Most are defaults, which pickle quickly into a byte each.
     """
 
     def __getstate__(self: object) -> tuple[Any, ...]:  # noqa: N807  # becomes a method
-        cls.__getstate__ = _first_taking(cls)
+        cls.__getstate__ = _generic_getstate(cls)
         return cls.__getstate__(self)
 
-    def __setstate__(self: object, state: tuple[Any, ...]) -> None:  # noqa: N807  # as above
-        cls.__setstate__ = _first_putting(cls, frozen=frozen)
+    def __setstate__(self: object, state: tuple[Any, ...]) -> None:  # noqa: N807  # becomes a method
+        cls.__setstate__ = _generic_setstate(cls, frozen=frozen)
         cls.__setstate__(self, state)
 
-    _add(cls, __getstate__=__getstate__, __setstate__=__setstate__)
+    _add_methods(cls, __getstate__=__getstate__, __setstate__=__setstate__)
 
 
-def _first_taking(cls: Any) -> Callable[[Any], tuple[Any, ...]]:
+def _generic_getstate(cls: Any) -> Callable[[Any], tuple[Any, ...]]:
     """Return a generic `__getstate__` that replaces itself with a compiled one after the first instances.
 
     Compiling costs as much as about two hundred generic calls.
     """
     names = [field.name for field in _fields(cls)]
     values: Any = attrgetter(*names) if len(names) > 1 else None  # with one name it would not return a tuple
-    left = _BY_LOOP
+    calls_left = _GENERIC_PICKLE_CALLS
 
     def __getstate__(self: Any) -> tuple[Any, ...]:  # noqa: N807  # becomes a method
-        nonlocal left
-        left -= 1
-        if left == 0:
-            cls.__getstate__ = _written("__getstate__", f"(self): return ({_listed(names)})")
+        nonlocal calls_left
+        calls_left -= 1
+        if calls_left == 0:
+            cls.__getstate__ = _compile_method("__getstate__", f"(self): return ({_attribute_list(names)})")
         return values(self) if values else tuple([getattr(self, name) for name in names])
 
     return __getstate__
 
 
-def _first_putting(cls: Any, *, frozen: bool) -> Callable[[Any, tuple[Any, ...]], None]:
-    """Return the matching `__setstate__`, which is also replaced by a compiled one."""
+def _generic_setstate(cls: Any, *, frozen: bool) -> Callable[[Any, tuple[Any, ...]], None]:
+    """Return a generic `__setstate__` that replaces itself with a compiled one, as in `_generic_getstate`."""
     names = [field.name for field in _fields(cls)]
     setters = [getattr(cls, name).__set__ for name in names]
-    left = _BY_LOOP
+    calls_left = _GENERIC_PICKLE_CALLS
 
     def __setstate__(self: Any, state: tuple[Any, ...]) -> None:  # noqa: N807  # becomes a method
-        nonlocal left
-        left -= 1
-        if left == 0:
-            lines = [f"[{_listed(names)}] = state"]
+        nonlocal calls_left
+        calls_left -= 1
+        if calls_left == 0:
+            lines = [f"[{_attribute_list(names)}] = state"]
             body = "; ".join(_while_thawed(lines) if frozen else lines)
-            cls.__setstate__ = _written("__setstate__", f"(self, state): {body}")
+            cls.__setstate__ = _compile_method("__setstate__", f"(self, state): {body}")
         for put, value in zip(setters, state, strict=True):
             put(self, value)
 
     return __setstate__
 
 
-def _listed(names: list[str]) -> str:
+def _attribute_list(names: list[str]) -> str:
     return "".join(f"self.{name}, " for name in names)
 
 
-def _written(name: str, rest: str) -> Any:
-    """Return the function `name`, whose parameters and body are `rest`."""
-    made: dict[str, Any] = {"_set": object.__setattr__, "_thawed": _thawed}
-    exec(f"def {name}{rest}", made)  # noqa: S102  # only field names
-    return made[name]
+def _compile_method(name: str, definition: str) -> Any:
+    """Compile the function `name`. `definition` is its source after the name, such as `(self): return 1`."""
+    namespace: dict[str, Any] = {"_set": object.__setattr__, "_thawed": _thawed}
+    exec(f"def {name}{definition}", namespace)  # noqa: S102  # only field names
+    return namespace[name]
 
 
 @recursive_repr()

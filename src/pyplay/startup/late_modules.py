@@ -1,9 +1,10 @@
-"""Lazy modules, loaded on first attribute access, for libraries that import more than they use.
+"""Lazy imports: placeholder modules that load the real module on first attribute access.
 
-click and `dataclasses` import `inspect`, and with it `ast`, `dis` and `tokenize`: about 5 ms that no run needs. Before
-Python 3.14, the standard `LazyLoader` does not help, because an `import` statement triggers the load.
+This helps with code that imports more than it uses. For example, click and `dataclasses` import `inspect`, and with it
+`ast`, `dis` and `tokenize`, which takes about 5 ms although no run needs them. The standard `LazyLoader` does not help
+before Python 3.14, because an `import` statement already triggers the load.
 
-Without this trick, W1 on one host takes 4 % longer, and `--syntax-check` needs 19 % more instructions.
+Without this trick, the W1 benchmark takes 4 % longer on one host, and `--syntax-check` needs 19 % more instructions.
 """
 
 from __future__ import annotations
@@ -22,10 +23,11 @@ if TYPE_CHECKING:
 
 @contextmanager
 def late_modules(*names: str, functions: tuple[str, ...] = ()) -> Generator[None]:
-    """Within the block, importing one of the modules `names` yields a lazy stand-in, unless it is already loaded.
+    """Within the block, importing one of the modules in `names` yields a lazy placeholder, unless it is already loaded.
 
-    This works only for modules that are imported whole (`import inspect`) and not used at import time. For `from
-    hashlib import sha1`, list `hashlib.sha1` in `functions`: its first call loads the module.
+    This helps only if the importer writes `import inspect` and does not use the module at import time. If it writes
+    `from hashlib import sha1`, list `hashlib.sha1` in `functions` instead. The importer then gets a wrapper that loads
+    the module on its first call.
     """
     if "late_modules" in OFF:
         yield
@@ -33,32 +35,32 @@ def late_modules(*names: str, functions: tuple[str, ...] = ()) -> Generator[None
     late = {name: _LateModule(name) for name in names}
     for function in functions:
         module, _, name = function.rpartition(".")
-        late.setdefault(module, _LateModule(module)).stand_for(name)
-    absent = {name: module for name, module in late.items() if name not in sys.modules}
-    sys.modules.update(absent)
+        late.setdefault(module, _LateModule(module)).add_lazy_function(name)
+    placeholders = {name: module for name, module in late.items() if name not in sys.modules}
+    sys.modules.update(placeholders)
     try:
         yield
     finally:
-        for module in absent.values():
-            module.give_way()
+        for module in placeholders.values():
+            module.unregister()
         for name in names:
-            if name in absent:
-                absent[name].join_package()
+            if name in placeholders:
+                placeholders[name].attach_to_package()
 
 
 class _LateModule(ModuleType):
-    """A stand-in for a module; it caches the attributes that are accessed."""
+    """A placeholder that imports the real module on first attribute access, and caches the attributes it returns."""
 
-    def stand_for(self, function: str) -> None:
+    def add_lazy_function(self, function: str) -> None:
         """Add a wrapper for `function` that loads the module when it is called."""
         setattr(self, function, _late_function(self.__name__, function))
 
-    def give_way(self) -> None:
-        """Let the next import find the module itself."""
+    def unregister(self) -> None:
+        """Remove the placeholder from `sys.modules`, so that the next import loads the real module."""
         if sys.modules.get(self.__name__) is self:
             del sys.modules[self.__name__]
 
-    def join_package(self) -> None:
+    def attach_to_package(self) -> None:
         """Become an attribute of the parent package, if it is loaded, as a real import would."""
         package, _, name = self.__name__.rpartition(".")
         if package in sys.modules and not hasattr(sys.modules[package], name):
@@ -67,7 +69,7 @@ class _LateModule(ModuleType):
     def __getattr__(self, name: str) -> Any:
         if name.startswith("__"):
             raise AttributeError(name)
-        self.give_way()
+        self.unregister()
         attribute = getattr(importlib.import_module(self.__name__), name)
         setattr(self, name, attribute)
         return attribute
@@ -75,8 +77,8 @@ class _LateModule(ModuleType):
 
 def _late_function(module: str, name: str) -> Callable[..., Any]:
     def late(*args: Any, **options: Any) -> Any:
-        if isinstance(known := sys.modules.get(module), _LateModule):
-            known.give_way()
+        if isinstance(current := sys.modules.get(module), _LateModule):
+            current.unregister()
         return getattr(importlib.import_module(module), name)(*args, **options)
 
     late.__name__ = late.__qualname__ = name

@@ -1,8 +1,8 @@
-"""Regular expressions that are compiled when they are first used: large ones that few runs need.
+"""Regular expressions that are compiled on first use. This is meant for large patterns that few runs need.
 
-Compiling takes 0.1 to 2 ms each, which every start would otherwise pay for every pattern.
+Compiling a pattern takes 0.1 to 2 ms, which would otherwise be added to every start of pyplay.
 
-Without this trick, W1 on one host takes 4 % longer, and `--syntax-check` needs 13 % more instructions.
+Without this trick, the W1 benchmark takes 4 % longer on one host, and `--syntax-check` needs 13 % more instructions.
 """
 
 from __future__ import annotations
@@ -27,7 +27,10 @@ def late_pattern(text: str, flags: int = 0) -> Pattern[str]:
 
 @contextmanager
 def late_patterns() -> Generator[None]:
-    """Make `re.compile` lazy within the block. Only safe for modules that just call their patterns' methods."""
+    """Make `re.compile` lazy within the block, to speed up importing a library.
+
+    The result is not a real `re.Pattern`, so this is safe only for libraries that just call methods on their patterns.
+    """
     re.compile = _compile if "patterns" in OFF else late_pattern
     try:
         yield
@@ -36,7 +39,7 @@ def late_patterns() -> Generator[None]:
 
 
 class _LatePattern:
-    """A stand-in for a pattern; it caches the methods that are accessed."""
+    """A placeholder that compiles the pattern on first attribute access, and caches the methods it returns."""
 
     def __init__(self, text: str, flags: int) -> None:
         self._text, self._flags = text, flags

@@ -1,9 +1,10 @@
-"""Importing libraries without evaluating the generic types in their annotations, which are never read.
+"""Import libraries without building the generic types in their annotations, which nothing reads at run time.
 
-Without `from __future__ import annotations` Python makes a type of every `Optional[Union[...]]` of a signature: some
-1,500 in asyncssh, 400 in Jinja. While such a library is imported, subscripts are ignored.
+If a module lacks `from __future__ import annotations`, Python creates an object for every `Optional[Union[...]]` in its
+signatures: about 1,500 in asyncssh and 400 in Jinja. While such a library is imported, `typing` is replaced by a copy
+in which subscripting does nothing.
 
-Without this trick, W1 on one host takes 10 % longer, and `--syntax-check` needs 3 % more instructions.
+Without this trick, the W1 benchmark takes 10 % longer on one host, and `--syntax-check` needs 3 % more instructions.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ def plain_annotations() -> Generator[ModuleType]:
         yield typing
         return
     plain, names = ModuleType("typing"), vars(typing)
-    vars(plain).update(names | {name: _Plain(names[name]) for name in TYPES if name in names})
+    vars(plain).update(names | {name: _IgnoresSubscripts(names[name]) for name in TYPES if name in names})
     sys.modules["typing"] = plain
     try:
         yield plain
@@ -41,16 +42,19 @@ def plain_annotations() -> Generator[ModuleType]:
         sys.modules["typing"] = typing
 
 
-class _Plain:
-    """A generic type for annotations; as a base class, and for `isinstance`, it is the real one."""
+class _IgnoresSubscripts:
+    """A replacement for a generic type such as `List`, for which `List[int]` is just `List`.
+
+    It behaves like the real type when it is used as a base class or in `isinstance`.
+    """
 
     def __init__(self, real: Any) -> None:
         self._real = real
 
-    def __getitem__(self, _: object) -> _Plain:
+    def __getitem__(self, _: object) -> _IgnoresSubscripts:
         return self
 
-    def __or__(self, _: object) -> _Plain:
+    def __or__(self, _: object) -> _IgnoresSubscripts:
         return self
 
     __ror__ = __or__

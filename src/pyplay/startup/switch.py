@@ -1,8 +1,8 @@
-"""The switch of the start-up tricks.
+"""The environment variable that turns the start-up tricks in this package off.
 
-`PYPLAY_PLAIN_START=all` turns all of them off: use it if one of them breaks with a new release of a library. For
-measuring (`benchmarks/startup.py`), it also takes names from `TRICKS`, separated by commas. It is read when pyplay is
-imported, before any configuration file.
+`PYPLAY_PLAIN_START=all` turns all of them off. Use it if a trick breaks with a new release of a library. To measure
+individual tricks, as `benchmarks/startup.py` does, set it to a comma-separated list of names from `TRICKS`. The
+variable is read when pyplay is imported, so it cannot be set in a configuration file.
 """
 
 from __future__ import annotations
@@ -11,6 +11,6 @@ import os
 
 TRICKS = ("dataclass", "late_modules", "patterns", "plain_annotations", "ssh_library")
 
-_NAMED = frozenset(os.environ.get("PYPLAY_PLAIN_START", "").split(",")) - {"", "0"}
-OFF = _NAMED if _NAMED.issubset(TRICKS) else frozenset(TRICKS)
+_REQUESTED = frozenset(os.environ.get("PYPLAY_PLAIN_START", "").split(",")) - {"", "0"}
+OFF = _REQUESTED if _REQUESTED.issubset(TRICKS) else frozenset(TRICKS)
 """The disabled tricks. Any unknown word, such as `all` or `1`, disables them all."""

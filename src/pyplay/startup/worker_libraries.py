@@ -22,10 +22,11 @@ UNUSED_FUNCTIONS = (
 
 
 def load_quickly(*libraries: Literal["asyncio", "jinja2"]) -> None:
-    """Import `libraries` the quick way. If that fails for one, the next ordinary import loads it.
+    """Import `libraries` with the start-up tricks. If that fails, they are loaded by the next ordinary import instead.
 
-    Jinja, asyncio and what they import have patterns that take 4 ms to compile; those that templates need are compiled
-    later (`TemplateEnvironment.warm_up`). Jinja has annotations whose types take as long.
+    Besides the rarely used imports, this defers about 4 ms of compiling regular expressions, and skips about 4 ms of
+    building the types in Jinja's annotations. `TemplateEnvironment.warm_up` later compiles the regular expressions
+    that templates need.
     """
     with (
         late_patterns(),

@@ -1,4 +1,8 @@
-"""Import PyYAML, deferring what libyaml's parser does not need: `base64` and patterns, one of which takes 5 ms."""
+"""Import PyYAML quickly. The rest of pyplay imports `yaml` from here.
+
+pyplay parses with libyaml, so it rarely needs PyYAML's `base64` import or its regular expressions, one of which takes 5
+ms to compile. Both are deferred until first use.
+"""
 
 from __future__ import annotations
 
