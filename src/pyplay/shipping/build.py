@@ -1,4 +1,9 @@
-"""Build a module for shipping: its parts, how it runs, and which imports can be preloaded."""
+"""Turn a module's file into a `BuiltModule`, which has everything that a host needs to run it.
+
+A module is sent as *parts*: its own source, and each `module_utils` file that it imports. The builder also works out
+how the module is run, and which of its imports the Runner (pyplay's process on the host) can load ahead of time. Each
+worker process builds a module once and reuses it for all its hosts.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +18,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.shipping.archive import make_zip
 from pyplay.shipping.imports import Import, find_imports
-from pyplay.shipping.module_text import OURS, THEIRS, find_options, find_style, named_interpreter
+from pyplay.shipping.module_text import ANSIBLE_UTILS, PYPLAY_UTILS, find_options, find_style, named_interpreter
 from pyplay.shipping.parts import Part, PartLibrary
 from pyplay.shipping.search import ModuleFile
 from pyplay.source import outside
@@ -26,8 +31,8 @@ if TYPE_CHECKING:
     from pyplay.shipping.module_text import Style
     from pyplay.shipping.search import ModuleSearch
 
-PROCESS = OURS + ".process"
-"""The module that the Runner imports before forking a built-in module that starts programs."""
+PROCESS = PYPLAY_UTILS + ".process"
+"""The helper for running programs. Modules import it lazily, so it is added to the preloaded imports by hand."""
 
 
 @dataclass(frozen=True)
@@ -67,25 +72,31 @@ class BuiltModule:
 
     @cached_property
     def unshared_options(self) -> tuple[str, ...] | None:
-        """The options that require a dedicated process, or None if the module never uses the shared child."""
+        """The options that prevent a call from using the shared child, or None if the module never uses it.
+
+        The shared child is the process on a host that runs small built-in modules one after another, without forking.
+        """
         declared = (self.options or {}).get("shared") if self.builtin else None
         return None if declared is None else tuple(declared)
 
     @cached_property
     def may_respawn(self) -> bool:
-        """Whether the module may start again under another Python, which needs its parts as source."""
-        return any(part.name == THEIRS + ".common.respawn" for part in self.parts)
+        """Whether the module may restart itself under another Python. Its parts must then be sent as source."""
+        return any(part.name == ANSIBLE_UTILS + ".common.respawn" for part in self.parts)
 
     @cached_property
     def secret_options(self) -> tuple[str, ...]:
-        """The options that it declares as secrets, aliases included."""
+        """The names and aliases of the options that the module declares as `no_log`."""
         options: dict[str, Any] = (self.options or {}).get("options", {})
         secret = [(name, *option.get("aliases", ())) for name, option in options.items() if option.get("no_log")]
         return tuple(name for names in secret for name in names)
 
     @cached_property
     def zip_bytes(self) -> bytes:
-        """The module as a zip that runs by hand (`python3 module.pyz < args.json`); the file itself for programs."""
+        """The module as a zip that can be run with `python3 module.pyz < args.json`.
+
+        For a script or binary, this is just the file's content.
+        """
         if self.style not in ("pyplay", "python"):
             return self.main.source
         entries = [(part.path, part.source) for part in self.parts]
@@ -98,7 +109,7 @@ class BuiltModule:
 
     @cached_property
     def description(self) -> dict[str, Any]:
-        """The module's description for a Runner, as JSON data."""
+        """The JSON data that describes the module to a Runner; `remote.runner.Module` reads it."""
         table = {part.name: [part.digest, part.path, part.package] for part in self.parts}
         table["__main__"] = [self.main.digest, self.main.path, False]
         return {
@@ -115,23 +126,27 @@ class BuiltModule:
 
 
 class ModuleBuilder:
-    """Builds modules, each once per process. `packages` adds importable packages to the built-in ones."""
+    """Builds modules and caches them.
+
+    `packages` maps additional package names that modules may import to the directories that contain them.
+    """
 
     def __init__(self, search: ModuleSearch, *, packages: dict[str, Sequence[Path]] | None = None) -> None:
         self.search = search
         remote = Path(__file__).resolve().parent.parent / "remote"
-        places = {OURS: [remote / "module_utils"], THEIRS: [remote / "ansible" / "module_utils"]}
-        self._library = PartLibrary({**places, **(packages or {})}, search.collections)
+        directories = {PYPLAY_UTILS: [remote / "module_utils"], ANSIBLE_UTILS: [remote / "ansible" / "module_utils"]}
+        self._library = PartLibrary({**directories, **(packages or {})}, search.collections)
         self._libraries: dict[tuple[str, ...], PartLibrary] = {(): self._library}
         self._module_files: dict[tuple[str, tuple[str, ...], tuple[str, ...]], ModuleFile] = {}
         self._built: dict[ModuleFile, BuiltModule] = {}
         self._extended: dict[tuple[str, tuple[str, ...]], BuiltModule] = {}
 
     def build(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> BuiltModule:
-        """Return the module `name`. It is never treated as a path, because it may come from a host.
+        """Find and build the module `name`. The name is never treated as a path, because it may come from a host.
 
-        `roles` are directories of roles, innermost first, whose `library` and `module_utils` come first; bare names
-        are searched in `collections`. Raises PlaybookError if there is no such module, or only an action plugin.
+        `roles` are role directories, innermost first. Their `library` and `module_utils` directories take precedence.
+        An unqualified name is also looked up in `collections`.
+        Raises PlaybookError if there is no such module, or if the name is only an action plugin.
         """
         key = (name, tuple(roles), tuple(collections))
         file = self._module_files.get(key)
@@ -140,7 +155,7 @@ class ModuleBuilder:
         return self._build(file)
 
     def build_file(self, path: Path) -> BuiltModule:
-        """Return the module in the file at `path`, a path typed by the user. Raises PlaybookError, as `build`."""
+        """Build the module in the file `path`, which the user gave on the command line. Raises PlaybookError."""
         if not path.is_file():
             raise PlaybookError.of("unknown-module", f"module file {path} not found")
         utils = path.resolve().parent.parent / "module_utils"
@@ -150,20 +165,27 @@ class ModuleBuilder:
 
     @cached_property
     def declarations(self) -> Declarations:
-        """The resource declarations of third-party modules. Raises PlaybookError."""
-        from pyplay.resources.declarations import Declarations  # noqa: PLC0415  # only examined calls ask
+        """The declarations of which resources third-party modules manage. Raises PlaybookError if they are invalid."""
+        from pyplay.resources.declarations import Declarations  # noqa: PLC0415  # only plans and applies need it
 
         return Declarations.load(self.search.playbook_directories)
 
     def with_parts(self, module: BuiltModule, *names: str, late: tuple[str, ...] = ()) -> BuiltModule:
-        """Return `module` with additional built-in parts and their imports. `late` ones load on first use."""
+        """Return `module` extended by more of pyplay's `module_utils` files, and by everything that they import.
+
+        The Runner preloads those in `names`. Those in `late` are sent too, but are imported only when they are used.
+        """
         key = module.digest, (*names, "", *late)
         if key not in self._extended:
-            closure = _Closure(self._library)
-            closure.parts.update((part.name, part) for part in module.parts)  # with all that they import
+            closure = _ImportClosure(self._library)
+            closure.parts.update((part.name, part) for part in module.parts)  # their imports are already included
             closure.add([Import(name, "", eager=name in names) for name in (*names, *late)])
-            self._extended[key] = _finished(
-                replace(module, parts=tuple(closure.parts.values()), imports=(*module.imports, *closure.early()))
+            self._extended[key] = _with_digest(
+                replace(
+                    module,
+                    parts=tuple(closure.parts.values()),
+                    imports=(*module.imports, *closure.preloadable_imports()),
+                )
             )
         return self._extended[key]
 
@@ -180,24 +202,24 @@ class ModuleBuilder:
             raise PlaybookError.of(
                 "windows-module", f"'{file.name}' is a Windows module, and pyplay does not support Windows"
             )
-        return replace(self._make_any(file), action_plugin=file.action.name if file.action else "")
+        return replace(self._make_module(file), action_plugin=file.action.name if file.action else "")
 
-    def _make_any(self, file: ModuleFile) -> BuiltModule:
+    def _make_module(self, file: ModuleFile) -> BuiltModule:
         source = outside.read_bytes(file.place)
         style = find_style(file.path, source)
         if style not in ("pyplay", "python"):
             main = Part.of("__main__", file.path.name, source)
-            word = named_interpreter(source)
-            return _finished(
+            program = named_interpreter(source)
+            return _with_digest(
                 BuiltModule(
-                    file.name, style, main, (), (), needs_site=False, finish=False, digest="", shebang_program=word
+                    file.name, style, main, (), (), needs_site=False, finish=False, digest="", shebang_program=program
                 )
             )
-        return _finished(self._make_python(file, source, style))
+        return _with_digest(self._make_python(file, source, style))
 
     def _make_python(self, file: ModuleFile, source: bytes, style: Style) -> BuiltModule:
         try:
-            main, imports, options = _read_builtin(file) if file.builtin else _read_foreign(file, source)
+            main, imports, options = _read_builtin(file) if file.builtin else _read_third_party(file, source)
         except (SyntaxError, ValueError):
             if file.builtin:
                 raise
@@ -205,20 +227,20 @@ class ModuleBuilder:
             main = Part.of("__main__", _file_name(file), source)
             return BuiltModule(file.name, "python", main, (), (), needs_site=True, finish=False, digest="")
         library = self._library_for(file.utils)
-        closure = _Closure(library)
+        closure = _ImportClosure(library)
         closure.add(imports)
         package = file.package if b"from ." in source else ""
         if package:
-            closure.take(package)
+            closure.add_part(package)
         options = options if style == "pyplay" else None
         declared = (options or {}).get("needs_site")
-        needs_site = style == "python" or (bool(declared) if declared is not None else closure.foreign)
+        needs_site = style == "python" or (bool(declared) if declared is not None else closure.has_external_imports)
         return BuiltModule(
             file.name,
             style,
             main,
             tuple(sorted(closure.parts.values(), key=lambda part: part.path)),
-            tuple(closure.early()),
+            tuple(closure.preloadable_imports()),
             needs_site=needs_site,
             finish=bool((options or {}).get("finish")),
             digest="",
@@ -230,69 +252,76 @@ class ModuleBuilder:
     def _library_for(self, utils: tuple[str, ...]) -> PartLibrary:
         library = self._libraries.get(utils)
         if library is None:
-            library = self._libraries[utils] = self._library.extended({THEIRS: [Path(folder) for folder in utils]})
+            library = self._libraries[utils] = self._library.extended(
+                {ANSIBLE_UTILS: [Path(folder) for folder in utils]}
+            )
         return library
 
 
-class _Closure:
-    """The transitive parts that a source needs, and its top-level imports."""
+class _ImportClosure:
+    """Collects the parts that a module imports, directly or indirectly, and notes its top-level imports."""
 
     def __init__(self, library: PartLibrary) -> None:
         self._library = library
         self.parts: dict[str, Part] = {}
-        self.foreign = False
+        self.has_external_imports = False
         self._eager: list[str] = []
-        self._needs: dict[str, set[str]] = {}  # part → the parts that it imports when it is run
-        self._outside: set[str] = set()  # parts whose top-level imports are neither parts nor standard library
+        self._imported_parts: dict[str, set[str]] = {}  # part → the parts that it imports at its top level
+        self._with_external_imports: set[str] = set()  # parts that import a third-party library at their top level
 
     def add(self, imports: Sequence[Import], owner: str = "") -> None:
-        """Add the imports of one source: of the part `owner`, or of the main source."""
+        """Add the imports of one source file: the part named `owner`, or the module itself if `owner` is ""."""
         for entry in imports:
-            names = [name for name in self._names(entry.name, entry.member) if self.take(name)]
+            names = [name for name in self._candidate_names(entry.name, entry.member) if self.add_part(name)]
             standard = entry.name.split(".")[0] in sys.stdlib_module_names
             if not names and not standard:
-                self.foreign = True
+                self.has_external_imports = True
             if not entry.eager:
                 continue
             if not owner:
                 wanted = names or ([entry.name] if standard else [])
                 self._eager += [name for name in wanted if name not in self._eager and name != "__future__"]
             elif names:
-                self._needs[owner].update(names)
+                self._imported_parts[owner].update(names)
             elif not standard:
-                self._outside.add(owner)
+                self._with_external_imports.add(owner)
 
-    def early(self) -> list[str]:
-        """Return the modules that the Runner may import before forking: the main source's top-level imports.
+    def preloadable_imports(self) -> list[str]:
+        """Return the module's top-level imports that the Runner may import before it forks.
 
-        Parts that probe for other libraries are left to the child, because only it has site-packages on its path. In
-        the Runner they would permanently record the library as missing.
+        This excludes parts that try to import a third-party library, even indirectly. The Runner has no site-packages
+        on its path, so such a part would conclude that the library is missing, and every later call would inherit that.
         """
-        outside, ahead = self._outside, True
-        while outside and ahead:
-            more = {name for name, needs in self._needs.items() if name not in outside and needs & outside}
-            outside, ahead = outside | more, bool(more)
-        return [name for name in self._eager if name not in outside]
+        excluded, growing = self._with_external_imports, True
+        while excluded and growing:
+            more = {
+                name for name, imported in self._imported_parts.items() if name not in excluded and imported & excluded
+            }
+            excluded, growing = excluded | more, bool(more)
+        return [name for name in self._eager if name not in excluded]
 
-    def _names(self, name: str, member: str) -> list[str]:
-        """Return the modules that `from name import member` may mean: the member if it is one, and its package."""
+    def _candidate_names(self, name: str, member: str) -> list[str]:
+        """Return the module that `from name import member` loads: `name.member` if that is a part, otherwise `name`."""
         inner = f"{name}.{member}" if member and name else member or name
         if member and self._library.find(inner) is not None:
             return [inner]
         return [name] if name else []
 
-    def take(self, name: str) -> bool:
-        """Add the part of this name, the packages above it and all that it imports; False if it is not a part."""
+    def add_part(self, name: str) -> bool:
+        """Add the part `name`, its parent packages and everything it imports.
+
+        Returns False if there is no such part.
+        """
         part = self._library.find(name)
         if part is None:
             return False
         if name in self.parts:
             return True
         self.parts[name] = part
-        above = name.rpartition(".")[0]
-        self._needs[name] = {above} if above else set()
-        if above:
-            self.take(above)
+        parent = name.rpartition(".")[0]
+        self._imported_parts[name] = {parent} if parent else set()
+        if parent:
+            self.add_part(parent)
         with suppress(SyntaxError, ValueError):  # it may target another Python version; let the host decide
             self.add(self._library.imports(part), name)
         return True
@@ -302,7 +331,7 @@ def _file_name(file: ModuleFile) -> str:
     return file.name.rpartition(".")[2] + ".py"
 
 
-def _read_foreign(file: ModuleFile, source: bytes) -> tuple[Part, list[Import], dict[str, Any] | None]:
+def _read_third_party(file: ModuleFile, source: bytes) -> tuple[Part, list[Import], dict[str, Any] | None]:
     """Return the main part, the imports and the OPTIONS of a third-party module. Raises SyntaxError, ValueError."""
     tree = ast.parse(source)
     return Part.of("__main__", _file_name(file), source), find_imports(tree, file.package), find_options(tree)
@@ -311,13 +340,13 @@ def _read_foreign(file: ModuleFile, source: bytes) -> tuple[Part, list[Import], 
 def _read_builtin(file: ModuleFile) -> tuple[Part, list[Import], dict[str, Any] | None]:
     """Return the main part, the imports and the OPTIONS of a built-in module."""
     main = Part.of_builtin("__main__", _file_name(file), file.place)
-    ready = main.ready
-    assert ready is not None  # noqa: S101  # of ours
-    more = [Import(PROCESS, "", eager=True)] if ready.starts_programs else []
-    return main, ready.imports + more, ready.options
+    prepared = main.prepared
+    assert prepared is not None  # noqa: S101  # built-in parts always have it
+    more = [Import(PROCESS, "", eager=True)] if prepared.starts_programs else []
+    return main, prepared.imports + more, prepared.options
 
 
-def _finished(module: BuiltModule) -> BuiltModule:
+def _with_digest(module: BuiltModule) -> BuiltModule:
     """Return the module with a digest of all its contents."""
     words = [
         module.style,

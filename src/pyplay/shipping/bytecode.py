@@ -1,7 +1,7 @@
-"""Compile our sources on the controller for hosts whose Python uses the same bytecode.
+"""Compile pyplay's host-side code on the controller, for hosts whose Python uses the same bytecode format.
 
-Compiling is a third of the cost of a host's first call. Other hosts get the source. Only files of this installation are
-compiled, never anything from a host.
+Compiling makes up a third of the time of a host's first module call. Hosts with another Python version get the source
+instead. Only pyplay's own files are compiled here, never anything that came from a host.
 """
 
 from __future__ import annotations
@@ -13,13 +13,13 @@ from types import CodeType
 BYTECODE = f"{sys.implementation.cache_tag}-{MAGIC_NUMBER.hex()}"
 """The bytecode tag, computed as in `remote.bootstrap`. Hosts with the same tag can run the code compiled here."""
 
-_SHORT_LINES = ((3, 11), (3, 12), (3, 13), (3, 14))
-"""The Python versions whose line table format matches the one written below."""
-_NO_COLUMNS, _NO_PLACE, _LONGEST = 13, 15, 8
+_KNOWN_LINE_TABLES = ((3, 11), (3, 12), (3, 13), (3, 14))
+"""The Python versions that use the line table format that `without_columns` writes."""
+_NO_COLUMNS, _NO_LOCATION, _MAX_UNITS_PER_ENTRY = 13, 15, 8
 
 
 def code_of(source: bytes, path: str) -> CodeType:
-    """Return the code of a source; its tracebacks name `path` and the lines of the source."""
+    """Compile `source`. Tracebacks will show `path` and the original line numbers."""
     return without_columns(compile(source, path, "exec", dont_inherit=True, optimize=0))
 
 
@@ -28,29 +28,31 @@ def without_columns(code: CodeType) -> CodeType:
 
     Source: CPython, InternalDocs/code_objects.md (before 3.14 Objects/locations.md), "Source code locations".
     """
-    if sys.version_info[:2] not in _SHORT_LINES:
+    if sys.version_info[:2] not in _KNOWN_LINE_TABLES:
         return code
     table, line = bytearray(), code.co_firstlineno
     for start, end, number in code.co_lines():
         units = (end - start) // 2
         while units > 0:
-            count = min(units, _LONGEST)
-            kind = _NO_PLACE if number is None else _NO_COLUMNS
+            count = min(units, _MAX_UNITS_PER_ENTRY)
+            kind = _NO_LOCATION if number is None else _NO_COLUMNS
             table.append(0x80 | kind << 3 | count - 1)
             if number is not None:
-                table += _signed(number - line)
+                table += _encode_signed(number - line)
                 line = number
             units -= count
-    constants = tuple(without_columns(each) if isinstance(each, CodeType) else each for each in code.co_consts)
+    constants = tuple(
+        without_columns(constant) if isinstance(constant, CodeType) else constant for constant in code.co_consts
+    )
     return code.replace(co_linetable=bytes(table), co_consts=constants)
 
 
-def _signed(number: int) -> bytes:
+def _encode_signed(number: int) -> bytes:
     """Encode a signed number in six-bit chunks, lowest first, with the sign in the lowest bit."""
     rest = -number << 1 | 1 if number < 0 else number << 1
-    signed = bytearray()
+    encoded = bytearray()
     while rest > 0x3F:
-        signed.append(0x40 | rest & 0x3F)
+        encoded.append(0x40 | rest & 0x3F)
         rest >>= 6
-    signed.append(rest)
-    return bytes(signed)
+    encoded.append(rest)
+    return bytes(encoded)

@@ -1,4 +1,9 @@
-"""Call modules on a host through a long-lived Runner, which is replaced when necessary."""
+"""Start a Runner on a host and call modules through it.
+
+The Runner is the Python process that stays on a host and runs modules there (`remote.runner`). A worker process has one
+`RunnerClient` for each combination of connection, user and interpreter. The client replaces its Runner when that
+becomes *stale*, for example after a task has changed the user's groups. `session` implements the protocol.
+"""
 
 from __future__ import annotations
 
@@ -13,8 +18,8 @@ from pyplay.shipping.bytecode import BYTECODE
 from pyplay.shipping.interpreter import (
     CANDIDATES,
     explain_early_exit,
-    explain_no_process,
-    explain_refused,
+    explain_process_limit,
+    explain_restricted_login,
     hit_process_limit,
     interpreter_command,
     never_ran,
@@ -35,20 +40,24 @@ if TYPE_CHECKING:
     from pyplay.shipping.session import Blob
 
 START_TIMEOUT = 30.0
-SHARED = 1 << 14  # bytes of arguments; larger calls get their own process, which frees the memory
-MAX_RENEWALS = 8  # the number of consecutive Runners that may report being stale
-FRESH = ("LD_", "PYTHON")  # these variables take effect only at program start
+# A call with more bytes of arguments gets its own process, so that the memory is freed afterwards.
+MAX_SHARED_ARGS = 1 << 14
+MAX_RENEWALS = 8  # give up after this many Runners in a row report being stale
+STARTUP_VARIABLES = ("LD_", "PYTHON")  # prefixes of variables that take effect only in a new process
 
 
 @dataclass(frozen=True, slots=True)
 class AsyncJob:
-    """The parameters of a call that continues in the background (`async`).
+    """The parameters of a call that continues in the background, for a task with `async`.
 
-    The call answers at once with `started`, `finished`, `ansible_job_id`, `results_file`; the module keeps running for
-    at most `limit` seconds (0: no limit), even if Runner and connection end. `directory`/`jid` on the host holds
-    `{"started": 1, "finished": 0, …}` while it runs, then the module's result with `finished` and `elapsed`, or
-    `failed` with `msg` ("Timeout exceeded" after `limit`). Without `directory` it is the host's ANSIBLE_ASYNC_DIR, or
-    ~/.ansible_async.
+    The call returns at once, with `started`, `finished`, `ansible_job_id` and `results_file`. The module keeps running,
+    even if the Runner exits or the connection closes.
+
+    Attributes:
+        jid: The job id, which is also the name of the job's status file on the host. That file contains
+            `{"started": 1, "finished": 0, …}` while the module runs, and the module's result afterwards.
+        limit: The seconds after which the job fails with "Timeout exceeded", or 0 for no limit.
+        directory: The directory of the status file. None means the host's ANSIBLE_ASYNC_DIR, or ~/.ansible_async.
     """
 
     jid: str
@@ -57,7 +66,7 @@ class AsyncJob:
 
 
 class RunnerClient:
-    """Modules on one host as one user under one interpreter. Calls may be made concurrently."""
+    """Runs modules on one host, as one user and under one Python interpreter. Calls may be made concurrently."""
 
     def __init__(
         self,
@@ -75,14 +84,14 @@ class RunnerClient:
         self._connection = connection
         self._share, self._limits = share, limits
         self._become = become
-        self._wanted, self._candidates = interpreter, candidates
+        self._requested_interpreter, self._candidates = interpreter, candidates
         self._host, self._address = host, address
         self._timeout = timeout
         self._session: RunnerSession | None = None
         self.marker = ""  # identifies the Runner's processes in their command line
         self._renewing = asyncio.Lock()
-        self._outdated: RunnerSession | None = None  # takes no further calls
-        self._old: set[asyncio.Task[None]] = set()
+        self._outdated: RunnerSession | None = None  # a Runner that must be replaced before the next call
+        self._closing_tasks: set[asyncio.Task[None]] = set()
 
     @classmethod
     async def start(
@@ -98,12 +107,14 @@ class RunnerClient:
         share: bool = True,
         limits: SessionLimits = LIMITS,
     ) -> RunnerClient:
-        """Start a Runner over `connection`, as another user where `become` says so.
+        """Start a Runner over `connection`, as another user if `become` is given.
 
-        `interpreter` is ansible_python_interpreter; None and the `auto` words select discovery among `candidates`.
-        `host` and `address` are for messages, `timeout` bounds becoming and starting (seconds). `share`: modules that
-        leave process state unchanged may use the shared child.
-        Raises BecomeError, RunnerError (no usable Python), HostUnreachable.
+        `interpreter` is the value of ansible_python_interpreter. If it is None or a value such as `auto`, the first
+        working Python among `candidates` is used. `host` and `address` appear only in messages. `timeout` limits the
+        seconds for becoming the user and starting Python. With `share`, small built-in modules may run in one shared
+        process on the host, instead of forking for each call.
+
+        Raises BecomeError, HostUnreachable, or RunnerError if the host has no usable Python.
         """
         client = cls(
             connection,
@@ -116,7 +127,7 @@ class RunnerClient:
             share=share,
             limits=limits,
         )
-        client._session = await client._begin()
+        client._session = await client._start_runner()
         return client
 
     @property
@@ -131,7 +142,7 @@ class RunnerClient:
 
     @property
     def idle(self) -> bool:
-        """Whether no call runs in it."""
+        """Whether no call is in progress."""
         return self._session is None or self._session.idle
 
     @property
@@ -149,7 +160,10 @@ class RunnerClient:
         timeout: float | None = None,  # noqa: ASYNC109  # enforced on the host too
         **options: Any,
     ) -> CallResult:
-        """Prepare a call with `options` and run it. Raises TimeoutError after `timeout` seconds, and as `run` does."""
+        """Run `module` with `args`: shorthand for `prepare`, which receives `options`, followed by `run`.
+
+        Raises TimeoutError after `timeout` seconds, and whatever `run` raises.
+        """
         async with asyncio.timeout(timeout):
             return await self.run(self.prepare(module, args, **options))
 
@@ -166,19 +180,30 @@ class RunnerClient:
         job: AsyncJob | None = None,
         terms: Mapping[str, Any] | None = None,
     ) -> ModuleCall:
-        """Return the call of `module` with `args` (option values together with the `_ansible_*` ones).
+        """Encode a call of `module`, ready to be sent.
 
-        `blobs` are contents that the module may ask for by name: bytes, or the path of a local file. `sink` receives
-        the data that it streams back, `on_line` lines to show while it runs. `environment` is the task's; `job` makes
-        it an async job. `interpreters` overrides the shebang of programs in other languages (`ruby` → path). With
-        `terms` the call is examined: a built-in module takes them itself, any other is wrapped.
+        Args:
+            module: The module to run.
+            args: The module's arguments, including the internal `_ansible_*` ones.
+            blobs: File contents that the module may request by name. Each is bytes, or the path of a local file.
+            sink: Receives the data that the module streams back.
+            on_line: Receives lines that the module wants displayed while it runs.
+            environment: The task's environment variables.
+            interpreters: Overrides for a script's `#!` line, such as `{"ruby": "/opt/bin/ruby"}`.
+            job: Makes the call an async job.
+            terms: Instructions from a plan, an apply or the ledger, which make the call also report the resources that
+                it manages. See `remote.module_utils.examining`.
         """
         if terms is not None and module.builtin:
             args = {**args, "_ansible_terms": terms}
         encoded = json.dumps({"ANSIBLE_MODULE_ARGS": args}).encode("utf-8", "surrogateescape")
         plain = _plain_arguments(module, args)
         options: dict[str, Any] = {"env": dict(environment)} if environment else {}
-        if environment and module.style in ("pyplay", "python") and any(n.startswith(FRESH) for n in environment):
+        if (
+            environment
+            and module.style in ("pyplay", "python")
+            and any(n.startswith(STARTUP_VARIABLES) for n in environment)
+        ):
             options["fresh"] = True
         if self._share and not environment and job is None and _may_share(module, args, len(encoded)):
             options["shared"] = True
@@ -193,9 +218,9 @@ class RunnerClient:
         return ModuleCall(module, encoded, plain, blobs or {}, sink, on_line, options)
 
     async def run(self, call: ModuleCall) -> CallResult:
-        """Send a call and return its answer. Cancelling it ends the module's process group.
+        """Send a call and return its result. Cancelling this terminates the module's process group on the host.
 
-        Raises HostUnreachable if the Runner is lost, RunnerError if the host cannot run the module.
+        Raises HostUnreachable if the Runner is lost, and RunnerError if the host cannot run the module.
         """
         refusals = 0
         while True:
@@ -221,13 +246,13 @@ class RunnerClient:
 
     async def close(self) -> None:
         """End the Runner and the calls that still run in it."""
-        for task in self._old:
+        for task in self._closing_tasks:
             task.cancel()
         if self._session is not None:
             await self._session.close()
 
     async def session(self) -> RunnerSession:
-        """Return the Runner that takes the next call."""
+        """Return the session to use for the next call, after replacing its Runner if `renew` was called."""
         if self._session is None:
             raise RunnerError("the Runner was not started")
         if self._session is self._outdated:
@@ -239,28 +264,35 @@ class RunnerClient:
         async with self._renewing:
             if self._session is not stale:
                 return
-            self._session = await self._begin()
-        task = asyncio.create_task(_retire(stale))
-        self._old.add(task)
-        task.add_done_callback(self._old.discard)
+            self._session = await self._start_runner()
+        task = asyncio.create_task(_close_when_idle(stale))
+        self._closing_tasks.add(task)
+        task.add_done_callback(self._closing_tasks.discard)
 
-    async def _begin(self) -> RunnerSession:
+    async def _start_runner(self) -> RunnerSession:
         self.marker = marker = new_marker()
-        argv = interpreter_command(self._wanted, marker, self._candidates)
+        argv = interpreter_command(self._requested_interpreter, marker, self._candidates)
+        # On a distant host, send the Runner's source at once. Waiting for its bytecode version would cost a round trip.
         far = self._connection.far
-        first = runner_payload() if far else b""
+        early_payload = runner_payload() if far else b""
         try:
             started = await start_program(
-                self._connection, self._become, argv, marker=marker, first=first, timeout=self._timeout
+                self._connection, self._become, argv, marker=marker, first=early_payload, timeout=self._timeout
             )
         except NotStarted as error:
             if hit_process_limit(error.output):
-                raise RunnerError(explain_no_process(error.output)) from error
-            if error.status is not None and self._become is None and never_ran(self._wanted, error.status):
-                raise HostUnreachable(self._host, self._address, explain_refused(error.status, error.output)) from error
-            raise RunnerError(explain_early_exit(self._wanted, error.status, error.output)) from error
+                raise RunnerError(explain_process_limit(error.output)) from error
+            if (
+                error.status is not None
+                and self._become is None
+                and never_ran(self._requested_interpreter, error.status)
+            ):
+                raise HostUnreachable(
+                    self._host, self._address, explain_restricted_login(error.status, error.output)
+                ) from error
+            raise RunnerError(explain_early_exit(self._requested_interpreter, error.status, error.output)) from error
         try:
-            interpreter = parse_hello(started.line, self._wanted, self._candidates)
+            interpreter = parse_hello(started.line, self._requested_interpreter, self._candidates)
         except BaseException:
             started.process.close()
             raise
@@ -279,7 +311,7 @@ class RunnerClient:
         )
 
 
-async def _retire(session: RunnerSession) -> None:
+async def _close_when_idle(session: RunnerSession) -> None:
     """Close a Runner once its calls have ended."""
     try:
         await session.wait_idle()
@@ -288,16 +320,16 @@ async def _retire(session: RunnerSession) -> None:
 
 
 def _may_share(module: BuiltModule, args: Mapping[str, Any], size: int) -> bool:
-    """Whether a call may run in a process that others have used: see `remote.shared_child`."""
+    """Whether a call may run in the shared child, a process that is reused for many calls (`remote.shared_child`)."""
     return (
         module.unshared_options is not None
-        and size <= SHARED
+        and size <= MAX_SHARED_ARGS
         and not any(args.get(name) for name in module.unshared_options)
     )
 
 
 def _plain_arguments(module: BuiltModule, args: Mapping[str, Any]) -> bytes:
-    """Return the argument file's content, or b"" if it is the same JSON as on standard input."""
+    """Return the content of the argument file that a script or binary module reads, or b"" for other modules."""
     match module.style:
         case "key_value":
             return " ".join(f"{name}={shlex.quote(str(value))}" for name, value in args.items()).encode()

@@ -1,7 +1,8 @@
-"""Which facts a call may return, and which of them may override a user's variables.
+"""Decide which facts a module call may return, and which of those may override a user's variables.
 
-The host writes the result, so it could add any fact. For a built-in module, `playbook.action_table` lists the real
-ones. For any other module, its code and the task are the only evidence that the controller has.
+A compromised host could put any fact into a result. For built-in modules, `playbook.action_table` lists the facts that
+they really return. For third-party modules there is no such list, so the rule is guessed from the module's code and the
+task's arguments.
 """
 
 from __future__ import annotations
@@ -20,14 +21,22 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class FactRule:
-    """The facts that are `allowed`, and those of them that are `expected`; the others never override a variable."""
+    """The facts that a call may return.
+
+    Facts that are not `allowed` are dropped. Facts that are allowed but not `expected` are kept, but never override a
+    variable.
+    """
 
     allowed: FactNames = NO_FACTS
     expected: Container[str] = ANY_FACTS
 
 
 def third_party_rule(module: BuiltModule, written: object, rendered: object) -> FactRule:
-    """Return the rule for a call of `module`, given the task's arguments before and after rendering."""
+    """Return the rule for a call of `module`, given the task's arguments as `written` and as `rendered`.
+
+    No facts are allowed unless the word "facts" occurs in the module's name, code or arguments. If it does, a fact is
+    expected if its name looks like a key in the code, or is a word in the written arguments.
+    """
     helpers = [part.source for part in module.parts if b"ansible_facts" in part.source]
     code = b"\n".join([module.main.source, *helpers]).decode("latin-1")
     if "facts" not in f"{module.name} {code} {rendered}".lower():
@@ -36,5 +45,5 @@ def third_party_rule(module: BuiltModule, written: object, rendered: object) -> 
 
 
 def _keys_in(code: str) -> Iterable[str]:
-    """Return the words that end a quoted text, or stand before `=` or `:`."""
+    """Return the words in `code` that could be dictionary keys: those followed by a quote, `=` or `:`."""
     return re.findall(r"""\b(\w+)(?:\\?["']| ?[=:])""", code)

@@ -1,4 +1,8 @@
-"""Frames between the controller and a Runner. For the other end and the format, see `remote.runner`."""
+"""Encode and decode the frames that the controller exchanges with a Runner, pyplay's process on a host.
+
+`remote.runner` is the other end, and describes the format. Hosts are not trusted, so the kind, size and header of every
+frame from a host are checked.
+"""
 
 from __future__ import annotations
 
@@ -15,12 +19,12 @@ if TYPE_CHECKING:
 HEAD = 13
 MAX_HEADER = 1 << 24
 MAX_BODY = 1 << 28
-MAX_ANSWER = 1 << 16  # bytes of a header from a host
-MAX_NAME = 1 << 12  # bytes in the name of a requested blob
+MAX_HOST_HEADER = 1 << 16  # bytes in the header of a frame from a host
+MAX_NAME = 1 << 12  # bytes in the name by which a module requests file content
 
 
 class FrameKind(IntEnum):
-    """The type of a frame."""
+    """The type of a frame. docs/runner.md explains each one."""
 
     SETUP = 1
     CALL = 2
@@ -59,7 +63,11 @@ def encode_frame(kind: FrameKind, call: int, header: Mapping[str, Any] | None = 
 
 @dataclass(frozen=True, slots=True)
 class FrameShape:
-    """The valid shape of one kind of host frame: one of `headers` (types by key) or none, and a bounded `body`."""
+    """What a valid frame of one kind looks like.
+
+    `body` is the maximum size of its body. `headers` lists the allowed headers, each as a mapping from key to type. If
+    `headers` is empty, the frame must not have a header.
+    """
 
     body: int = 0
     headers: tuple[Mapping[str, type], ...] = ()
@@ -77,11 +85,11 @@ HOST_FRAMES: Mapping[int, FrameShape] = {
     FrameKind.RENEW: FrameShape(),
     FrameKind.BARRED: FrameShape(),
 }
-"""The frames that a host may send. Anything else ends the Runner at once."""
+"""The frames that a host may send. If it sends anything else, its Runner is abandoned at once."""
 
 
 class FrameSplitter:
-    """Cuts the bytes that a host sends into frames, each of a shape in ANSWERS."""
+    """Splits the byte stream from a host into frames, and checks each against `HOST_FRAMES`."""
 
     def __init__(self) -> None:
         self._buffer = bytearray()
@@ -96,12 +104,12 @@ class FrameSplitter:
                 sizes = int.from_bytes(buffer[at + 1 : at + HEAD], "big")
                 call, header_size, body_size = sizes >> 64, sizes >> 32 & 0xFFFFFFFF, sizes & 0xFFFFFFFF
                 shape = HOST_FRAMES.get(buffer[at])
-                if shape is None or body_size > shape.body or header_size > (MAX_ANSWER if shape.headers else 0):
+                if shape is None or body_size > shape.body or header_size > (MAX_HOST_HEADER if shape.headers else 0):
                     raise RunnerError(f"the host sent invalid data instead of frames: {bytes(buffer[at : at + 200])!r}")
                 middle = at + HEAD + header_size
                 if len(buffer) < middle + body_size:
                     break
-                header = _header(bytes(buffer[at + HEAD : middle]), shape, body_size) if shape.headers else {}
+                header = _parse_header(bytes(buffer[at + HEAD : middle]), shape, body_size) if shape.headers else {}
                 frame = Frame(buffer[at], call, header, bytes(buffer[middle : middle + body_size]))
                 at = middle + body_size
                 yield frame
@@ -109,18 +117,18 @@ class FrameSplitter:
             del buffer[:at]
 
 
-def _header(text: bytes, shape: FrameShape, body: int) -> dict[str, Any]:
-    """Return the header of an answer. Raises RunnerError if it does not match its shape."""
+def _parse_header(text: bytes, shape: FrameShape, body: int) -> dict[str, Any]:
+    """Parse the header of a frame whose body has `body` bytes. Raises RunnerError if it does not match `shape`."""
     try:
         header: Any = json.loads(text)
     except (ValueError, RecursionError):
         header = None
-    if isinstance(header, dict) and any(_fits(header, keys) for keys in shape.headers):  # pyright: ignore[reportUnknownArgumentType]  # JSON
-        out: Any = header.get("out", 0)  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]  # as above
+    if isinstance(header, dict) and any(_has_exactly(header, keys) for keys in shape.headers):  # pyright: ignore[reportUnknownArgumentType]  # JSON
+        out: Any = header.get("out", 0)  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]  # JSON
         if 0 <= out <= body:
-            return header  # pyright: ignore[reportUnknownVariableType]  # as above
+            return header  # pyright: ignore[reportUnknownVariableType]  # JSON
     raise RunnerError(f"the host sent an answer with an invalid header: {text[:200]!r}")
 
 
-def _fits(header: Mapping[str, Any], keys: Mapping[str, type]) -> bool:
+def _has_exactly(header: Mapping[str, Any], keys: Mapping[str, type]) -> bool:
     return header.keys() == keys.keys() and all(type(header[key]) is type_ for key, type_ in keys.items())

@@ -1,4 +1,4 @@
-"""Which modules a source imports, found by reading it, not by running it."""
+"""Find the imports of a Python source file without running it."""
 
 from __future__ import annotations
 
@@ -17,16 +17,16 @@ STATEMENT = late_pattern(
     r"|import[ ]+(?P<names>[\w.]+(?:[ ]+as[ ]+\w+)?(?:,[ ]*[\w.]+(?:[ ]+as[ ]+\w+)?)*)[ ]*(?:\#[^\n]*)?$)",
     re.MULTILINE,
 )
-PROSE = late_pattern(r'"""[^"]*(?:"{1,2}[^"]+)*"""')
-OUTERMOST = late_pattern(r"^(?:async[ ]+def|[\w@]+)", re.MULTILINE)
+TRIPLE_QUOTED = late_pattern(r'"""[^"]*(?:"{1,2}[^"]+)*"""')
+TOP_LEVEL_STATEMENT = late_pattern(r"^(?:async[ ]+def|[\w@]+)", re.MULTILINE)
 DEFINITIONS = frozenset({"def", "async def", "class", "@"})
 
 
 @dataclass(frozen=True, slots=True)
 class Import:
-    """One imported module: `name` is absolute; `member` is the `c` of `from a.b import c`, which may be a module too.
+    """One import. `from a.b import c` has the `name` `a.b` and the `member` `c`, which may itself be a module.
 
-    `eager` says that it happens when the source is run, not when one of its functions is.
+    `name` is always absolute. `eager` is true if the import runs when the file is loaded, and false inside a function.
     """
 
     name: str
@@ -35,42 +35,42 @@ class Import:
 
 
 def find_imports(tree: ast.Module, package: str = "") -> list[Import]:
-    """Return the imports of a parsed source in their order; `package` is the base for relative ones."""
+    """Return the imports of a parsed file, in source order. Relative imports are resolved against `package`."""
     return list(_walk(tree, package, eager=True))
 
 
 def scan_imports(source: str, package: str = "") -> list[Import]:
-    """Return the same as `find_imports` without parsing, about forty times faster.
+    """Like `find_imports`, but use regular expressions instead of parsing, which is about forty times faster.
 
-    Only for our own sources, for which a test compares the two. Import statements must not contain backslashes or
-    appear in class bodies, and multi-line strings must use triple double quotes.
+    Use this only for pyplay's own files, where a test checks that both functions agree. Import statements must not
+    contain backslashes or appear in class bodies, and multi-line strings must use triple double quotes.
     """
     imports: list[Import] = []
-    source = PROSE.sub('""', source)
+    source = TRIPLE_QUOTED.sub('""', source)
     for match in STATEMENT.finditer(source):
-        eager = not match["indent"] or not _inside_definition(source, match.start())
+        eager = not match["indent"] or not _is_inside_definition(source, match.start())
         if match["names"] is not None:
-            imports += [Import(name, "", eager) for name in _listed(match["names"])]
+            imports += [Import(name, "", eager) for name in _imported_names(match["names"])]
             continue
         dotted = match["base"]
         name = dotted.lstrip(".")
-        base = _from(package, len(dotted) - len(name), name)
+        base = _resolve_relative(package, len(dotted) - len(name), name)
         members = re.sub(r"#[^\n]*", "", match["members"]).strip().strip("()")
-        imports += [Import(base, "" if member == "*" else member, eager) for member in _listed(members)]
+        imports += [Import(base, "" if member == "*" else member, eager) for member in _imported_names(members)]
     return imports
 
 
-def _listed(text: str) -> list[str]:
-    """Return the names of `a, b as c`."""
+def _imported_names(text: str) -> list[str]:
+    """Return the names in an import list: `a, b as c` gives `["a", "b"]`."""
     return [words.split()[0] for words in text.split(",") if words.strip()]
 
 
-def _inside_definition(source: str, at: int) -> bool:
-    """Whether the last line before `at` that is not indented opens a function."""
+def _is_inside_definition(source: str, at: int) -> bool:
+    """Whether the offset `at` is inside a function or class, judging by the last unindented line before it."""
     line = at
     while line > 0:
         line = source.rfind("\n", 0, line - 1) + 1
-        opening = OUTERMOST.match(source, line)
+        opening = TOP_LEVEL_STATEMENT.match(source, line)
         if opening is not None:
             return opening[0] in DEFINITIONS
     return False
@@ -91,10 +91,10 @@ def _walk(node: ast.AST, package: str, *, eager: bool) -> Iterator[Import]:
 
 
 def _absolute(node: ast.ImportFrom, package: str) -> str:
-    return _from(package, node.level, node.module or "")
+    return _resolve_relative(package, node.level, node.module or "")
 
 
-def _from(package: str, level: int, module: str) -> str:
+def _resolve_relative(package: str, level: int, module: str) -> str:
     """Return the absolute name of `module`, seen from `package` with `level` leading dots."""
     if not level:
         return module

@@ -1,7 +1,8 @@
-"""Discover a host's Python in the same round trip that starts it.
+"""Build the command that finds a host's Python and starts the Runner, and explain why that command failed.
 
-Candidates are tested by running them, because a pyenv shim or a broken installation can exist and still fail. The
-host's shell tries to start the Runner with each in turn, and the first that writes the marker wins.
+Discovery and start-up take a single round trip: the host's shell runs `remote.bootstrap` with each candidate
+interpreter in turn, until one works. Candidates are run and not just looked up, because a pyenv shim or a broken
+installation can exist and still fail. A Python that works prints a random *marker*, followed by its version.
 """
 
 from __future__ import annotations
@@ -27,17 +28,18 @@ CANDIDATES = (
 LAST_RESORT = "/usr/bin/python3"
 """The fallback if none of the configured candidates exists, as in ansible-core."""
 
-_PLAIN = re.compile(r"~?[A-Za-z0-9_./+@:-]+")
+_SHELL_SAFE = re.compile(r"~?[A-Za-z0-9_./+@:-]+")
 AUTOMATIC = frozenset({"", "auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
 
-_NO_PROCESS = re.compile(
+_PROCESS_LIMIT = re.compile(
     r"[Cc]annot fork|fork: (?:retry: )?Resource|BlockingIOError.{0,40}Resource temporarily unavailable"
 )
 _NO_SHELL = (126, 127)  # the login shell's exit codes if it cannot start our shell
-_BY_SIGNAL = (129, 130, 137, 143)
+_KILLED_BY_SIGNAL = (129, 130, 137, 143)
 
-# No single quote, backslash, newline or exclamation mark, for csh and fish. A Runner ends with 0, or by one of these
-# signals; all other statuses mean that the candidate failed to start it.
+# This script contains no single quote, backslash, newline or exclamation mark, so that csh and fish pass it on
+# unchanged. A Runner exits with 0 or one of the signal statuses listed here. Any other status means that the candidate
+# could not start it, so the loop tries the next one.
 SEARCH = (
     'for p in {candidates}; do command -v "$p" >/dev/null 2>&1 || continue; "$p" -I -S -c "$0" "$1"; s=$?; '
     "case $s in 0|129|130|137|143) exit $s;; esac; done; echo; "
@@ -47,9 +49,10 @@ SEARCH = (
 
 @dataclass(frozen=True, slots=True)
 class Interpreter:
-    """The Python that was started: its path, its version, and whether it was searched for.
+    """The Python that runs on a host.
 
-    `last_resort`: it was not among the candidates.
+    `discovered` is true if pyplay searched for it, and false if the user named it. `last_resort` is true if none of the
+    configured candidates worked and `LAST_RESORT` was used.
     """
 
     path: str
@@ -65,17 +68,17 @@ def new_marker() -> str:
 
 
 def is_automatic(interpreter: str | None) -> bool:
-    """Whether the interpreter is to be searched for."""
+    """Whether this value of ansible_python_interpreter asks pyplay to discover the interpreter."""
     return interpreter is None or interpreter.strip() in AUTOMATIC
 
 
 def interpreter_command(interpreter: str | None, marker: str, candidates: Sequence[str] = CANDIDATES) -> list[str]:
-    """Return the command that starts a Runner: a search, or the interpreter that was named (it may have arguments).
+    """Return the command that starts a Runner with `interpreter`, which may include arguments.
 
-    `candidates` are searched in their order; each must satisfy `is_candidate`.
+    If `interpreter` asks for discovery, the command tries `candidates` in order. Each must satisfy `is_candidate`.
     """
     if interpreter is None or is_automatic(interpreter):
-        return ["/bin/sh", "-c", SEARCH.format(candidates=" ".join(_with_resort(candidates))), BOOTSTRAP, marker]
+        return ["/bin/sh", "-c", SEARCH.format(candidates=" ".join(_with_last_resort(candidates))), BOOTSTRAP, marker]
     words = shlex.split(interpreter)
     if words[0].startswith("~"):
         home, _, rest = words[0].partition("/")
@@ -84,69 +87,73 @@ def interpreter_command(interpreter: str | None, marker: str, candidates: Sequen
     return [*words, "-I", "-S", "-c", BOOTSTRAP, marker]
 
 
-def _with_resort(candidates: Sequence[str]) -> list[str]:
+def _with_last_resort(candidates: Sequence[str]) -> list[str]:
     return list(dict.fromkeys((*candidates, LAST_RESORT)))
 
 
 def is_candidate(name: str) -> bool:
     """Whether `name` is a valid candidate: a path or program name that needs no quoting in any shell."""
-    return _PLAIN.fullmatch(name) is not None
+    return _SHELL_SAFE.fullmatch(name) is not None
 
 
 def parse_hello(line: str, interpreter: str | None, candidates: Sequence[str] = CANDIDATES) -> Interpreter:
-    """Read what follows the marker: version, bytecode, path. Raises RunnerError if the search found nothing."""
+    """Parse the rest of the marker line, such as `3.11.2 cpython-311-a70d0d0a /usr/bin/python3`.
+
+    Raises RunnerError if discovery found no Python, or if the line is invalid.
+    """
     version, _, rest = line.partition(" ")
     bytecode, _, path = rest.partition(" ")
     if version == "none":
-        raise RunnerError(no_python(candidates))
+        raise RunnerError(explain_no_python(candidates))
     numbers = re.fullmatch(r"(\d{1,9})\.(\d{1,9})\.(\d{1,9})", version)
     if numbers is None:
         raise RunnerError(f"{interpreter or 'Python'} on the host did not report its version: {line!r}")
     discovered = is_automatic(interpreter)
-    # a bare name may have been found there
-    unasked = path == LAST_RESORT not in candidates and all("/" in name for name in candidates)
+    # A candidate without a directory, such as `python3`, may have resolved to the same path as LAST_RESORT.
+    not_a_candidate = path == LAST_RESORT not in candidates and all("/" in name for name in candidates)
     return Interpreter(
         path or interpreter or "",
         (int(numbers[1]), int(numbers[2]), int(numbers[3])),
         bytecode,
         discovered=discovered,
-        last_resort=discovered and unasked,
+        last_resort=discovered and not_a_candidate,
     )
 
 
-def no_python(candidates: Sequence[str] = CANDIDATES) -> str:
+def explain_no_python(candidates: Sequence[str] = CANDIDATES) -> str:
     """Return the message for when a host has no Python that we can use."""
     return (
-        f"no usable Python on the host (3.6 or newer is needed; tried {', '.join(_with_resort(candidates))}). "
+        f"no usable Python on the host (3.6 or newer is needed; tried {', '.join(_with_last_resort(candidates))}). "
         "Install one with the raw module, or set ansible_python_interpreter"
     )
 
 
 def never_ran(interpreter: str | None, status: int | None) -> bool:
-    """Whether a program that exited without our marker cannot have been the one that we asked for.
+    """Whether an exit `status` without our marker proves that the login did not run our command at all.
 
-    Discovery always prints a final marker unless a signal kills it, and our Python never exits successfully before
-    printing its own.
+    That happens with a `nologin` shell or a forced command. It can be told from the status, because the discovery
+    script always prints a marker unless a signal kills it, and the bootstrap program never exits with 0 before printing
+    one.
     """
     if status is None or status < 0 or status in _NO_SHELL:
         return False
-    return status == 0 or (is_automatic(interpreter) and status not in _BY_SIGNAL)
+    return status == 0 or (is_automatic(interpreter) and status not in _KILLED_BY_SIGNAL)
 
 
 def hit_process_limit(output: str) -> bool:
     """Whether `output` indicates that the user or host has hit a process limit."""
-    return _NO_PROCESS.search(output) is not None
+    return _PROCESS_LIMIT.search(output) is not None
 
 
-def explain_no_process(output: str) -> str:
-    """Return the message for when a host starts no further process."""
+def explain_process_limit(output: str) -> str:
+    """Return the error message for a host that cannot start another process."""
     return (
         "the host cannot start another process for this user, who may have reached the limit (ulimit -u, nproc): "
         f"{output}"
     )
 
 
-def explain_refused(status: int, output: str) -> str:
+def explain_restricted_login(status: int, output: str) -> str:
     """Return the message for a login that runs something other than the requested command."""
     tail = f": {output}" if output else ""
     return (
@@ -156,7 +163,7 @@ def explain_refused(status: int, output: str) -> str:
 
 
 def explain_early_exit(interpreter: str | None, status: int | None, output: str) -> str:
-    """Return the message for when a Python ended before it became a Runner."""
+    """Return the error message for a Python that exited or hung before the Runner started."""
     name = interpreter or "Python"
     if status == TOO_OLD or (status == 2 and "nknown option" in output):
         return f"{name} is older than 3.6; set ansible_python_interpreter to a newer one"

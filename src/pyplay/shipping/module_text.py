@@ -1,4 +1,4 @@
-"""Read from a module's source how it is run, and its OPTIONS."""
+"""Inspect a module's source to find out how it must be run, and to read its `OPTIONS` table."""
 
 from __future__ import annotations
 
@@ -13,25 +13,32 @@ if TYPE_CHECKING:
 
 Style = Literal["pyplay", "python", "want_json", "json_args", "key_value", "binary"]
 
-OURS = "pyplay.remote.module_utils"
-THEIRS = "ansible.module_utils"
+PYPLAY_UTILS = "pyplay.remote.module_utils"
+ANSIBLE_UTILS = "ansible.module_utils"
 JSON_ARGS = b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"
 LITERAL = re.compile(r"^OPTIONS = \{(?:.*?^\}|\}$)", re.MULTILINE | re.DOTALL)
 PYTHON = late_pattern(r"(?:platform-)?python[0-9.]*")
 
 
 def find_style(path: str | Path, source: bytes) -> Style:
-    """Return how a module's file is run, by its name and contents.
+    """Return how a module is run, judging by its file name and content.
 
-    Source: Ansible's "Developing modules": WANT_JSON, JSON argument replacement, binary modules, else key=value words.
+    - `pyplay`: Python that uses pyplay's module API. It runs in a forked child of the Runner.
+    - `python`: other Python, usually based on `AnsibleModule`. It also runs in a forked child.
+    - `want_json`, `binary`: a program whose first argument is a file with the arguments as JSON.
+    - `key_value`: a script whose first argument is a file with `key=value` words.
+    - `json_args`: a script in whose source a placeholder is replaced by the arguments.
+
+    All styles also get the arguments as JSON on standard input.
+    Source: Ansible's "Developing modules".
     """
     if b"\0" in source[:8192]:
         return "binary"
     named_py = str(path).endswith(".py")
     word = named_interpreter(source)
     python = PYTHON.fullmatch(word) is not None if word else named_py
-    if (python or named_py) and (OURS.encode() in source or THEIRS.encode() in source):
-        return "pyplay" if OURS.encode() in source else "python"
+    if (python or named_py) and (PYPLAY_UTILS.encode() in source or ANSIBLE_UTILS.encode() in source):
+        return "pyplay" if PYPLAY_UTILS.encode() in source else "python"
     if JSON_ARGS in source:
         return "json_args"
     if b"WANT_JSON" in source:
@@ -42,7 +49,7 @@ def find_style(path: str | Path, source: bytes) -> Style:
 
 
 def named_interpreter(source: bytes) -> str:
-    """Return the program that the first line of `source` names, without its directory and `env`; empty for none."""
+    """Return the interpreter in the `#!` line, such as `ruby` for `#!/usr/bin/env ruby`, or "" if there is none."""
     if not source.startswith(b"#!"):
         return ""
     words = source.split(b"\n", 1)[0][2:].decode("utf-8", "replace").split()
@@ -52,7 +59,7 @@ def named_interpreter(source: bytes) -> str:
 
 def find_options(tree: ast.Module) -> dict[str, Any] | None:
     """Return the literal `OPTIONS` of a module, or None if it has none that can be read without running it."""
-    import ast  # noqa: PLC0415  # already loaded by callers with a tree; others do not need it
+    import ast  # noqa: PLC0415  # slow to import, and a caller with a tree has already loaded it
 
     for node in tree.body:
         targets = node.targets if isinstance(node, ast.Assign) else []

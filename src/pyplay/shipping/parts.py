@@ -1,4 +1,8 @@
-"""Parts: the Python source files sent to hosts. Each is identified by its digest and compressed once per process."""
+"""Find and read *parts*: the Python source files that are sent to a host so that a module can run there.
+
+A module's parts are its own file and the `module_utils` files that it imports. Each part is identified by a digest of
+its content, so that a host needs to receive it only once.
+"""
 
 from __future__ import annotations
 
@@ -9,8 +13,8 @@ from hashlib import sha256
 from typing import TYPE_CHECKING
 
 from pyplay.shipping.imports import find_imports
-from pyplay.shipping.module_text import OURS
-from pyplay.shipping.prepared import prepared
+from pyplay.shipping.module_text import PYPLAY_UTILS
+from pyplay.shipping.prepared import prepare_source
 from pyplay.source import outside
 from pyplay.source.collections import COLLECTIONS_PACKAGE
 from pyplay.startup.dataclass import dataclass
@@ -26,10 +30,17 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """One source file: module `name` (dotted), its `path` in a zip, its source, its SHA-256 and its packed form.
+    """One source file that can be sent to a host.
 
-    For our own sources, `code` is the packed bytecode for compatible hosts, if any, and `ready` holds the remaining
-    cached data.
+    Attributes:
+        name: The dotted name under which it is imported.
+        path: Its path in a zip file and in tracebacks.
+        package: Whether it is the `__init__.py` of a package.
+        source: Its content.
+        digest: The shortened SHA-256 of `source`.
+        packed: The compressed source, which is what gets sent.
+        code: The compressed bytecode, for hosts that can use it. Only pyplay's own files have this.
+        prepared: For pyplay's own files, cached data such as their imports.
     """
 
     name: str
@@ -39,28 +50,29 @@ class Part:
     digest: str
     packed: bytes
     code: bytes = b""
-    ready: Prepared | None = None
+    prepared: Prepared | None = None
 
     @classmethod
     def of(cls, name: str, path: str, source: bytes, *, package: bool = False) -> Part:
-        """Return the part of this source."""
+        """Create a part from `source`."""
         return cls(name, path, package, source, sha256(source).hexdigest()[:32], zlib.compress(source, 9))
 
     @classmethod
     def of_builtin(cls, name: str, path: str, file: str, *, package: bool = False) -> Part:
-        """Return the part for one of our files, without docstrings, which would be a quarter of its size."""
-        source = _content(file)
+        """Create a part from one of pyplay's own files. Docstrings are not sent, which saves a quarter of the size."""
+        source = _read_file(file)
         digest = sha256(source).hexdigest()[:32]
-        ready = prepared(file, source, digest, path, name if package else name.rpartition(".")[0])
-        return cls(name, path, package, source, digest, ready.packed, ready.code, ready)
+        prepared = prepare_source(file, source, digest, path, name if package else name.rpartition(".")[0])
+        return cls(name, path, package, source, digest, prepared.packed, prepared.code, prepared)
 
 
 class PartLibrary:
-    """Finds parts by module name below the packages that may be shipped.
+    """Finds the part for a dotted module name.
 
-    `packages` maps a dotted prefix to the directories that hold it, in search order. The packages above them (`pyplay`,
-    `pyplay.remote`) are shipped empty, because their contents are for the controller. `collections` are those whose
-    `ansible_collections.NAMESPACE.NAME` may be shipped, following their routing.
+    `packages` maps each package that may be sent, such as `ansible.module_utils`, to the directories that contain it,
+    in search order. Their parent packages, such as `pyplay`, are sent as empty files, because their real content is
+    only for the controller. Names that start with `ansible_collections` are looked up in `collections`, following
+    redirects.
     """
 
     def __init__(
@@ -68,7 +80,7 @@ class PartLibrary:
     ) -> None:
         self._packages = {prefix: [os.fspath(folder) for folder in folders] for prefix, folders in packages.items()}
         self._collections = collections
-        self._above = {
+        self._parent_packages = {
             ".".join(words[:count])
             for words in (prefix.split(".") for prefix in packages)
             for count in range(1, len(words))
@@ -77,7 +89,7 @@ class PartLibrary:
         self._imports: dict[str, list[Import]] = {}
 
     def find(self, name: str) -> Part | None:
-        """Return the part that module `name` names, or None if it is not shipped."""
+        """Return the part for the module `name`, or None if it is not one that pyplay sends, such as `os`."""
         if name not in self._by_name:
             self._by_name[name] = self._read(name)
         return self._by_name[name]
@@ -86,8 +98,8 @@ class PartLibrary:
         """Return a part's imports, cached. Raises SyntaxError, ValueError."""
         imports = self._imports.get(part.name)
         if imports is None:
-            if part.ready is not None:
-                imports = part.ready.imports
+            if part.prepared is not None:
+                imports = part.prepared.imports
             else:
                 package = part.name if part.package else part.name.rpartition(".")[0]
                 imports = find_imports(ast.parse(part.source), package)
@@ -117,7 +129,7 @@ class PartLibrary:
                     return part
             if not words:
                 return empty_package(name)
-        return empty_package(name) if name in self._above else None
+        return empty_package(name) if name in self._parent_packages else None
 
 
 def empty_package(name: str) -> Part:
@@ -133,14 +145,14 @@ def _read_collection(collections: Collections, name: str) -> Part | None:
     collection = collections.find(".".join(words[1:3]))
     if collection is None:
         return None
-    stem = os.path.join(collection.path, *words[3:])  # noqa: PTH118  # as above
+    stem = os.path.join(collection.path, *words[3:])  # noqa: PTH118  # str is faster than Path
     part = _read_part(name, stem) if words[3:] else None
     if part is None and outside.is_dir(stem):
         return empty_package(name)
-    return part or _redirected(collection, name, words[3:])
+    return part or _make_redirect_part(collection, name, words[3:])
 
 
-def _redirected(collection: Collection, name: str, inner: Sequence[str]) -> Part | None:
+def _make_redirect_part(collection: Collection, name: str, inner: Sequence[str]) -> Part | None:
     """Return a part that forwards a `module_utils` import to the target of the collection's redirect."""
     if tuple(inner[:2]) != ("plugins", "module_utils"):
         return None
@@ -161,11 +173,11 @@ def _read_part(name: str, stem: str) -> Part | None:
     file = stem + end
     if not package and not outside.is_file(file):
         return None
-    if name == OURS or name.startswith(OURS + "."):
+    if name == PYPLAY_UTILS or name.startswith(PYPLAY_UTILS + "."):
         return Part.of_builtin(name, base + end, file, package=package)
-    return Part.of(name, base + end, _content(file), package=package)
+    return Part.of(name, base + end, _read_file(file), package=package)
 
 
-def _content(file: str) -> bytes:
+def _read_file(file: str) -> bytes:
     with outside.open_bytes(file) as stream:
         return stream.read()

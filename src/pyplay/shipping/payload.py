@@ -1,4 +1,8 @@
-"""The payload that turns a fresh Python on a host into a Runner."""
+"""Build the payload that turns a newly started Python on a host into a Runner, the process that runs modules.
+
+The payload contains the Runner's files from `pyplay.remote`, marshalled and compressed. On the host, `remote.bootstrap`
+reads it from standard input and executes `remote.sources`, which imports the rest.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +18,7 @@ from pyplay.shipping.bytecode_cache import cached
 from pyplay.shipping.prepared import FORMAT, LEVEL, strip_docs
 
 INIT = "/__init__.py"
-EMPTY = ("pyplay" + INIT, "pyplay/remote" + INIT)  # their contents are only for the controller
+EMPTY_PACKAGES = ("pyplay" + INIT, "pyplay/remote" + INIT)  # their contents are only for the controller
 PARTS = (
     "module_utils/__init__.py",
     "module_utils/json_text.py",
@@ -25,45 +29,49 @@ PARTS = (
     "async_job.py",
     "runner.py",
 )
-START = "pyplay-runner"  # the file name of the initial code in tracebacks
+ENTRY_FILENAME = "pyplay-runner"  # the file name of the initial code in tracebacks
 OLD_MARSHAL = 4  # the version that Python 3.6 reads
 
 
 @cache
 def runner_payload(*, compiled: bool = False) -> bytes:
-    """Return the bytes for standard input of `bootstrap`: eight hexadecimal digits of length, the packed Runner.
+    """Return the payload: its length as eight hexadecimal digits, followed by the compressed Runner.
 
-    With `compiled`, bytecode is sent instead of source if available; the host's Python must be compatible.
+    With `compiled`, the payload contains bytecode if that is available. The host's Python must use the same bytecode.
     """
     folder = Path(__file__).resolve().parent.parent / "remote"
-    start = folder / "sources.py"
+    entry_path = folder / "sources.py"
     sources = {f"pyplay/remote/{path}": (folder / path).read_bytes() for path in PARTS}
-    first = start.read_bytes()
-    digest = sha256(b"\0".join((first, *sources.values()))).hexdigest()
-    both = cached(start, f"{FORMAT} {digest}", lambda: (_source_of(first, sources), _code_of(first, sources)))
-    return both[compiled] if both else _source_of(first, sources)
+    entry_source = entry_path.read_bytes()
+    digest = sha256(b"\0".join((entry_source, *sources.values()))).hexdigest()
+    payloads = cached(
+        entry_path,
+        f"{FORMAT} {digest}",
+        lambda: (_source_payload(entry_source, sources), _bytecode_payload(entry_source, sources)),
+    )
+    return payloads[compiled] if payloads else _source_payload(entry_source, sources)
 
 
-def _source_of(first: bytes, sources: dict[str, bytes]) -> bytes:
+def _source_payload(entry_source: bytes, sources: dict[str, bytes]) -> bytes:
     parts = {path: (strip_docs(source), False) for path, source in sources.items()}
-    return _packed(marshal.dumps((strip_docs(first), _table(sources, parts)), OLD_MARSHAL), 9)
+    return _pack(marshal.dumps((strip_docs(entry_source), _table(sources, parts)), OLD_MARSHAL), 9)
 
 
-def _code_of(first: bytes, sources: dict[str, bytes]) -> bytes:
+def _bytecode_payload(entry_source: bytes, sources: dict[str, bytes]) -> bytes:
     parts = {path: (marshal.dumps(code_of(strip_docs(source), path)), True) for path, source in sources.items()}
-    return _packed(marshal.dumps((code_of(strip_docs(first), START), _table(sources, parts))), LEVEL)
+    return _pack(marshal.dumps((code_of(strip_docs(entry_source), ENTRY_FILENAME), _table(sources, parts))), LEVEL)
 
 
 def _table(sources: dict[str, bytes], parts: dict[str, tuple[bytes, bool]]) -> dict[str, Any]:
-    """Return the table for `remote.sources`, built from the packed data of each path."""
+    """Return the `PARTS` table for `remote.sources`. `parts` maps each path to (data, whether the data is bytecode)."""
     table: dict[str, Any] = {}
-    for path, data in {**dict.fromkeys(EMPTY, (b"", False)), **parts}.items():
+    for path, data in {**dict.fromkeys(EMPTY_PACKAGES, (b"", False)), **parts}.items():
         package = path.endswith(INIT)
         name = path.removesuffix(INIT if package else ".py").replace("/", ".")
         table[name] = (sha256(sources.get(path, b"")).hexdigest()[:32], path, package, *data)
     return table
 
 
-def _packed(data: bytes, level: int) -> bytes:
+def _pack(data: bytes, level: int) -> bytes:
     packed = zlib.compress(data, level)
     return b"%08x" % len(packed) + packed

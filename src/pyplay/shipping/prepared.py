@@ -1,4 +1,7 @@
-"""Precomputed data about our own sources; see `bytecode_cache`."""
+"""Prepare pyplay's own host-side files for sending: strip, compress and compile them, and find their imports.
+
+The results are cached on disk by `bytecode_cache`, so this work is normally done once per installation.
+"""
 
 from __future__ import annotations
 
@@ -20,15 +23,20 @@ FORMAT = 1
 LEVEL = 7
 """The compression level. The maximum takes three times as long and saves one percent."""
 
-_WORDS = re.compile(rb'^( *)r?"""(?:.|\n)*?"""$|^ *#.*$', re.MULTILINE)
+_DOCS_AND_COMMENTS = re.compile(rb'^( *)r?"""(?:.|\n)*?"""$|^ *#.*$', re.MULTILINE)
 _STARTS_PROGRAMS = re.compile(r"\b(?:run_command|find_program|process)\b")
 
 
 @dataclass(frozen=True, slots=True)
 class Prepared:
-    """One of our sources, stripped and packed for sending, with its packed bytecode if available.
+    """One of pyplay's own files, ready for sending.
 
-    `starts_programs` is a guess based on its text; `options` are its literal OPTIONS.
+    Attributes:
+        packed: The compressed source, without docstrings and comments.
+        code: The compressed bytecode, or b"" if it is not available.
+        imports: The file's imports.
+        options: Its `OPTIONS` table, if it has one.
+        starts_programs: Whether it seems to run other programs, judging by the words in its source.
     """
 
     packed: bytes
@@ -40,28 +48,28 @@ class Prepared:
 
 def strip_docs(source: bytes) -> bytes:
     """Return `source` without docstrings and comment lines, preserving line numbers."""
-    return _WORDS.sub(
+    return _DOCS_AND_COMMENTS.sub(
         lambda match: (match[1] or b"") + b'""' * (match[1] is not None) + b"\n" * match[0].count(b"\n"), source
     )
 
 
-def prepared(file: str, source: bytes, digest: str, path: str, package: str) -> Prepared:
-    """Return the prepared form of `file`, which contains `source`, is sent as `path` and belongs to `package`.
+def prepare_source(file: str, source: bytes, digest: str, path: str, package: str) -> Prepared:
+    """Prepare `file`, whose content is `source`. `path` is its name on the host, and `package` its package.
 
-    Bytecode is omitted if it cannot be cached: compiling in every process would cancel the gain.
+    Bytecode is left out if it cannot be cached, because compiling it in every process would take longer than it saves.
     """
 
     def make(*, with_code: bool = True) -> tuple[Any, ...]:
-        short, text = strip_docs(source), source.decode()
+        stripped, text = strip_docs(source), source.decode()
         literal = LITERAL.search(text)
         return (
-            zlib.compress(short, 9),
-            zlib.compress(marshal.dumps(code_of(short, path)), LEVEL) if with_code else b"",
+            zlib.compress(stripped, 9),
+            zlib.compress(marshal.dumps(code_of(stripped, path)), LEVEL) if with_code else b"",
             [(imported.name, imported.member, imported.eager) for imported in scan_imports(text, package)],
             find_options(ast.parse(literal[0])) if literal else None,
             _STARTS_PROGRAMS.search(text) is not None,
         )
 
-    imported = cached(file, f"{FORMAT} {digest} {path} {package}", make) or make(with_code=False)
-    packed, code, imports, options, programs = imported
-    return Prepared(packed, code, [Import(*each) for each in imports], options, programs)
+    fields = cached(file, f"{FORMAT} {digest} {path} {package}", make) or make(with_code=False)
+    packed, code, imports, options, programs = fields
+    return Prepared(packed, code, [Import(*entry) for entry in imports], options, programs)

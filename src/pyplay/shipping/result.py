@@ -1,4 +1,8 @@
-"""How one call of a module ended, and reading its answer."""
+"""Parse a module's output into its result.
+
+The output comes from a host, which is not trusted. Its size and nesting depth are therefore limited, parsing takes
+linear time, and `sanitizer` cleans up the result.
+"""
 
 from __future__ import annotations
 
@@ -10,19 +14,22 @@ from pyplay.shipping.sanitizer import sanitize
 from pyplay.startup.dataclass import dataclass
 from pyplay.startup.patterns import late_pattern
 
-IN_VAIN = 8  # failed parsing may scan this many times the length of the output
-AT_LEAST = 1 << 20  # characters that failed parsing may always scan
+FAILED_SCAN_FACTOR = 8  # failed attempts to parse may, in total, scan the output this many times
+MIN_FAILED_SCAN = 1 << 20  # plus this many characters
 MAX_DEPTH = 100
-"""The maximum nesting depth of a result. Consumers traverse it recursively and indent by level."""
+"""The maximum nesting depth of a result. It is limited because other code walks results recursively."""
 MAX_VALUES = 5_000_000
-"""How many values, or lines of output, a result may have: each takes about 70 bytes, in several processes."""
-_MEMBER = late_pattern(r"""(?:[^",\[{]++|"(?:[^"\\\n]++|\\.)*+"?)*+(?:[,\[{]|\Z)""")
+"""The maximum number of values, or lines of output, in a result. Each takes about 70 bytes in several processes."""
+_JSON_VALUE = late_pattern(r"""(?:[^",\[{]++|"(?:[^"\\\n]++|\\.)*+"?)*+(?:[,\[{]|\Z)""")
 _LINE_ENDS = "\n\r\v\f\x1c\x1d\x1e\x85\u2028\u2029"
 
 
 @dataclass(frozen=True, slots=True)
 class CallResult:
-    """Exit status (minus the signal's number if one ended it) and output of one call. `streamed`: bytes to the sink."""
+    """The exit status and the output of one module call.
+
+    `rc` is -N if signal N killed the module. `streamed` counts the bytes that the module sent to the call's `sink`.
+    """
 
     rc: int
     stdout: bytes
@@ -31,28 +38,28 @@ class CallResult:
 
 
 def parse_result(call: CallResult, limit: int = MAX_VALUES) -> dict[str, Any]:
-    """Return the JSON object that a module wrote, or a failed result that shows what it wrote instead.
+    """Return the JSON object that a module printed, or a failed result that shows what it printed instead.
 
-    Text around the object (a profile's greeting, a deprecation notice) is skipped with a warning. The object decides
-    the outcome; a non-zero exit status that it does not mention also causes a warning. A result with more than `limit`
-    values or lines is refused.
+    Text around the object, such as a login banner, is skipped with a warning. The object decides whether the call
+    failed. If the exit status is not 0 but the object reports no failure, a warning is added. A result with more than
+    `limit` values or lines of output is replaced by a failure.
     """
     text = call.stdout.decode("utf-8", "surrogateescape")
-    if _too_many_members(text, limit):
-        return _refused(call, f"has more than {limit} values")
+    if _has_too_many_values(text, limit):
+        return _rejection(call, f"has more than {limit} values")
     located = _find_object(text)
     if located is None:
-        return _no_answer(call, text)
-    result, around = located
-    if _too_deep(result, text):
-        return _refused(call, f"is nested more than {MAX_DEPTH} levels deep")
+        return _failure_without_result(call, text)
+    result, extra_output = located
+    if _is_too_deep(result, text):
+        return _rejection(call, f"is nested more than {MAX_DEPTH} levels deep")
     if has_too_many_lines(result, limit):
-        return _refused(call, f"has more than {limit} lines of output")
+        return _rejection(call, f"has more than {limit} lines of output")
     sanitize(result)
-    if around:
-        _warn(result, f"the module printed extra output around its result: {_short(around)}")
+    if extra_output:
+        _warn(result, f"the module printed extra output around its result: {_truncate(extra_output)}")
     if call.rc and "failed" not in result and not result.get("rc"):
-        stderr = _short(call.stderr.decode("utf-8", "replace").strip())
+        stderr = _truncate(call.stderr.decode("utf-8", "replace").strip())
         _warn(
             result,
             f"the module exited with status {call.rc}, and its result does not say why"
@@ -69,14 +76,14 @@ def has_too_many_lines(result: dict[str, Any], limit: int = MAX_VALUES) -> bool:
     )
 
 
-def _too_many_members(text: str, limit: int) -> bool:
-    """Whether `text` has more than `limit` commas and opening brackets outside of JSON's strings."""
+def _has_too_many_values(text: str, limit: int) -> bool:
+    """Whether `text` has more than `limit` JSON values, estimated from the commas and brackets outside of strings."""
     if len(text) <= limit or sum(map(text.count, ",[{")) <= limit:
         return False
-    return next(islice(_MEMBER.finditer(text), limit, None), None) is not None
+    return next(islice(_JSON_VALUE.finditer(text), limit, None), None) is not None
 
 
-def _refused(call: CallResult, reason: str) -> dict[str, Any]:
+def _rejection(call: CallResult, reason: str) -> dict[str, Any]:
     return {"failed": True, "changed": False, "msg": f"the module's result {reason}", "rc": call.rc}
 
 
@@ -85,22 +92,22 @@ def _warn(result: dict[str, Any], text: str) -> None:
 
 
 def _find_object(text: str) -> tuple[dict[str, Any], str] | None:
-    """Return the JSON object and the text around it. It is all of `text`, or starts on the last line that opens one.
+    """Return the last JSON object in `text` that starts at the beginning of a line, and the text around it.
 
-    This takes linear time, because a host may write a million lines that look like the start of an object. After too
-    much failed parsing, only the last such line is tried.
+    A hostile host could print a million lines that look like the start of an object. To keep the time linear, failed
+    attempts have a budget. Once that is used up, only the last such line is tried.
     """
     decoder = json.JSONDecoder()
     at = 0 if text.startswith("{") else _next_start(text, 0)
     best: tuple[dict[str, Any], int, int] | None = None
-    left = IN_VAIN * len(text) + AT_LEAST
+    budget = FAILED_SCAN_FACTOR * len(text) + MIN_FAILED_SCAN
     while at >= 0:
-        value, end, cost = _decoded(decoder, text, at)
+        value, end, cost = _try_decode(decoder, text, at)
         if isinstance(value, dict):
             best = cast("dict[str, Any]", value), at, end
-        left -= cost
+        budget -= cost
         at = _next_start(text, end)
-        if left < 0 <= at:
+        if budget < 0 <= at:
             at = text.rfind("\n{") + 1
     if best is None:
         return None
@@ -108,10 +115,11 @@ def _find_object(text: str) -> tuple[dict[str, Any], str] | None:
     return result, (text[:start] + text[end:]).strip()
 
 
-def _decoded(decoder: json.JSONDecoder, text: str, at: int) -> tuple[object, int, int]:
-    """Return the JSON value at `at`, its end, and the number of characters scanned without success.
+def _try_decode(decoder: json.JSONDecoder, text: str, at: int) -> tuple[object, int, int]:
+    """Decode the JSON value at the offset `at`, and return (value, end offset, 0).
 
-    For invalid JSON, that is None, `at`, and a positive count: json also scans the lines before an error.
+    For invalid JSON, return (None, `at`, cost), where the cost is the number of characters scanned. That includes the
+    text before `at`, because `json` scans it to compute the line number of the error.
     """
     try:
         return *decoder.raw_decode(text, at), 0
@@ -121,18 +129,18 @@ def _decoded(decoder: json.JSONDecoder, text: str, at: int) -> tuple[object, int
         return None, at, 2 * len(text) - at
 
 
-def _too_deep(result: dict[str, Any], text: str) -> bool:
+def _is_too_deep(result: dict[str, Any], text: str) -> bool:
     """Whether `result`, read from `text`, is nested more than LEVELS deep."""
     if text.count("{") + text.count("[") <= MAX_DEPTH:
         return False
     level: list[Any] = [result]
     for _ in range(MAX_DEPTH):
         deeper: list[Any] = []
-        for one in level:
+        for container in level:
             deeper += [
                 member
-                for member in (one.values() if type(one) is dict else one)  # pyright: ignore[reportUnknownVariableType]  # JSON
-                if type(member) is dict or type(member) is list  # pyright: ignore[reportUnknownArgumentType]  # as above
+                for member in (container.values() if type(container) is dict else container)  # pyright: ignore[reportUnknownVariableType]  # JSON
+                if type(member) is dict or type(member) is list  # pyright: ignore[reportUnknownArgumentType]  # JSON
             ]
         if not deeper:
             return False
@@ -141,17 +149,17 @@ def _too_deep(result: dict[str, Any], text: str) -> bool:
 
 
 def _next_start(text: str, at: int) -> int:
-    """Return where the next line that starts with a brace begins, or -1 if none does."""
+    """Return the offset of the next line after `at` that starts with `{`, or -1 if there is none."""
     position = text.find("\n{", at)
     return position + 1 if position >= 0 else -1
 
 
-def _no_answer(call: CallResult, text: str) -> dict[str, Any]:
+def _failure_without_result(call: CallResult, text: str) -> dict[str, Any]:
     error = call.stderr.decode("utf-8", "replace")
     result: dict[str, Any] = {
         "failed": True,
         "changed": False,
-        "msg": _reason(call.rc, error),
+        "msg": _failure_message(call.rc, error),
         "rc": 128 - call.rc if call.rc < 0 else call.rc,  # as reported by a shell, through which Ansible runs modules
         "module_stdout": text,
         "module_stderr": error,
@@ -161,21 +169,21 @@ def _no_answer(call: CallResult, text: str) -> dict[str, Any]:
     return result
 
 
-def _reason(rc: int, error: str) -> str:
+def _failure_message(rc: int, error: str) -> str:
     lines = error.strip().splitlines()
     if "Traceback (most recent call last)" in error and lines:
-        return f"Task failed: Module failed: {_crash(lines[-1])}"
+        return f"Task failed: Module failed: {_format_crash(lines[-1])}"
     if rc < 0:
         return f"the module was killed by signal {-rc}"
-    last = f": {_short(lines[-1])}" if lines else ""
+    last = f": {_truncate(lines[-1])}" if lines else ""
     return f"the module exited with status {rc} and returned no result{last}"
 
 
-def _crash(line: str) -> str:
+def _format_crash(line: str) -> str:
     """Reformat the last line of a traceback as `message (ExceptionClass)`."""
     kind, colon, detail = line.partition(": ")
     return f"{detail} ({kind})" if colon else line
 
 
-def _short(text: str) -> str:
+def _truncate(text: str) -> str:
     return text if len(text) <= 200 else text[:200] + "…"

@@ -1,8 +1,8 @@
-"""Sanitize module results: hosts can send anything, and pyplay interprets some of the keys.
+"""Sanitize module results. A host can send anything, and pyplay interprets some of the keys.
 
-Keys that only pyplay may set (`_ansible_…`) are removed, and keys that it reads are coerced to the expected shape. As
-in ansible-core 2.21, a `failed` of "no" is true like any non-empty string, and a non-numeric `rc` does not count. Facts
-about the discovered interpreter are removed too, because pyplay sets them. All other keys stay unchanged.
+Keys that only pyplay may set are removed: those that start with `_ansible_`, and the facts about the discovered
+interpreter. Keys that pyplay reads are converted to the expected type. As in ansible-core 2.21, `"failed": "no"` counts
+as true, like any non-empty string, and an `rc` that is not a number is ignored. All other keys stay unchanged.
 """
 
 from __future__ import annotations
@@ -17,20 +17,21 @@ if TYPE_CHECKING:
 
 _PRIVATE = "_ansible_"
 MAX_NOTICES = 100
-"""The maximum number of warnings, and of deprecations, shown per result (each with its task); the rest are counted."""
+"""The maximum number of warnings, and of deprecations, that are shown for one result. The rest are only counted."""
 MAX_FACTS = 50_000
 """The maximum number of facts in a result. Each is a variable, and costs the worker and the controller time."""
 _DISCOVERED = ("discovered_interpreter_", "ansible_discovered_interpreter_")
 
 
 def sanitize(result: dict[str, Any]) -> dict[str, Any]:
-    """Sanitize `result` in place and return it: drop private keys; normalize `diff`, `warnings`, `deprecations`.
+    """Sanitize `result` in place and return it.
 
-    Empty ones are dropped, as in core. Notices that are not a list cause a warning.
+    Private keys are removed, and `diff`, `warnings` and `deprecations` are normalized. Empty `warnings` and
+    `deprecations` are dropped, as in ansible-core. If they have an unusable type, they are replaced by a warning.
     """
     for key in [key for key in result if key.startswith(_PRIVATE)]:
         del result[key]
-    lost: list[str] = []
+    warnings: list[str] = []
     facts: Any = result.get("ansible_facts")
     if is_map(facts) and len(facts) > MAX_FACTS:
         del result["ansible_facts"]
@@ -38,38 +39,44 @@ def sanitize(result: dict[str, Any]) -> dict[str, Any]:
     elif isinstance(facts, dict):
         for name in [name for name in facts if name.startswith(_DISCOVERED)]:  # pyright: ignore[reportUnknownVariableType, reportUnknownMemberType]  # JSON
             del facts[name]
-        lost += drop_paths(facts)  # pyright: ignore[reportUnknownArgumentType]  # JSON
+        warnings += drop_paths(facts)  # pyright: ignore[reportUnknownArgumentType]  # JSON
     for key in ("changed", "failed", "skipped", "unreachable"):
         if key in result:
             result[key] = bool(result[key])
     if not isinstance(result.get("rc"), int):
         result.pop("rc", None)
-    for key, shape in (("diff", _diff), ("warnings", _texts), ("deprecations", _notices)):
+    for key, normalize in (
+        ("diff", _normalize_diff),
+        ("warnings", _normalize_warnings),
+        ("deprecations", _normalize_deprecations),
+    ):
         if key in result:
             value = result.pop(key)
-            shaped = shape(value)
-            if shaped or (key == "diff" and shaped is not None):
-                result[key] = shaped
+            normalized = normalize(value)
+            if normalized or (key == "diff" and normalized is not None):
+                result[key] = normalized
             elif value not in (None, []) and key != "diff":
-                lost.append(f"'{key}' in the module's result is ignored: expected a list, not {type(value).__name__}")
-    if lost:
-        result["warnings"] = [*result.get("warnings", ()), *lost]
+                warnings.append(
+                    f"'{key}' in the module's result is ignored: expected a list, not {type(value).__name__}"
+                )
+    if warnings:
+        result["warnings"] = [*result.get("warnings", ()), *warnings]
     return result
 
 
 def limit_facts(result: dict[str, Any], allowed: Container[str]) -> None:
     """Remove the facts of `result` whose names are not `allowed`, with a warning."""
     facts: Any = result["ansible_facts"]
-    others = [name for name in facts if name not in allowed] if is_map(facts) else []
-    if not others:
+    forbidden = [name for name in facts if name not in allowed] if is_map(facts) else []
+    if not forbidden:
         return
     result["ansible_facts"] = {name: value for name, value in facts.items() if name in allowed}
-    shown = ", ".join(ascii(name[:50]) for name in others[:5]) + (" …" if len(others) > 5 else "")
+    shown = ", ".join(ascii(name[:50]) for name in forbidden[:5]) + (" …" if len(forbidden) > 5 else "")
     warning = f"the host sent facts that this task cannot return; they are ignored: {shown}"
     result["warnings"] = [*result.get("warnings", ()), warning]
 
 
-def _diff(value: Any) -> Any:
+def _normalize_diff(value: Any) -> Any:
     """Return one diff or a list of them, or None for an invalid value."""
     if isinstance(value, dict):
         return value  # pyright: ignore[reportUnknownVariableType]  # JSON
@@ -78,19 +85,19 @@ def _diff(value: Any) -> Any:
     return [part for part in value if isinstance(part, dict)]  # pyright: ignore[reportUnknownVariableType]  # JSON
 
 
-def _texts(value: Any) -> list[str] | None:
+def _normalize_warnings(value: Any) -> list[str] | None:
     entries: Any = [value] if isinstance(value, str) and value else value
-    return [str(entry) for entry in _few(entries, "warnings")] if isinstance(entries, list) else None  # pyright: ignore[reportUnknownArgumentType]  # JSON
+    return [str(entry) for entry in _limit_notices(entries, "warnings")] if isinstance(entries, list) else None  # pyright: ignore[reportUnknownArgumentType]  # JSON
 
 
-def _notices(value: Any) -> list[Any] | None:
+def _normalize_deprecations(value: Any) -> list[Any] | None:
     entries: Any = [value] if isinstance(value, (str, dict)) else value
     if value in ("", {}) or not isinstance(entries, list):
         return None
-    return [_notice(entry) for entry in _few(entries, "deprecations")]  # pyright: ignore[reportUnknownArgumentType]  # JSON
+    return [_normalize_deprecation(entry) for entry in _limit_notices(entries, "deprecations")]  # pyright: ignore[reportUnknownArgumentType]  # JSON
 
 
-def _few(entries: list[Any], kind: str) -> list[Any]:
+def _limit_notices(entries: list[Any], kind: str) -> list[Any]:
     """Return `entries`, truncated to NOTICES plus a count of the rest."""
     return (
         entries
@@ -99,8 +106,11 @@ def _few(entries: list[Any], kind: str) -> list[Any]:
     )
 
 
-def _notice(entry: Any) -> Any:
-    """Return a deprecation without the controller-only keys, which would choose a source line to display."""
+def _normalize_deprecation(entry: Any) -> Any:
+    """Return a deprecation without the keys that only the controller may set.
+
+    With `origin`, for example, a host could make pyplay display a line from any file on the controller.
+    """
     if not isinstance(entry, dict):
         return str(entry)
     return {key: value for key, value in entry.items() if key not in ("code", "origin", "help")}  # pyright: ignore[reportUnknownVariableType]  # JSON

@@ -1,4 +1,8 @@
-"""Where modules are: users' `library` directories first for bare names, then the built-in ones, then collections."""
+"""Find the file of a module by its name: in `library` directories, among the built-in modules, or in collections.
+
+The controller uses this to check tasks, and the worker processes use it to build modules. A *bare* name is one without
+a collection, such as `copy`.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +38,7 @@ if TYPE_CHECKING:
 
 USERS_MODULES = "~/.ansible/plugins/modules"
 """The default directory for a user's modules."""
-IGNORED = frozenset(
+IGNORED_SUFFIXES = frozenset(
     {
         ".pyc",
         ".pyo",
@@ -66,10 +70,16 @@ class LibrarySettings(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class ModuleFile:
-    """A module's file. `builtin`: it is part of pyplay; `utils`: `module_utils` directories that it may import from.
+    """Where a module is, and what else is needed to build it.
 
-    For a collection module, `name` is the full name, and `package` the base for relative imports. `action` is the
-    action plugin that does a part of its work, if there is one; without a module its file is `place`.
+    Attributes:
+        name: The module's name; fully qualified for a module in a collection.
+        place: The path of the module's file. If there is only an action plugin of this name, the path of that.
+        builtin: Whether the module is part of pyplay.
+        utils: Additional `module_utils` directories that it may import from.
+        package: The package against which its relative imports are resolved.
+        action: The action plugin that does part of its work, if there is one.
+        notices: The deprecation warnings that came up while its name was resolved.
     """
 
     name: str
@@ -83,41 +93,49 @@ class ModuleFile:
     @property
     def path(self) -> Path:
         """`place` as a Path, for packing modules. The controller avoids `pathlib`, which takes 3 ms to import."""
-        from pathlib import Path  # noqa: PLC0415  # see above
+        from pathlib import Path  # noqa: PLC0415  # slow to import
 
         return Path(self.place)
 
 
 @dataclass(frozen=True, slots=True)
 class CanonicalName:
-    """The full name of a task's module, and the deprecations found while resolving it, without locations."""
+    """The fully qualified name of a task's module, and the deprecation warnings that came up while resolving it.
+
+    The warnings have no location yet; the caller adds that.
+    """
 
     name: str
     notices: tuple[Diagnostic, ...] = ()
 
 
 def builtin_directory() -> Path:
-    """Return the directory of the built-in modules: inside the installed package, else beside the source tree."""
-    from pathlib import Path  # noqa: PLC0415  # see ModuleFile.path
+    """Return the directory of the built-in modules: `pyplay/_modules` if installed, or `modules/` in a checkout."""
+    from pathlib import Path  # noqa: PLC0415  # slow to import
 
-    return Path(_builtin_place())
+    return Path(_builtin_path())
 
 
-def _builtin_place() -> str:
+def _builtin_path() -> str:
     package = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))  # noqa: PTH120  # str, not Path
     installed = os.path.join(package, "_modules")  # noqa: PTH118  # str, not Path
     return installed if is_dir(installed) else os.path.join(os.path.dirname(os.path.dirname(package)), "modules")  # noqa: PTH118, PTH120  # plain text
 
 
 class ModuleSearch:
-    """Finds a module's file by name; directories are listed once per process.
+    """Finds a module's file by name. Each directory is listed only once.
 
-    A bare `X` is searched in the `collections` given with the call. It and `ansible.legacy.X` look into the `library`
-    of the roles given with the call, those beside the playbooks, `module_path` (-M), the setting `library`,
-    `~/.ansible/plugins/modules`, then the built-in ones, then the `library` of the run's other roles; then a bare `X`
-    is searched in the collection that it is known to have moved to, and in the collections that are installed.
-    `ansible.builtin.X` is built in, and so is `ansible.posix.X` if pyplay has it; other full names are in the
-    collection that they name, or where it redirects them.
+    A bare name such as `ping` is looked up in this order:
+
+    1. the `collections` passed to `find`;
+    2. the `library` directories of the `roles` passed to `find`, then those next to the playbooks;
+    3. `module_path` (-M), the setting `library`, and `~/.ansible/plugins/modules`;
+    4. the built-in modules;
+    5. the `library` directories of the run's other roles;
+    6. the collection that the module is known to have moved to, then all installed collections.
+
+    `ansible.legacy.X` is looked up in steps 2 to 5. `ansible.builtin.X` is always the built-in module, and so is
+    `ansible.posix.X` if pyplay has it. Any other qualified name is looked up in its collection, following redirects.
     """
 
     def __init__(
@@ -130,27 +148,27 @@ class ModuleSearch:
         collections: Collections | None = None,
     ) -> None:
         self.collections = Collections() if collections is None else collections
-        self._builtin = builtin or _builtin_place()
+        self._builtin = builtin or _builtin_path()
         configured = settings.library if settings else ()
-        self._beside = list(playbook_dirs)
+        self._playbook_dirs = list(playbook_dirs)
         self._roles: dict[str, None] = {}
         after = (*module_path, *configured, outside.expanduser(USERS_MODULES))
-        self._after = [os.path.normpath(path) for path in after]
+        self._configured_dirs = [os.path.normpath(path) for path in after]
         self._action_folders: Sequence[str] = getattr(settings, "action_plugins", ())
         self._actions: dict[tuple[object, ...], ResolvedPlugin | None] = {}
         self._listings: dict[str, dict[str, str]] = {}
         self._canonical: dict[tuple[str, tuple[str, ...], tuple[str, ...]], CanonicalName] = {}
-        self._members: dict[str, frozenset[str]] = {}
+        self._group_members: dict[str, frozenset[str]] = {}
 
     @property
     def playbook_directories(self) -> Sequence[str]:
         """The directories of the playbooks, in the order in which they are searched."""
-        return self._beside
+        return self._playbook_dirs
 
     def add_playbook(self, directory: str) -> None:
-        """Search beside the playbook in `directory`, too, after those known before."""
-        if directory not in self._beside:
-            self._beside.append(directory)
+        """Also search the `library` in a playbook's `directory`, after those of the playbooks added earlier."""
+        if directory not in self._playbook_dirs:
+            self._playbook_dirs.append(directory)
             self._canonical.clear()
 
     def add_role(self, directory: str) -> None:
@@ -158,31 +176,31 @@ class ModuleSearch:
         self._roles[os.path.normpath(directory)] = None
 
     def find(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> ModuleFile:
-        """Return the file of module `name`; `roles` are directories of roles whose `library` comes first.
+        """Return the file of the module `name`. The class docstring gives the search order.
 
-        `collections` are searched for bare names. Raises PlaybookError: `unknown-module` with a suggested fix,
-        `ambiguous-module`, `removed-plugin`.
+        `roles` are the directories of the task's role and its parents, and `collections` is the task's `collections`
+        keyword. Raises PlaybookError with the code `unknown-module`, `ambiguous-module` or `removed-plugin`.
         """
         if not name.startswith(CORE_PREFIXES) and split_name(name):
             file = self._in_collection(name)
             if file is None:
-                raise self._not_in_collection(name)
+                raise self._not_in_collection_error(name)
             return file
         bare = short_name(name)
-        for place in _places(collections if name == bare else ()):
-            ours = place in CORE_COLLECTIONS
-            file = self._own(name, bare, roles) if ours else self._in_collection(f"{place}.{bare}")
-            if file is None and ours and self._roles:
-                file = self._own(name, bare, (*roles, *self._roles))
+        for collection in _collections_to_search(collections if name == bare else ()):
+            is_core = collection in CORE_COLLECTIONS
+            file = self._find_local(name, bare, roles) if is_core else self._in_collection(f"{collection}.{bare}")
+            if file is None and is_core and self._roles:
+                file = self._find_local(name, bare, (*roles, *self._roles))
             if file is not None:
                 return file
-        file = self._elsewhere(bare) if name == bare else None
+        file = self._find_in_any_collection(bare) if name == bare else None
         if file is None:
-            raise self._unknown(name, bare, roles)
+            raise self._unknown_module_error(name, bare, roles)
         return file
 
     def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> CanonicalName:
-        """Return the full name of the module or action that a task calls `name`. Raises PlaybookError, as `find`."""
+        """Return the fully qualified name of the module or action `name`. Raises PlaybookError, like `find`."""
         key = (name, tuple(roles), tuple(collections))
         canonical = self._canonical.get(key)
         if canonical is None:
@@ -208,24 +226,24 @@ class ModuleSearch:
             return None
 
     def in_group(self, name: str, group: str) -> bool:
-        """Whether the module of the full name `name` is in the action group `group` of module_defaults.
+        """Whether the module with the fully qualified `name` is in the action group `group` of `module_defaults`.
 
         Raises PlaybookError (`unknown-group`) if there is no such group.
         """
-        members = self._members.get(group)
+        members = self._group_members.get(group)
         if members is None:
             full = ACTION_GROUPS.get(group, group)
             written = self.collections.group_members(full)
             if written is None and group in ACTION_GROUPS:
                 written = frozenset[str]()  # a legacy group whose collection is not installed
             if written is None:
-                known = self.collections.find(".".join(full.split(".")[:2]))
-                hint = "" if known or "." not in full else install_hint(full)
+                collection = self.collections.find(".".join(full.split(".")[:2]))
+                hint = "" if collection or "." not in full else install_hint(full)
                 raise PlaybookError.of("unknown-group", f"unknown module group '{group}'", help=hint)
-            members = self._members[group] = written | {self._target(each) for each in written}
+            members = self._group_members[group] = written | {self._redirect_target(member) for member in written}
         return name in members
 
-    def _target(self, name: str) -> str:
+    def _redirect_target(self, name: str) -> str:
         try:
             resolved = self.collections.resolve("modules", name)
         except PlaybookError:  # removed: no task can name it
@@ -233,26 +251,26 @@ class ModuleSearch:
         return resolved.name if resolved else name
 
     def _resolve(self, name: str, roles: tuple[str, ...], collections: tuple[str, ...]) -> CanonicalName:
-        ours = resolve_action(name)
+        default_name = resolve_action(name)
         if name == DATA:
             return CanonicalName(name)
         if is_builtin(name):
-            for place in _places(collections) if name == short_name(name) else ():
+            for place in _collections_to_search(collections) if name == short_name(name) else ():
                 file = None if place in CORE_COLLECTIONS else self._in_collection(f"{place}.{name}")
                 if place in CORE_COLLECTIONS or file is not None:
-                    return CanonicalName(ours) if file is None else _canonical(file, ours)
-            return CanonicalName(ours)
-        return _canonical(self.find(name, roles=roles, collections=collections), ours)
+                    return CanonicalName(default_name) if file is None else _canonical(file, default_name)
+            return CanonicalName(default_name)
+        return _canonical(self.find(name, roles=roles, collections=collections), default_name)
 
-    def _own(self, name: str, bare: str, roles: Sequence[str]) -> ModuleFile | None:
+    def _find_local(self, name: str, bare: str, roles: Sequence[str]) -> ModuleFile | None:
         """Return the user's or the built-in module of this name."""
         if not name.startswith(BUILTIN_PREFIX):
-            homes = [*roles, *self._beside]
-            for folder in [*(os.path.join(home, "library") for home in homes), *self._after]:  # noqa: PTH118  # plain text
+            bases = [*roles, *self._playbook_dirs]
+            for folder in [*(os.path.join(base, "library") for base in bases), *self._configured_dirs]:  # noqa: PTH118  # plain text
                 listed = self._list(folder)
                 path = listed.get(bare) or listed.get(f"_{bare}")
                 if path is not None:
-                    utils = [os.path.join(home, "module_utils") for home in (*homes, os.path.dirname(folder))]  # noqa: PTH118, PTH120  # plain text
+                    utils = [os.path.join(base, "module_utils") for base in (*bases, os.path.dirname(folder))]  # noqa: PTH118, PTH120  # plain text
                     return ModuleFile(
                         bare,
                         path,
@@ -262,18 +280,21 @@ class ModuleSearch:
                         notices=() if bare in listed else (deprecated("module-alias", {"name": bare}, None),),
                     )
             action = self._users_action(roles, bare)
-            if action and bare not in self._list(self._builtin):  # an action of the user's without a module
+            if action and bare not in self._list(self._builtin):  # a user's action plugin that has no module
                 return ModuleFile(bare, action.path, builtin=False, action=action)
         return self._built_in(bare)
 
     def _users_action(self, roles: Sequence[str], bare: str) -> ResolvedPlugin | None:
-        """Return the user's own action plugin of this name: in `roles`, beside the playbooks, or where settings say."""
-        folders = [*(f"{home}/action_plugins" for home in (*roles, *self._beside, *self._roles)), *self._action_folders]
+        """Return the user's action plugin `bare`, from a role, a playbook's directory or a configured directory."""
+        folders = [
+            *(f"{base}/action_plugins" for base in (*roles, *self._playbook_dirs, *self._roles)),
+            *self._action_folders,
+        ]
         paths = (self._list(folder).get(bare, "") for folder in folders)
         return next((ResolvedPlugin(bare, path) for path in paths if path.endswith(".py")), None)
 
     def _collection_action(self, name: str, module: ResolvedPlugin | None) -> ResolvedPlugin | None:
-        """Return the action plugin for the full name `name`, which leads to `module`."""
+        """Return the action plugin, if any, for the fully qualified `name`, which resolved to `module`."""
         parts = split_name(name if module is None else module.name)
         collection = self.collections.find(parts[0]) if parts else None
         if parts and collection and (routed := collection.route("modules", parts[1]).action_plugin):
@@ -290,8 +311,8 @@ class ModuleSearch:
 
     def _in_collection(self, name: str) -> ModuleFile | None:
         """Return the file of the module with this full name, following redirects; None if its collection lacks it."""
-        if name.startswith(POSIX_PREFIX) and (ours := self._built_in(name.removeprefix(POSIX_PREFIX))):
-            return ours
+        if name.startswith(POSIX_PREFIX) and (builtin_file := self._built_in(name.removeprefix(POSIX_PREFIX))):
+            return builtin_file
         resolved = self.collections.resolve("modules", name)
         action = self._collection_action(name, resolved)
         if resolved is None:
@@ -310,10 +331,10 @@ class ModuleSearch:
             resolved.name, resolved.path, builtin=False, package=package, action=action, notices=resolved.notices
         )
 
-    def _elsewhere(self, bare: str) -> ModuleFile | None:
-        """Find a third-party module by its bare name: in its known collection, or the only one that has it."""
-        known = full_name("modules", bare)
-        if known and (file := self._in_collection(known)):
+    def _find_in_any_collection(self, bare: str) -> ModuleFile | None:
+        """Find a module by its bare name, in the collection that it moved to or in the only one that has it."""
+        moved_to = full_name("modules", bare)
+        if moved_to and (file := self._in_collection(moved_to)):
             return file
         holders = self.collections.full_names_of("modules", bare)
         if len(holders) > 1:
@@ -324,47 +345,56 @@ class ModuleSearch:
         return self._in_collection(holders[0]) if holders else None
 
     def names(self, roles: Sequence[str] = ()) -> Iterable[str]:
-        """Return every bare name that `find` knows."""
-        folders = [os.path.join(home, "library") for home in (*roles, *self._beside)]  # noqa: PTH118  # str paths
-        return sorted({name for folder in [*folders, *self._after, self._builtin] for name in self._list(folder)})
+        """Return the names of all built-in modules and of all modules in `library` directories."""
+        folders = [os.path.join(base, "library") for base in (*roles, *self._playbook_dirs)]  # noqa: PTH118  # str paths
+        return sorted(
+            {name for folder in [*folders, *self._configured_dirs, self._builtin] for name in self._list(folder)}
+        )
 
-    def _unknown(self, name: str, bare: str, roles: Sequence[str]) -> PlaybookError:
-        known = full_name("modules", bare)
-        close = None if known else nearest(bare, self.names(roles))
-        hint = f"did you mean `{close}`?" if close else "put it in a `library` directory beside the playbook or role"
-        hint = install_hint(known) if known else hint
+    def _unknown_module_error(self, name: str, bare: str, roles: Sequence[str]) -> PlaybookError:
+        moved_to = full_name("modules", bare)
+        suggestion = None if moved_to else nearest(bare, self.names(roles))
+        hint = (
+            f"did you mean `{suggestion}`?"
+            if suggestion
+            else "put it in a `library` directory beside the playbook or role"
+        )
+        hint = install_hint(moved_to) if moved_to else hint
         return PlaybookError.of("unknown-module", f"module `{name}` not found", help=hint)
 
-    def _not_in_collection(self, name: str) -> PlaybookError:
+    def _not_in_collection_error(self, name: str) -> PlaybookError:
         """Return the error for a full name: its collection is not installed, or has no such module."""
         parts = split_name(name)
         collection = self.collections.find(parts[0]) if parts else None
         if parts is None or collection is None:
             return PlaybookError.of("unknown-module", f"module `{name}` not found", help=install_hint(name))
-        close = nearest(parts[1], collection.plugins("modules"))
-        hint = f"did you mean `{parts[0]}.{close}`?" if close else f"the collection is in {collection.path}"
+        suggestion = nearest(parts[1], collection.plugins("modules"))
+        hint = f"did you mean `{parts[0]}.{suggestion}`?" if suggestion else f"the collection is in {collection.path}"
         return PlaybookError.of("unknown-module", f"the collection {parts[0]} has no module `{parts[1]}`", help=hint)
 
     def _list(self, folder: str) -> dict[str, str]:
-        known = self._listings.get(folder)
-        if known is None:
-            known = self._listings[folder] = _listed(folder)
-        return known
+        listing = self._listings.get(folder)
+        if listing is None:
+            listing = self._listings[folder] = _list_modules(folder)
+        return listing
 
 
-def _places(collections: Sequence[str]) -> Sequence[str]:
-    """Return where a bare name is searched: in `collections`, then among the user's and built-in ones."""
+def _collections_to_search(collections: Sequence[str]) -> Sequence[str]:
+    """Return the collections in which to look up a bare name.
+
+    `ansible.legacy` is added last, unless already covered.
+    """
     return collections if any(place in CORE_COLLECTIONS for place in collections) else (*collections, LEGACY_COLLECTION)
 
 
-def _canonical(file: ModuleFile, ours: str) -> CanonicalName:
-    """Return the full name of a module's file; `ours` is the name to use for a built-in or user module."""
+def _canonical(file: ModuleFile, default_name: str) -> CanonicalName:
+    """Return the fully qualified name of `file`. `default_name` is used for a module in a `library` directory."""
     if file.builtin:
         return CanonicalName(resolve_action(file.name), file.notices)
-    return CanonicalName(file.name if split_name(file.name) else ours, file.notices)
+    return CanonicalName(file.name if split_name(file.name) else default_name, file.notices)
 
 
-def _listed(folder: str) -> dict[str, str]:
+def _list_modules(folder: str) -> dict[str, str]:
     """Return the modules of a directory by name; `X.py` wins over other files of that name."""
     paths: dict[str, str] = {}
     if not outside.is_dir(folder):
@@ -372,7 +402,7 @@ def _listed(folder: str) -> dict[str, str]:
     for name in sorted(outside.listdir(folder)):
         path = os.path.join(folder, name)  # noqa: PTH118  # str, not Path
         stem, end = os.path.splitext(name)  # noqa: PTH122  # str, not Path
-        if end in IGNORED or name.startswith((".", "__")) or name.endswith("~") or not outside.is_file(path):
+        if end in IGNORED_SUFFIXES or name.startswith((".", "__")) or name.endswith("~") or not outside.is_file(path):
             continue
         if end == ".py" or stem not in paths:
             paths[stem] = path

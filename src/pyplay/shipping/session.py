@@ -1,4 +1,9 @@
-"""One live Runner: frames over one process, concurrent calls, a heartbeat."""
+"""The controller's end of the connection to one Runner, the Python process that runs modules on a host.
+
+A session sends calls as frames, matches the answers to them, and exchanges heartbeats. Several calls can be in progress
+at once. A *blob* is file content that a module may request during its call. A *lane* is a sequence of calls that are
+sent without waiting for results, and that the Runner runs in order. docs/runner.md describes the protocol.
+"""
 
 from __future__ import annotations
 
@@ -23,11 +28,11 @@ if TYPE_CHECKING:
 
 PIECE = 1 << 17
 WINDOW = 16  # the maximum number of unacknowledged chunks per module
-SPARE = 16  # blob requests allowed beyond two per offered blob
-EAGER = 1 << 16
+EXTRA_BLOB_REQUESTS = 16  # a call may make two requests per blob, plus this many
+MAX_ATTACHED_BLOB = 1 << 16
 MAX_OUTPUT = 1 << 28
-MIN_FRAME_COST = 64  # bytes that a frame of output counts for: keeping an empty one takes memory, too
-MAX_ERRORS = 1 << 24  # bytes that a Runner may write to standard error, which is only for fatal errors
+MIN_FRAME_COST = 64  # an output frame counts as at least this many bytes, since storing it takes memory
+MAX_STDERR = 1 << 24  # bytes that a Runner may write to standard error, which is only for fatal errors
 
 Blob = bytes | str  # content, or the path of a local file
 
@@ -45,17 +50,21 @@ class SessionLimits:
 LIMITS = SessionLimits()
 
 
-class RunnerStale(Exception):  # noqa: N818  # an answer, not a fault
+class RunnerStale(Exception):  # noqa: N818  # a normal answer, not an error
     """The Runner refused the call, because its user or environment has changed since it started."""
 
 
-class CallHeld(Exception):  # noqa: N818  # an answer, not a fault
-    """The Runner refused a call that was sent ahead, because its turn was no longer certain to come."""
+class CallHeld(Exception):  # noqa: N818  # a normal answer, not an error
+    """The Runner did not start a call that was sent ahead, for example because an earlier task in its lane failed."""
 
 
 @dataclass(frozen=True, slots=True)
 class ModuleCall:
-    """A call that is ready to be sent; `RunnerClient.prepare` makes it. `options` go into the frame's header."""
+    """A call that is ready to be sent. `RunnerClient.prepare` creates it, and explains `blobs`, `sink` and `on_line`.
+
+    `args` is the JSON for the module's standard input. `plain` is the content of the argument file, if the module reads
+    one. `options` go into the frame's header.
+    """
 
     module: BuiltModule
     args: bytes
@@ -68,12 +77,16 @@ class ModuleCall:
 
 @dataclass(frozen=True, slots=True)
 class LanePlace:
-    """A call's place in a lane. The Runner starts the calls of a lane one at a time, in the order of sending.
+    """A call's position in a lane. The Runner starts the calls of a lane one at a time, in the order they were sent.
 
-    `lane` counts from 1; 0 is none. A call whose `follows` is None starts regardless of earlier ones. Otherwise it
-    starts only if all earlier calls of another `group` succeeded and none was held back. The members of `follows` are
-    the local files that it uses (path, ctime in ns, size, inode): if the host has such a file and it has changed, the
-    call is held back.
+    Attributes:
+        lane: The number of the lane, starting at 1.
+        group: The same number for all calls of one task, such as the items of a loop. A failed call does not hold
+            back the rest of its own group.
+        follows: None if the call starts regardless of earlier calls. Otherwise it is held back if an earlier call of
+            another group failed, or if any earlier call was held back. The list holds (path, ctime in ns, size, inode)
+            of each controller file that the call uses. The call is also held back if the host sees one of these files
+            and finds it changed, as can happen on localhost.
     """
 
     lane: int
@@ -95,15 +108,15 @@ class _Call:
     sink: Callable[[bytes], None] | None
     on_line: Callable[[str], None] | None
     lane: int = 0
-    ahead: bool = False  # only such a call may be held back
+    ahead: bool = False  # sent before the previous result was known, so the Runner may hold it back
     out: list[bytes] = field(default_factory=list[bytes])
     err: list[bytes] = field(default_factory=list[bytes])
     size: int = 0
     streamed: int = 0
-    small: int = 0  # streamed pieces below LEAST_FRAME
+    tiny_pieces: int = 0  # streamed pieces smaller than MIN_FRAME_COST
     window: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(WINDOW))
-    pieces: int = 0  # sent and not acknowledged
-    needs: int = 0  # contents asked for
+    unacknowledged: int = 0  # chunks that the Runner has not acknowledged yet
+    blob_requests: int = 0
     feeders: set[asyncio.Task[None]] = field(default_factory=set["asyncio.Task[None]"])
 
 
@@ -131,26 +144,26 @@ class RunnerSession:
         self._calls: dict[int, _Call] = {}
         self._number = 0
         self._sent: set[str] = set()
-        self._pings = 0  # not answered yet
-        self._stray = 0  # bytes for abandoned calls
-        self._asks = False  # whether the last module that was offered content asked for it
+        self._unanswered_pings = 0
+        self._discarded_bytes = 0  # received for calls that were cancelled or have failed
+        self._blobs_in_demand = False  # whether the last module that was offered blobs requested one
         self._splitter = FrameSplitter()
-        self._lost: Exception | None = None
+        self._fatal_error: Exception | None = None
         self.silent = False  # lost because it stopped responding
         self._stderr_tail = bytearray()
         loop = asyncio.get_running_loop()
         self._loop = loop
-        self._heard = self._wrote = loop.time()
-        self._timer = loop.call_later(limits.heartbeat / 3, self._beat, loop.time())
+        self._last_received = self._last_sent = loop.time()
+        self._timer = loop.call_later(limits.heartbeat / 3, self._heartbeat, loop.time())
         setup = {"heartbeat": limits.heartbeat, "grace": limits.grace, "become": become}
         process.write(encode_frame(FrameKind.SETUP, 0, setup))
-        self._tasks = [asyncio.create_task(self._listen(rest)), asyncio.create_task(self._listen_error())]
-        self._tasks[0].add_done_callback(self._stopped)
+        self._tasks = [asyncio.create_task(self._listen(rest)), asyncio.create_task(self._read_stderr())]
+        self._tasks[0].add_done_callback(self._on_listener_done)
 
     @property
     def alive(self) -> bool:
         """Whether the Runner is alive, as far as is known without asking it."""
-        return self._lost is None
+        return self._fatal_error is None
 
     @property
     def idle(self) -> bool:
@@ -159,18 +172,18 @@ class RunnerSession:
 
     async def wait_idle(self) -> None:
         """Wait until every call has been answered, or the Runner is lost."""
-        while self._calls and self._lost is None:
+        while self._calls and self._fatal_error is None:
             await asyncio.wait([call.answer for call in self._calls.values()])
-            await asyncio.sleep(0)  # lets the callers take their answers off the list
+            await asyncio.sleep(0)  # lets the callers remove their finished calls from `_calls`
 
     def send(self, request: ModuleCall, place: LanePlace | None = None) -> Awaitable[CallResult]:
-        """Send a call at once, and return its answer, which must be awaited. Cancelling that ends the module.
+        """Send a call at once, and return an awaitable for its result, which the caller must await.
 
-        Raises RunnerStale if the Runner must be replaced first, CallHeld if the call's lane held it back,
-        HostUnreachable if the Runner is lost, RunnerError.
+        Cancelling the awaitable terminates the module. It raises RunnerStale if the Runner must be replaced first,
+        CallHeld if the call was held back, HostUnreachable if the Runner is lost, and RunnerError for other problems.
         """
-        if self._lost is not None:
-            raise self._lost
+        if self._fatal_error is not None:
+            raise self._fatal_error
         self._number += 1
         options = request.options if place is None else {**request.options, **place.header()}
         call = _Call(self._loop.create_future(), request.blobs, request.sink, request.on_line, options.get("lane", 0))
@@ -178,15 +191,15 @@ class RunnerSession:
         data = self._call_frame(self._number, request, call, options)
         self._calls[self._number] = call
         self._write(data)
-        return self._answer_to(self._number, call, large=len(data) > PIECE)
+        return self._wait_for_result(self._number, call, large=len(data) > PIECE)
 
-    async def _answer_to(self, number: int, call: _Call, *, large: bool) -> CallResult:
+    async def _wait_for_result(self, number: int, call: _Call, *, large: bool) -> CallResult:
         try:
             if large:
                 await self._process.drain()
             return await call.answer
         except asyncio.CancelledError:
-            if self._lost is None:
+            if self._fatal_error is None:
                 self._write(encode_frame(FrameKind.CANCEL, number))
             raise
         finally:
@@ -196,14 +209,14 @@ class RunnerSession:
 
     async def close(self) -> None:
         """Close the Runner's input, which ends it, and release the process."""
-        self._lost = self._lost or HostUnreachable(self._host, self._address, "the connection was closed")
+        self._fatal_error = self._fatal_error or HostUnreachable(self._host, self._address, "the connection was closed")
         self._timer.cancel()
         self._process.write(encode_frame(FrameKind.CANCEL, 0))  # a terminal does not forward end-of-file
         self._process.write_eof()
         if self.idle:
             with suppress(TimeoutError, PyplayError):
                 await asyncio.wait_for(self._process.wait(), 2)
-        self._fail(self._lost)
+        self._fail(self._fatal_error)
         for task in self._tasks:
             task.cancel()
         await asyncio.gather(*self._tasks, return_exceptions=True)
@@ -211,7 +224,7 @@ class RunnerSession:
     # -- sending ------------------------------------------------------------------------------------------------
 
     def _write(self, data: bytes) -> None:
-        self._wrote = self._loop.time()
+        self._last_sent = self._loop.time()
         self._process.write(data)
 
     def _call_frame(self, number: int, request: ModuleCall, call: _Call, options: Mapping[str, Any]) -> bytes:
@@ -221,56 +234,57 @@ class RunnerSession:
         body: list[bytes] = []
         new: list[list[Any]] = []
         if module.digest not in self._sent:
-            known = self._sent - self._sent_as_code if module.may_respawn else self._sent
-            fresh = {part.digest: part for part in (module.main, *module.parts) if part.digest not in known}
+            on_host = self._sent - self._sent_as_code if module.may_respawn else self._sent
+            new_parts = {part.digest: part for part in (module.main, *module.parts) if part.digest not in on_host}
             header["describe"] = module.description
-            for part in fresh.values():
+            for part in new_parts.values():
                 as_code = self._compiled and bool(part.code) and not module.may_respawn
                 (self._sent_as_code.add if as_code else self._sent_as_code.discard)(part.digest)
                 body.append(part.code if as_code else part.packed)
                 new.append([part.digest, len(body[-1]), as_code])
             header["new"] = new
-            self._sent.update(fresh, (module.digest,))
+            self._sent.update(new_parts, (module.digest,))
         body.append(args)
         if plain:
             header["plain"] = True
             body.append(plain)
         elif call.blobs or call.sink or call.on_line:
             header["channel"] = True
-            along = self._along(call.blobs, everything="job" in options)
-            header["blobs"] = [[name, len(content)] for name, content in along.items()]
-            body += along.values()
+            attached = self._blobs_to_attach(call.blobs, everything="job" in options)
+            header["blobs"] = [[name, len(content)] for name, content in attached.items()]
+            body += attached.values()
         return encode_frame(FrameKind.CALL, number, header, b"".join(body))
 
-    def _along(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
-        """Return the blobs to send with the call: small ones, as long as modules keep requesting their blobs.
+    def _blobs_to_attach(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
+        """Return the blobs to send together with the call, before the module requests them.
 
-        A run that changes things saves a round trip per file; one that changes nothing sends no content. A job gets
-        everything, since it outlives the channel.
+        Small blobs are attached as long as recent modules have requested theirs. So a run that changes files saves a
+        round trip per file, and a run that changes nothing sends no content. An async job needs `everything`, because
+        it cannot request blobs later.
         """
-        if not self._asks and not everything:
+        if not self._blobs_in_demand and not everything:
             return {}
-        along: dict[str, bytes] = {}
+        attached: dict[str, bytes] = {}
         for name, blob in blobs.items():
             if isinstance(blob, bytes):
-                if everything or len(blob) <= EAGER:
-                    along[name] = blob
-            elif everything or outside.stat(blob).st_size <= EAGER:
-                along[name] = outside.read_bytes(blob)
-        return along
+                if everything or len(blob) <= MAX_ATTACHED_BLOB:
+                    attached[name] = blob
+            elif everything or outside.stat(blob).st_size <= MAX_ATTACHED_BLOB:
+                attached[name] = outside.read_bytes(blob)
+        return attached
 
-    async def _feed(self, number: int, call: _Call, name: str) -> None:
+    async def _send_blob(self, number: int, call: _Call, name: str) -> None:
         """Send a requested blob in chunks, no faster than the module reads it."""
-        self._asks = True
+        self._blobs_in_demand = True
         blob = call.blobs.get(name)
         if blob is None:
-            call.pieces += 1
+            call.unacknowledged += 1
             self._write(encode_frame(FrameKind.CHUNK, number, {"missing": True}))
             return
         try:
-            async for piece in _pieces(blob):
+            async for piece in _read_chunks(blob):
                 await call.window.acquire()
-                call.pieces += 1
+                call.unacknowledged += 1
                 self._write(encode_frame(FrameKind.CHUNK, number, None, piece))
                 await self._process.drain()
         except OSError as error:
@@ -278,34 +292,34 @@ class RunnerSession:
                 call.answer.set_exception(RunnerError(f"{blob!r}: {error.strerror}"))
             self._write(encode_frame(FrameKind.CANCEL, number))
             return
-        call.pieces += 1
+        call.unacknowledged += 1
         self._write(encode_frame(FrameKind.CHUNK, number))
 
-    def _beat(self, planned: float) -> None:
+    def _heartbeat(self, planned: float) -> None:
         """Send a heartbeat, and detect a Runner that has stopped responding."""
         now = self._loop.time()
-        every = self._limits.heartbeat / 3
-        late = now - planned > 2 * every  # this process was suspended, so input may still be unread
-        if now - self._heard > self._limits.heartbeat and not late:
+        interval = self._limits.heartbeat / 3
+        late = now - planned > 2 * interval  # this process was suspended, so input may still be unread
+        if now - self._last_received > self._limits.heartbeat and not late:
             self.silent = True
-            self._break(self._gone(f"the host has been silent for {now - self._heard:.0f} s"))
+            self._abandon(self._unreachable_error(f"the host has been silent for {now - self._last_received:.0f} s"))
             return
-        if now - self._wrote >= every * 0.9 or now - self._heard >= every * 0.9:
-            self._pings += 1
+        if now - self._last_sent >= interval * 0.9 or now - self._last_received >= interval * 0.9:
+            self._unanswered_pings += 1
             self._write(encode_frame(FrameKind.PING, 0))
-        self._timer = self._loop.call_later(every, self._beat, now)
+        self._timer = self._loop.call_later(interval, self._heartbeat, now)
 
     # -- receiving ----------------------------------------------------------------------------------------------
 
     async def _listen(self, rest: bytes) -> None:
         """Read frames until the Runner exits."""
         try:
-            self._take(rest)
+            self._receive(rest)
             while data := await self._process.read(1 << 18):
-                self._heard = self._loop.time()
-                self._take(data)
+                self._last_received = self._loop.time()
+                self._receive(data)
         except PyplayError as error:
-            self._break(error)
+            self._abandon(error)
             return
         status = await self._process.wait()
         with suppress(TimeoutError):
@@ -314,13 +328,13 @@ class RunnerSession:
         tail = f": {stderr}" if stderr else ""
         self._fail(RunnerEnded(self._host, self._address, f"the Runner exited (status {status}){tail}"))
 
-    def _stopped(self, listening: asyncio.Task[None]) -> None:
+    def _on_listener_done(self, listening: asyncio.Task[None]) -> None:
         """Fail pending calls if a bug ended the listener, so that none waits forever."""
         error = None if listening.cancelled() else listening.exception()
         if isinstance(error, Exception):
-            self._break(error)
+            self._abandon(error)
 
-    async def _listen_error(self) -> None:
+    async def _read_stderr(self) -> None:
         """Drain standard error and keep its tail, which explains why a Runner died."""
         size = 0
         with suppress(PyplayError):
@@ -328,30 +342,30 @@ class RunnerSession:
                 self._stderr_tail += data
                 del self._stderr_tail[:-4096]
                 size += len(data)
-                if size > MAX_ERRORS:
-                    self._break(RunnerError(f"the Runner wrote more than {MAX_ERRORS} bytes to standard error"))
+                if size > MAX_STDERR:
+                    self._abandon(RunnerError(f"the Runner wrote more than {MAX_STDERR} bytes to standard error"))
                     return
 
-    def _take(self, data: bytes) -> None:
+    def _receive(self, data: bytes) -> None:
         for frame in self._splitter.feed(data):
             call = self._calls.get(frame.call)
             if call is not None and not call.answer.done():
                 try:
-                    self._act(call, frame)
+                    self._handle_frame(call, frame)
                 except OSError as error:  # raised by the sink
                     call.answer.set_exception(error)
-            elif frame.kind == FrameKind.PING and self._pings:
-                self._pings -= 1
+            elif frame.kind == FrameKind.PING and self._unanswered_pings:
+                self._unanswered_pings -= 1
             else:
-                self._pass_over(frame)
+                self._discard(frame)
 
-    def _pass_over(self, frame: Frame) -> None:
+    def _discard(self, frame: Frame) -> None:
         """Discard a frame for an abandoned call. Raises RunnerError if there was no such call."""
-        self._stray += HEAD + len(frame.body)
-        if not 0 < frame.call <= self._number or self._stray > self._limits.output:
-            raise _unasked(frame)
+        self._discarded_bytes += HEAD + len(frame.body)
+        if not 0 < frame.call <= self._number or self._discarded_bytes > self._limits.output:
+            raise _unexpected_frame_error(frame)
 
-    def _act(self, call: _Call, frame: Frame) -> None:
+    def _handle_frame(self, call: _Call, frame: Frame) -> None:
         """Handle a frame for a pending call. Raises RunnerError for an unexpected frame."""
         match frame.kind:
             case FrameKind.RESULT:
@@ -361,15 +375,15 @@ class RunnerSession:
             case FrameKind.LINE if call.on_line is not None:
                 self._collect(call, frame)
             case FrameKind.NEED:
-                call.needs += 1
-                if call.needs > 2 * len(call.blobs) + SPARE:
-                    raise _unasked(frame)
+                call.blob_requests += 1
+                if call.blob_requests > 2 * len(call.blobs) + EXTRA_BLOB_REQUESTS:
+                    raise _unexpected_frame_error(frame)
                 name = frame.body.decode("utf-8", "replace")
-                task = asyncio.create_task(self._feed(frame.call, call, name))
+                task = asyncio.create_task(self._send_blob(frame.call, call, name))
                 call.feeders.add(task)
                 task.add_done_callback(call.feeders.discard)
-            case FrameKind.ACK if call.pieces:
-                call.pieces -= 1
+            case FrameKind.ACK if call.unacknowledged:
+                call.unacknowledged -= 1
                 call.window.release()
             case FrameKind.STREAM if call.sink is not None:
                 self._stream(call, call.sink, frame)
@@ -379,13 +393,17 @@ class RunnerSession:
             case FrameKind.BARRED if call.ahead:
                 call.answer.set_exception(CallHeld())
             case _:
-                raise _unasked(frame)
+                raise _unexpected_frame_error(frame)
 
     def _stream(self, call: _Call, sink: Callable[[bytes], None], frame: Frame) -> None:
-        """Pass on a piece of a file. Raises RunnerError for endless tiny pieces, which a full disk would never stop."""
-        call.small += len(frame.body) < MIN_FRAME_COST
-        if call.small > self._limits.tiny_pieces:
-            raise _unasked(frame)
+        """Pass a piece of a streamed file to `sink`.
+
+        Raises RunnerError after too many tiny pieces. A full disk ends an endless stream of large pieces, but a stream
+        of empty ones would go on forever.
+        """
+        call.tiny_pieces += len(frame.body) < MIN_FRAME_COST
+        if call.tiny_pieces > self._limits.tiny_pieces:
+            raise _unexpected_frame_error(frame)
         call.streamed += len(frame.body)
         sink(frame.body)
 
@@ -403,41 +421,45 @@ class RunnerSession:
         if "error" in frame.header:
             call.answer.set_exception(RunnerError(f"the host cannot run the module: {frame.header['error']}"))
             return
-        if call.blobs and not call.feeders and not frame.header["used"] and self._asks:
-            self._asks = False
+        if call.blobs and not call.feeders and not frame.header["used"] and self._blobs_in_demand:
+            self._blobs_in_demand = False
         out = frame.header["out"]
         call.out.append(frame.body[:out])
         call.err.append(frame.body[out:])
         call.answer.set_result(CallResult(frame.header["rc"], b"".join(call.out), b"".join(call.err), call.streamed))
 
-    def _break(self, error: Exception) -> None:
+    def _abandon(self, error: Exception) -> None:
         """Abandon the Runner, because its host violated the protocol or is gone."""
         self._fail(error)
         self._process.close()
 
-    def _gone(self, reason: str) -> HostUnreachable:
+    def _unreachable_error(self, reason: str) -> HostUnreachable:
         return HostUnreachable(self._host, self._address, reason)
 
     def _fail(self, error: Exception) -> None:
-        """Fail all calls of the lost Runner. If it is known to have exited, only one call per lane had started."""
-        self._lost = self._lost or error
+        """Fail all pending calls with `error`, because the Runner is lost.
+
+        If the Runner is known to have exited, only the first call of each lane can have started. The others get
+        CallHeld.
+        """
+        self._fatal_error = self._fatal_error or error
         self._timer.cancel()
-        begun = set[int]()
+        started_lanes = set[int]()
         for call in self._calls.values():
             if call.answer.done():
                 continue
-            held = call.lane in begun and isinstance(error, RunnerEnded)
-            call.answer.set_exception(CallHeld() if held else error)
+            never_started = call.lane in started_lanes and isinstance(error, RunnerEnded)
+            call.answer.set_exception(CallHeld() if never_started else error)
             if call.lane:
-                begun.add(call.lane)
+                started_lanes.add(call.lane)
 
 
-def _unasked(frame: Frame) -> RunnerError:
+def _unexpected_frame_error(frame: Frame) -> RunnerError:
     """Return the error for an unsolicited frame."""
     return RunnerError(f"the host sent an unexpected frame: {FrameKind(frame.kind).name} of call {frame.call}")
 
 
-async def _pieces(blob: Blob) -> AsyncIterator[bytes]:
+async def _read_chunks(blob: Blob) -> AsyncIterator[bytes]:
     """Yield a blob in chunks, never loading a whole file."""
     if isinstance(blob, bytes):
         for at in range(0, len(blob), PIECE):

@@ -1,4 +1,8 @@
-"""Calling modules over a connection that only runs whole commands: each call gets its own Runner."""
+"""Call modules over a connection that can only run a whole command and return its output.
+
+Such a connection cannot keep a process running, so each call starts its own Runner (the program that runs modules on a
+host) through `remote.single_call`. `_BufferedProcess` makes that look like a normal process to `RunnerSession`.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,7 @@ if TYPE_CHECKING:
 
 _LOADER = "import sys,zlib,base64;exec(zlib.decompress(base64.b64decode(sys.stdin.buffer.readline())))"
 _WEEK = 7 * 24 * 3600
-_SHOWN = 300
+_STDERR_TAIL = 300
 
 
 class SingleCallClient(RunnerClient):
@@ -41,35 +45,37 @@ class SingleCallClient(RunnerClient):
         """Return a Runner for one call."""
         return _SingleSession(self._execute, self.interpreter, self._host, self._address, become=bool(self._become))
 
-    async def _begin(self) -> RunnerSession:
+    async def _start_runner(self) -> RunnerSession:
         self.marker = new_marker()
-        words = interpreter_command(self._wanted, self.marker, self._candidates)
-        done = await self._run([GREETING if word == BOOTSTRAP else word for word in words], b"")
-        _, greeted, rest = f"\n{done.out.decode('utf-8', 'replace')}".partition(f"\n{self.marker}")
-        if not greeted:
-            raise RunnerError(explain_early_exit(self._wanted, done.status, _last_words(done)))
-        interpreter = parse_hello(rest.partition("\n")[0].strip(), self._wanted, self._candidates)
+        words = interpreter_command(self._requested_interpreter, self.marker, self._candidates)
+        completed = await self._run([GREETING if word == BOOTSTRAP else word for word in words], b"")
+        _, found_marker, rest = f"\n{completed.out.decode('utf-8', 'replace')}".partition(f"\n{self.marker}")
+        if not found_marker:
+            raise RunnerError(
+                explain_early_exit(self._requested_interpreter, completed.status, _stderr_tail(completed))
+            )
+        interpreter = parse_hello(rest.partition("\n")[0].strip(), self._requested_interpreter, self._candidates)
         return _SingleSession(self._execute, interpreter, self._host, self._address, become=bool(self._become))
 
     async def _execute(self, frames: bytes) -> bytes:
-        """Return the frames with which a new Runner answers `frames`."""
-        words = interpreter_command(self._wanted, self.marker, self._candidates)
+        """Send `frames` to a new Runner, and return the frames that it answers with."""
+        words = interpreter_command(self._requested_interpreter, self.marker, self._candidates)
         stdin = _program() + base64.encodebytes(BOOTSTRAP.encode() + b"\n" + runner_payload() + frames)
-        done = await self._run([_LOADER if word == BOOTSTRAP else word for word in words], stdin)
-        text, whole, _ = done.out.partition(b".")
+        completed = await self._run([_LOADER if word == BOOTSTRAP else word for word in words], stdin)
+        text, terminator, _ = completed.out.partition(b".")
         try:
-            answer = base64.b64decode(text) if whole and not done.status else b""
+            answer = base64.b64decode(text) if terminator and not completed.status else b""
         except binascii.Error:
             answer = b""
         if not answer:
-            raise RunnerError(f"the host did not answer (status {done.status}): {_last_words(done)}")
+            raise RunnerError(f"the host did not answer (status {completed.status}): {_stderr_tail(completed)}")
         return answer
 
     async def _run(self, argv: list[str], stdin: bytes) -> Completed:
         return await cast("CommandConnection", self._connection).execute(argv, self._become, stdin)
 
 
-class _Exchange:
+class _BufferedProcess:
     """A `Process` that buffers its input. The first read of its output runs the command with that input."""
 
     def __init__(self, execute: Callable[[bytes], Awaitable[bytes]]) -> None:
@@ -81,7 +87,7 @@ class _Exchange:
         self._input.append(data)
 
     async def drain(self) -> None:
-        """Return at once."""
+        """Do nothing: the input is only buffered."""
 
     def write_eof(self) -> None:
         """Do nothing: the input ends when the output is read."""
@@ -114,7 +120,7 @@ class _SingleSession(RunnerSession):
         *,
         become: bool,
     ) -> None:
-        super().__init__(_Exchange(execute), interpreter, host, address, become=become, compiled=False, rest=b"")
+        super().__init__(_BufferedProcess(execute), interpreter, host, address, become=become, compiled=False, rest=b"")
         self._timer.cancel()
         self._tasks[0].cancel()  # stop listening: nothing arrives before the call, and `send` listens again
         self._write(encode_frame(FrameKind.SETUP, 0, {"heartbeat": _WEEK}))
@@ -124,15 +130,15 @@ class _SingleSession(RunnerSession):
             raise CallHeld
         answer = super().send(request)
         self._tasks[0] = asyncio.create_task(self._listen(b""))
-        self._tasks[0].add_done_callback(self._stopped)
+        self._tasks[0].add_done_callback(self._on_listener_done)
         try:
             return await answer
         finally:
             await self.close()
 
-    def _along(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
+    def _blobs_to_attach(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
         del everything
-        return super()._along(blobs, everything=True)
+        return super()._blobs_to_attach(blobs, everything=True)
 
 
 @cache
@@ -142,6 +148,6 @@ def _program() -> bytes:
     return base64.b64encode(zlib.compress(source.read_bytes())) + b"\n"
 
 
-def _last_words(done: Completed) -> str:
+def _stderr_tail(completed: Completed) -> str:
     """Return the end of stderr. Stdout is left out, because it may hold a result whose secrets would not be masked."""
-    return done.errors[-_SHOWN:].decode("utf-8", "replace").strip()
+    return completed.errors[-_STDERR_TAIL:].decode("utf-8", "replace").strip()
