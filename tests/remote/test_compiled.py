@@ -179,5 +179,5 @@ def test_a_part_is_loaded_in_the_form_that_arrived_last() -> None:
     for text, compiled in (("a = 1", True), ("a = 2", False), ("a = 3", True)):
         code = compile(text, "part", "exec")
         sources.codes.clear()
-        sources.take("digest", marshal.dumps(code) if compiled else text.encode(), compiled)
+        sources.add_part("digest", marshal.dumps(code) if compiled else text.encode(), compiled)
         assert sources.code("digest", "part").co_consts[0] == code.co_consts[0]

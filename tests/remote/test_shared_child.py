@@ -407,7 +407,7 @@ for name in {name for name, _ in calls}:
         exec(compile(stream.read(), path, "exec"), vars(bodies[name]))
 def once():
     for name, args in calls:
-        api.answer(bodies[name].run, bodies[name].OPTIONS, dict(args))
+        api.run_and_encode(bodies[name].run, bodies[name].OPTIONS, dict(args))
 once()  # what is imported late is there now
 modules = list(bodies.values()) + [m for n, m in sorted(sys.modules.items()) if n.startswith("pyplay.remote.")]
 before = state(modules)

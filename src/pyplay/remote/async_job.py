@@ -1,9 +1,11 @@
-"""Modules that outlive their call: `async`. Loaded by a Runner when the first one is asked for. Python 3.6 and up.
+"""Run a module in the background, for tasks with `async`.
 
-The call's child forks twice, answers at once and exits. That leaves a watcher in its own session, independent of
-the Runner, with the module as its child: they survive the Runner, sudo and the connection. The watcher ends the module
-after `limit` seconds and writes the outcome into `DIR/JID`, always by renaming, so that readers see whole files. Names,
-keys and the place of the file match Ansible's, for `async_status` and for users.
+The Runner's child for the call forks twice, reports that the job has started, and exits. That leaves a *watcher*
+process in its own session, with the module as its child. Both survive the end of the Runner, sudo and the connection.
+
+The watcher stops the module after `limit` seconds, and writes the result to the status file `DIR/JID`. It always writes
+by renaming, so readers never see a partial file. The file's location and keys are the same as in Ansible, because
+`async_status` and users rely on them. Python 3.6 and up.
 """
 
 import os
@@ -21,10 +23,10 @@ DIRECTORY = "~/.ansible_async"
 
 
 def detach(job, folder, run, inputs):
-    """Answer the call and become the watcher of the module `run(*inputs)`. Never returns in the watcher.
+    """Start `run(*inputs)` as a background job, print the call's result, and return the call's exit status.
 
-    `job`: `jid`, `limit` (seconds, 0 for none), `dir` (None: ANSIBLE_ASYNC_DIR, else ~/.ansible_async). `folder` is the
-    call's own, which is removed when the job ends. Returns the exit status for the call's child.
+    `job` has the keys `jid`, `limit` (seconds, or 0 for none) and `dir`. If `dir` is None, ANSIBLE_ASYNC_DIR or
+    ~/.ansible_async is used. `folder` is the call's temporary directory, which is removed when the job ends.
     """
     directory = job["dir"] or os.environ.get("ANSIBLE_ASYNC_DIR") or DIRECTORY
     path = os.path.join(os.path.expanduser(os.path.expandvars(directory)), os.path.basename(job["jid"]))
@@ -32,30 +34,32 @@ def detach(job, folder, run, inputs):
     boot = boot_id()
     try:
         os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
-        place = os.open(os.path.dirname(path), os.O_RDONLY | os.O_DIRECTORY)
-        write(place, os.path.basename(path), dict(status, _boot=boot) if boot else status)
+        directory_fd = os.open(os.path.dirname(path), os.O_RDONLY | os.O_DIRECTORY)
+        write_status(directory_fd, os.path.basename(path), dict(status, _boot=boot) if boot else status)
     except OSError as error:
         if folder:
             remove_tree(folder)
-        why = "cannot prepare the job in %s: %s; set ANSIBLE_ASYNC_DIR in the task's environment to another directory"
-        why %= os.path.dirname(path), error.strerror or error
-        return answer({"failed": True, "msg": why})
+        message = (
+            "cannot prepare the job in %s: %s; set ANSIBLE_ASYNC_DIR in the task's environment to another directory"
+        )
+        message %= os.path.dirname(path), error.strerror or error
+        return print_result({"failed": True, "msg": message})
     pid = os.fork()
     if pid:
         os.waitpid(pid, 0)
-        os.close(place)
+        os.close(directory_fd)
         started = {"started": True, "finished": False, "ansible_job_id": job["jid"], "results_file": path}
-        return answer(dict(started, changed=True))
+        return print_result(dict(started, changed=True))
     try:
         os.setsid()
         if not os.fork():
-            watch(job["limit"], (place, os.path.basename(path)), status, folder, run, inputs)
+            watch(job["limit"], (directory_fd, os.path.basename(path)), status, folder, run, inputs)
     finally:
         os._exit(0)
 
 
-def answer(result):
-    """Write the call's result; returns the exit status of its child."""
+def print_result(result):
+    """Print the call's result, and return the exit status 0."""
     sys.stdout.write(json_text.write(result))
     return 0
 
@@ -75,13 +79,13 @@ def watch(limit, file, status, folder, run, inputs):
         run(*inputs)
     for number in (0, 1, 2):
         os.dup2(null, number)
-    ended = wait(pid, limit)
-    if ended is None:
+    wait_status = wait(pid, limit)
+    if wait_status is None:
         stop(pid)
         result = {"failed": True, "msg": "Timeout exceeded", "child_pid": pid}
     else:
-        result = outcome(ended, contents(out), contents(err))
-    write(*file, content=dict(result, **dict(status, finished=1)))
+        result = outcome(wait_status, read_text(out), read_text(err))
+    write_status(*file, content=dict(result, **dict(status, finished=1)))
     if folder:
         remove_tree(folder)
 
@@ -101,20 +105,20 @@ def wait(pid, limit):
 
 
 def stop(pid):
-    """End the module's process group, gently first."""
+    """Send SIGTERM to the module's process group, and SIGKILL if the module has not exited after GRACE seconds."""
     kill_group(pid, signal.SIGTERM)
     if wait(pid, GRACE) is None:
         kill_group(pid, signal.SIGKILL)
 
 
-def contents(file):
+def read_text(file):
     """Return the contents of an open file."""
     file.seek(0)
     return file.read().decode("utf-8", "backslashreplace")
 
 
-def outcome(ended, out, err):
-    """Return the module's result, or a failure if it wrote none. `ended` is its wait status."""
+def outcome(wait_status, out, err):
+    """Return the result that the module printed, or a failed result if it printed none."""
     import json  # noqa: PLC0415  # to find the result in the module's output
 
     start = 0 if out.startswith("{") else out.find("\n{") + 1
@@ -123,14 +127,14 @@ def outcome(ended, out, err):
     except ValueError:
         result, end = None, 0
     if isinstance(result, dict):
-        around = (out[:start] + out[end:]).strip()
-        if around:
-            warning = "the module printed extra output around its result: %s" % around[:200]
+        extra = (out[:start] + out[end:]).strip()
+        if extra:
+            warning = "the module printed extra output around its result: %s" % extra[:200]
             result["warnings"] = [*(result.get("warnings") or ()), warning]
         if err:
             result.setdefault("stderr", err)
         return result
-    code = -os.WTERMSIG(ended) if os.WIFSIGNALED(ended) else os.WEXITSTATUS(ended)
+    code = -os.WTERMSIG(wait_status) if os.WIFSIGNALED(wait_status) else os.WEXITSTATUS(wait_status)
     result = {"failed": True, "rc": code, "module_stdout": out, "module_stderr": err}
     if "Traceback (most recent call last)" in err:
         kind, _, detail = err.strip().splitlines()[-1].partition(": ")
@@ -139,10 +143,10 @@ def outcome(ended, out, err):
     return dict(result, msg="the module exited with status %d and returned no result" % code)
 
 
-def write(place, name, content):
-    """Atomically write a file, readable only by its owner, into the directory descriptor `place`."""
-    beside = ".%s.pyplay-%s" % (name, os.urandom(6).hex())
-    descriptor = os.open(beside, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600, dir_fd=place)
+def write_status(directory_fd, name, content):
+    """Atomically write a file, readable only by its owner, into the directory descriptor `directory_fd`."""
+    temporary = ".%s.pyplay-%s" % (name, os.urandom(6).hex())
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600, dir_fd=directory_fd)
     with os.fdopen(descriptor, "w") as file:
         file.write(json_text.write(content))
-    os.rename(beside, name, src_dir_fd=place, dst_dir_fd=place)
+    os.rename(temporary, name, src_dir_fd=directory_fd, dst_dir_fd=directory_fd)

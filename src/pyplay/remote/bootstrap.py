@@ -1,9 +1,14 @@
-"""The bootstrap program for a host's Python, short enough for a command line.
+"""The program that starts a Runner on a host. It is short enough to be passed with `python -c`.
 
-The program prints the marker, its version, its bytecode's name and its path, then reads the Runner from standard input
-(eight hexadecimal digits of length, then, by zlib and marshal, the program `sources` and the parts that it imports) and
-becomes it. It holds neither a single quote, a backslash, a newline nor an exclamation mark, so that sh, csh and fish
-take it in single quotes unchanged. Python 2 and 3.5 end with `TOO_OLD`.
+The Runner is the process that runs modules on the host. The program does three things:
+
+1. It exits with `TOO_OLD` on a Python older than 3.6.
+2. It prints a line with the marker from its first argument, the Python version, the bytecode tag and the path of the
+   interpreter. `shipping.interpreter.parse_hello` reads that line.
+3. It reads the payload that `shipping.payload` built from standard input, and executes it.
+
+The text must not contain a single quote, backslash, newline or exclamation mark, so that sh, csh and fish all pass it
+on unchanged between single quotes.
 """
 
 TOO_OLD = 77

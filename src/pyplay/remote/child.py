@@ -1,6 +1,15 @@
-"""The child that the Runner forks for one call: it becomes the module and never returns. Python 3.6 and up."""
+"""The code that runs in the child that the Runner forks for one module call.
 
-import _signal  # `signal` wraps this in enums, which touch many pages of a forked child
+The Runner is the process that stays on a host (`runner`). Its child resets signals and descriptors, runs the module and
+exits; it never returns to the Runner's loop. A Python module runs inside the child. For any other module, the child
+executes the program.
+
+`pipes` maps 1 and 2 to the pipes for stdout and stderr. If the call has a channel for file content
+(`module_utils.channel`), 3 is the pipe to the Runner and 4 the pipe from it. Python 3.6 and up.
+"""
+
+# `signal` wraps `_signal` in enums. Using them would make a forked child copy many memory pages.
+import _signal
 import io
 import os
 import sys
@@ -14,34 +23,39 @@ WRAPPER = "pyplay.remote.module_utils.examining.wrapper"
 
 
 def become_module(runner, call, module, pipes):
-    """Run the module and exit with its status."""
+    """Run a call in this newly forked child, in the background if it is an async job, and exit."""
     status = 1
     try:
-        enter(runner, pipes)
+        detach_from_runner(runner, pipes)
         if call.header.get("env"):
             adopt_environment(call.header["env"])
         job = call.header.get("job")
         if job:
             from pyplay.remote.async_job import detach  # noqa: PLC0415  # imported on demand
 
-            status = detach(job, call.folder, perform, (runner, call, module, pipes))
+            status = detach(job, call.folder, run_module, (runner, call, module, pipes))
         else:
-            perform(runner, call, module, pipes)
+            run_module(runner, call, module, pipes)
     except SystemExit as error:
         status = exit_status(error)
     except BaseException:  # the process's top-level handler
-        report()
+        print_traceback()
     finally:
-        leave(status)
+        exit_child(status)
 
 
-def perform(runner, call, module, pipes):
-    """Run the module in this process and exit with its status."""
+def run_module(runner, call, module, pipes):
+    """Run the module in this process and exit with its status.
+
+    A call has `terms` if a plan or apply examines a third-party module. It then goes through `examining.wrapper`.
+    """
     status = 1
     try:
         if "terms" in call.header:
             runner.sources.table = module.table
-            status = __import__(WRAPPER, None, None, ["wrap"]).wrap(call, lambda: perform(runner, call, module, pipes))
+            status = __import__(WRAPPER, None, None, ["wrap"]).wrap(
+                call, lambda: run_module(runner, call, module, pipes)
+            )
         elif module.style in ("pyplay", "python") and not call.header.get("fresh"):
             status = run_python(runner, call, module, pipes)
         else:
@@ -49,20 +63,21 @@ def perform(runner, call, module, pipes):
     except SystemExit as error:
         status = exit_status(error)
     except BaseException:  # the process's top-level handler
-        report()
+        print_traceback()
     finally:
-        leave(status)
+        exit_child(status)
 
 
-def enter(runner, pipes):
+def detach_from_runner(runner, pipes):
     """Detach from the Runner: reset the session, signals and descriptors."""
     _signal.set_wakeup_fd(-1)
     for number in (_signal.SIGCHLD, _signal.SIGTERM, _signal.SIGHUP):
         _signal.signal(number, _signal.SIG_DFL)
     _signal.signal(_signal.SIGINT, _signal.default_int_handler)
-    os.setsid()  # last: as leader of a group we get the signals meant for it, and must not swallow them
-    near = [pipe[kind == 4] for kind, pipe in pipes.items()]
-    for number in set(runner.descriptors()).union(near):
+    # This comes after resetting the handlers: from here on, the Runner can signal our process group to cancel the call.
+    os.setsid()
+    runner_ends = [pipe[kind == 4] for kind, pipe in pipes.items()]
+    for number in set(runner.descriptors()).union(runner_ends):
         if number > 2:
             os.close(number)
     null = os.open("/dev/null", os.O_RDWR)
@@ -74,7 +89,10 @@ def enter(runner, pipes):
 
 
 def make_streams():
-    """Return the children's standard output and error. They wrap fixed descriptors, so they are created once."""
+    """Return `sys.stdout` and `sys.stderr` for the children.
+
+    They always wrap descriptors 1 and 2, so one pair serves all.
+    """
     return (
         io.TextIOWrapper(io.open(1, "wb", closefd=False), "utf-8", "surrogateescape"),  # stays open
         io.TextIOWrapper(
@@ -87,7 +105,7 @@ def make_streams():
 
 
 def adopt_environment(environment):
-    """Take over the task's environment variables."""
+    """Set the task's environment variables in this process."""
     os.environ.update(environment)
     if "TZ" in environment:
         import time  # noqa: PLC0415  # imported on demand
@@ -95,8 +113,8 @@ def adopt_environment(environment):
         time.tzset()
 
 
-def leave(status):
-    """Exit as a Python program does, without tearing the interpreter down."""
+def exit_child(status):
+    """Run the exit handlers, flush the output and exit, skipping the slow teardown of the interpreter."""
     try:
         if "threading" in sys.modules:
             sys.modules["threading"]._shutdown()  # noqa: SLF001  # as the interpreter does at exit
@@ -111,7 +129,7 @@ def leave(status):
 
 
 def exit_status(error):
-    """Return the exit status that SystemExit asks for; a text goes to standard error."""
+    """Return the exit status for a SystemExit. If its code is a message, print that to stderr, as Python does."""
     if error.code is None:
         return 0
     if isinstance(error.code, int):
@@ -120,8 +138,8 @@ def exit_status(error):
     return 1
 
 
-def report(caller=__file__):
-    """Print the module's traceback, omitting the frames of this file and of `caller`, another Runner file."""
+def print_traceback(caller=__file__):
+    """Print the current exception's traceback, without the outer frames that are in this file or the file `caller`."""
     import traceback  # noqa: PLC0415  # imported on demand
 
     kind, error, trace = sys.exc_info()
@@ -135,10 +153,10 @@ def report(caller=__file__):
 
 
 def run_python(runner, call, module, pipes):
-    """Run compiled code as `__main__`; returns its exit status."""
+    """Run a Python module as `__main__` in this process, and return its exit status."""
     sources = runner.sources
     sources.table = module.table
-    if module.private:
+    if module.has_version_conflict:
         for name in set(runner.imported).union(module.table):
             sys.modules.pop(name, None)
     if module.needs_site:
@@ -147,15 +165,15 @@ def run_python(runner, call, module, pipes):
         sys.modules["random"].seed()
     if 3 in pipes:
         channel = __import__(CHANNEL, None, None, ["attach"])
-        channel.attach(channel.Channel(pipes[4][0], pipes[3][1], blobs_of(call)))
+        channel.attach(channel.Channel(pipes[4][0], pipes[3][1], attached_blobs(call)))
     sys.argv = [module.path]
     if call.parsed_args is not None:
-        main = sys.modules["__main__"] = module.ready
+        main = sys.modules["__main__"] = module.prepared
         main.__name__ = "__main__"
         sys.modules[API].main(main.run, main.OPTIONS, call.parsed_args)
     arguments = call.body[: call.header["args"]]
     if module.style == "python":
-        os.dup2(as_file(arguments), 0)
+        os.dup2(readable_descriptor(arguments), 0)
         sys.stdin = io.open(0, "r", encoding="utf-8", closefd=False)  # noqa: SIM115  # stays open
     else:
         sys.stdin = io.TextIOWrapper(io.BytesIO(arguments), "utf-8")
@@ -168,17 +186,18 @@ def run_python(runner, call, module, pipes):
 
 
 def new_main(name, module, sources):
-    """Return an empty module for the main part of `module`."""
+    """Return an empty module object called `name`, in which to execute the main file of `module`."""
     main = type(sys)(name)
     main.__file__ = module.path
     main.__loader__ = sources
     return main
 
 
-def prepare(module, sources):
-    """Run a built-in module's body before the fork. It contains only definitions and the `__main__` guard.
+def prepare_module(module, sources):
+    """Execute the top level of a built-in module in the Runner, so that each child only has to call `main`.
 
-    Returns the module object, or None if the body raised. A child then only has to call `main`.
+    This is safe because a built-in module has only definitions and the `__main__` guard at its top level.
+    Returns the module object, or None if that raised an exception.
     """
     main = new_main("__prepared__", module, sources)
     try:
@@ -189,8 +208,8 @@ def prepare(module, sources):
     return main
 
 
-def blobs_of(call):
-    """Return the contents that came with the call, by name."""
+def attached_blobs(call):
+    """Return the file contents that were sent together with the call, by name."""
     at = call.header["args"]
     blobs = {}
     for name, size in call.header.get("blobs", ()):
@@ -199,13 +218,13 @@ def blobs_of(call):
     return blobs
 
 
-def as_file(data):
-    """Return a descriptor from which `data` can be read; nothing is left on a disk."""
+def readable_descriptor(data):
+    """Return a descriptor from which `data` can be read. No file is left behind."""
     if len(data) < 60000:  # fits in a pipe's buffer
-        near, far = os.pipe()
-        os.write(far, data)
-        os.close(far)
-        return near
+        read_end, write_end = os.pipe()
+        os.write(write_end, data)
+        os.close(write_end)
+        return read_end
     import tempfile  # noqa: PLC0415  # imported on demand
 
     with tempfile.TemporaryFile() as file:
@@ -215,9 +234,10 @@ def as_file(data):
 
 
 def run_site():
-    """Set up the `sys.path` of a plain `python3`: PYTHONPATH, site-packages, the user's, `.pth` files.
+    """Set up `sys.path` as a plain `python3` would: PYTHONPATH, the site-packages directories and `.pth` files.
 
-    The Runner was started with -I -S. Done in every child, so that it sees packages installed by earlier tasks.
+    The Runner was started with -I -S, which skips this. Each child does it again, so that it sees the packages that
+    earlier tasks installed.
     """
     import site  # noqa: PLC0415  # imported on demand
 
@@ -233,7 +253,10 @@ def run_site():
 
 
 def run_program(call, module, sources, pipes):
-    """Replace this process by a program of any language, or by a fresh Python. Its file exists only during the call."""
+    """Write the module to the call's temporary directory, and replace this process with it.
+
+    This is used for scripts and binaries, and for Python modules that need a newly started interpreter.
+    """
     arguments = call.body[: call.header["args"]]
     plain = call.body[call.header["args"] :] if call.header.get("plain") else arguments
     if module.style in ("pyplay", "python"):
@@ -251,7 +274,7 @@ def run_program(call, module, sources, pipes):
             module_args = json_text.read(plain.decode())["ANSIBLE_MODULE_ARGS"]
             source = source.replace(JSON_ARGS, json_text.write(module_args).encode())
         write_file(path, source, 0o700)
-        command = launcher(module.path, source, call.header.get("interpreters") or {}) + [path]  # noqa: RUF005  # Python 3.6 reads it
+        command = interpreter_argv(module.path, source, call.header.get("interpreters") or {}) + [path]  # noqa: RUF005
         write_file(os.path.join(call.folder, "args"), plain, 0o600)
         command.append(os.path.join(call.folder, "args"))
     write_file(os.path.join(call.folder, "stdin"), arguments, 0o600)
@@ -264,22 +287,22 @@ def run_program(call, module, sources, pipes):
         raise SystemExit(127)  # noqa: B904  # the message is all there is to say
 
 
-def launcher(name, source, interpreters):
-    """Return the arguments that launch a program's file; empty for a binary.
+def interpreter_argv(name, source, interpreters):
+    """Return the command that goes before a script's path to run it, or [] for a binary.
 
-    The interpreter of the first line is started by name instead of the file, so that a directory mounted noexec does no
-    harm. For Python it is the one that we run under, for others the one that `interpreters` names.
+    Running the interpreter explicitly works even in a directory that is mounted noexec. The interpreter is the one in
+    the `#!` line, unless `interpreters` overrides it. Python scripts default to the Runner's own Python.
     """
     if not source.startswith(b"#!"):
         return [sys.executable] if name.endswith(".py") else []
     words = source.split(b"\n", 1)[0][2:].decode("utf-8", "replace").strip().split(None, 1)
     if os.path.basename(words[0]) == "env" and len(words) > 1:
         words = words[1].replace("-S ", "", 1).split()
-    own = interpreters.get(os.path.basename(words[0]))
-    if own:
-        return own.split() + words[1:]
+    override = interpreters.get(os.path.basename(words[0]))
+    if override:
+        return override.split() + words[1:]
     if os.path.basename(words[0]).startswith("python"):
-        return [sys.executable] + words[1:]  # noqa: RUF005  # Python 3.6 reads it
+        return [sys.executable] + words[1:]  # noqa: RUF005
     return words
 
 
@@ -290,8 +313,8 @@ def write_file(path, data, mode):
         file.write(data)
 
 
-def as_member(path, digest, sources):
-    """Return the name and content of a part in a zip. Bytecode gets the header of a .pyc file."""
+def zip_member(path, digest, sources):
+    """Return the file name and content with which a part is stored in a zip. Bytecode gets a .pyc header."""
     data = sources.parts[digest]
     if digest not in sources.compiled:
         return path, data
@@ -301,15 +324,15 @@ def as_member(path, digest, sources):
 
 
 def write_zip(path, module, sources):
-    """Write the module as the zip that can be run by hand."""
+    """Write the module and its parts as a zip that Python can run."""
     import zipfile  # noqa: PLC0415  # imported on demand
 
     with zipfile.ZipFile(path, "w") as archive:
         for name, entry in module.table.items():
             if name != "__main__":
-                archive.writestr(*as_member(entry[1], entry[0], sources))
+                archive.writestr(*zip_member(entry[1], entry[0], sources))
         if not module.package:
-            archive.writestr(*as_member("__main__.py", module.main, sources))
+            archive.writestr(*zip_member("__main__.py", module.main, sources))
             return
         name = "%s.%s" % (module.package, module.path[: -len(".py")])
         archive.writestr(name.replace(".", "/") + ".py", sources.parts[module.main])

@@ -1,15 +1,21 @@
-"""The Runner: the process that stays on a connected host. It lives in memory and forks per module call.
+"""The Runner: the Python process that stays on a connected host and runs modules there.
 
-It gets here through `bootstrap` and `sources`, speaks frames over standard input and output, and knows nothing of
-playbooks. A frame is a head of 13 bytes (kind, call id, length of header, length of body: 1+4+4+4, big-endian), a JSON
-header (may be empty) and raw bytes; sizes are checked before anything is allocated. `shipping.frames` is the other end.
+A worker process on the controller starts it through `bootstrap` and `sources`, and `shipping.session` talks to it over
+standard input and output. It runs from memory and knows nothing about playbooks. For each *call* of a module it forks a
+child (`child`), except that small built-in modules reuse one child (`shared_child`).
 
-Calls run concurrently, at most `limit` of them, and answer in the order in which they end. A call ends when its child
-exits, not when its pipes do: a daemon that it started may hold them. Without a frame for `heartbeat` seconds, or at the
-end of standard input, the Runner ends the calls that still run (SIGTERM to their process groups, `grace` seconds later
-SIGKILL; modules marked `finish` run to their end) and itself. `watchdog` does this if the Runner is killed.
+Messages are *frames*. A frame starts with 13 bytes: its kind (1 byte), then the call id, the header length and the body
+length (4 bytes each, big-endian). A JSON header, which may be empty, and a raw body follow. docs/runner.md lists the
+kinds.
 
-Python 3.6 and up, standard library only, few imports: this file is compiled on every host of a run.
+Calls run concurrently, up to the option `limit`, and each is answered as soon as it ends. A call ends when its child
+exits, not when its pipes close, because a daemon that it started may keep them open.
+
+The Runner shuts down when its input ends, or when no frame has arrived for `heartbeat` seconds. It then sends SIGTERM
+to the process group of each running call, and SIGKILL `grace` seconds later. Modules marked `finish` are allowed to
+complete. If the Runner itself is killed, `watchdog` stops the calls.
+
+This file is loaded on every host of a run, so it imports very little. It must work on Python 3.6 and up.
 """
 
 import _signal  # `signal` wraps this in enums, which take longer to load than this whole file
@@ -21,23 +27,29 @@ import sys
 import time
 import zlib
 
-from pyplay.remote.child import become_module, make_streams, prepare
+from pyplay.remote.child import become_module, make_streams, prepare_module
 from pyplay.remote.module_utils import json_text
 from pyplay.remote.shared_child import SharedChild, become_shared_child
 from pyplay.remote.watchdog import Watchdog, kill_group, kill_one, remove_tree
 
 SETUP, CALL, CANCEL, PING, CHUNK, NEED, RESULT, LINE, ACK, OUT, ERR, STREAM, RENEW, BARRED = range(1, 15)
 CHANNEL_KINDS = {ord("N"): NEED, ord("S"): STREAM, ord("L"): LINE}
-ENDED = ord("E")
+# The channel message with which the shared child returns a result.
+CALL_DONE = ord("E")
 HEAD = 13
 MAX_HEADER = 1 << 24
 MAX_BODY = 1 << 28
 PIECE = 1 << 17
-QUEUE = 1 << 20
-HELD = 1 << 18
+# Stop reading from children while more than this many bytes wait to be sent to the controller.
+MAX_QUEUED = 1 << 20
+# Output up to this size is sent together with the result. More than that is sent as it arrives.
+MAX_BUFFERED = 1 << 18
 MISSING = 0xFFFFFFFF
-HALT = 93  # as in module_utils.module: later items of the same loop are held back, too
-WATCHED = (
+# A module that exits with this status blocks its whole lane, even the later items of its own loop.
+HALT = 93
+# If one of these files changes, a new login could get other groups, limits or rights, so a Runner that was started
+# with `become` asks to be replaced.
+LOGIN_FILES = (
     "/etc/passwd",
     "/etc/group",
     "/etc/security/limits.conf",
@@ -56,8 +68,8 @@ def frame(kind, call, header=None, body=b""):
     return b"".join((bytes((kind,)), sizes, head, body))
 
 
-def stamps(paths):
-    """Return stamps that detect whether these files were changed or replaced."""
+def file_stamps(paths):
+    """Return the modification time, inode and size of each file, to detect later whether it has changed."""
     current = []
     for path in paths:
         try:
@@ -69,7 +81,14 @@ def stamps(paths):
 
 
 class Module:
-    """A module as the controller described it: its parts, how it is run, and its preloadable imports."""
+    """A module as the controller describes it. `shipping.build.BuiltModule` explains the fields of the description.
+
+    `table` lists the module's *parts*, the source files that it needs. Three attributes are set by `Runner.preload`:
+
+    - `preloaded`: whether `preload` has been called.
+    - `has_version_conflict`: whether the Runner has already imported a different version of one of the parts.
+    - `prepared`: for a built-in module, the module object with its top-level code already executed.
+    """
 
     def __init__(self, description):
         self.style = description["style"]
@@ -79,16 +98,20 @@ class Module:
         self.imports = description["imports"]
         self.needs_site = description["needs_site"]
         self.finish = description["finish"]
-        self.ours = description["ours"]
+        self.builtin = description["ours"]
         self.package = description["package"]
-        self.ready = None
-        self.private = False
-        self.warm = False
+        self.prepared = None
+        self.has_version_conflict = False
+        self.preloaded = False
         self.description = description
 
 
 class Call:
-    """One call of a module, from its frame to its result."""
+    """One call of a module, from the arrival of its frame until its result is sent.
+
+    `shipping.session.LanePlace` explains `lane`, `group` and `follows`. `feed` holds the file content that waits to be
+    written to the child through `feed_fd`. `deadline` is the time at which a cancelled call gets SIGKILL.
+    """
 
     def __init__(self, number, header, body):
         self.number = number
@@ -106,75 +129,75 @@ class Call:
         self.feed = []
         self.feed_fd = -1
         self.deadline = None
-        self.used = False
+        self.used_blob = False
 
 
 class Pipe:
-    """The near end of one of a child's pipes."""
+    """The Runner's end of a pipe from a child. `kind` is OUT, ERR, or LINE for the channel (`module_utils.channel`)."""
 
-    def __init__(self, runner, call, number, kind):
+    def __init__(self, runner, call, fd, kind):
         self.runner = runner
         self.call = call
-        self.number = number
+        self.fd = fd
         self.kind = kind
-        self.held = []
+        self.chunks = []
         self.size = 0
         self.open = True
-        os.set_blocking(number, False)
-        runner.watch(number, self.ready)
+        os.set_blocking(fd, False)
+        runner.watch(fd, self.on_readable)
 
-    def ready(self, _event):
+    def on_readable(self, _event):
         """Read the available data, unless the output queue to the controller is full."""
-        if self.runner.out_size > QUEUE:
-            self.runner.ignore(self.number)
-        elif not self.pull():
+        if self.runner.out_size > MAX_QUEUED:
+            self.runner.unwatch(self.fd)
+        elif not self.read_once():
             self.close()
 
-    def pull(self):
+    def read_once(self):
         """Read once; return False at the end of the pipe."""
         try:
-            data = os.read(self.number, PIECE)
+            data = os.read(self.fd, PIECE)
         except OSError as error:
             return error.errno in (errno.EAGAIN, errno.EINTR)
         if data:
-            self.held.append(data)
+            self.chunks.append(data)
             self.size += len(data)
             if self.kind == LINE:
-                self.pass_on()
-            elif self.size > HELD:
-                self.runner.send(frame(self.kind, self.call.number, None, self.taken()))
+                self.forward_messages()
+            elif self.size > MAX_BUFFERED:
+                self.runner.send(frame(self.kind, self.call.number, None, self.take_buffer()))
         return bool(data)
 
-    def taken(self):
+    def take_buffer(self):
         """Return the buffered data and clear the buffer."""
-        data = b"".join(self.held)
-        self.held, self.size = [], 0
+        data = b"".join(self.chunks)
+        self.chunks, self.size = [], 0
         return data
 
-    def pass_on(self):
+    def forward_messages(self):
         """Forward the module's channel messages (kind, length, bytes) to the controller."""
-        data = self.taken()
+        data = self.take_buffer()
         at = 0
         while len(data) - at >= 5:
             size = int.from_bytes(data[at + 1 : at + 5], "big")
             if len(data) - at < 5 + size:
                 break
             kind = CHANNEL_KINDS.get(data[at])
-            if data[at] == ENDED:
-                self.runner.answer(self.call, data[at + 5 : at + 5 + size])
+            if data[at] == CALL_DONE:
+                self.runner.finish_shared(self.call, data[at + 5 : at + 5 + size])
             elif kind is None:
-                self.call.used = True
+                self.call.used_blob = True
             else:
                 self.runner.send(frame(kind, self.call.number, None, data[at + 5 : at + 5 + size]))
             at += 5 + size
         if at < len(data):
-            self.held, self.size = [data[at:]], len(data) - at
+            self.chunks, self.size = [data[at:]], len(data) - at
 
     def drain(self):
-        """Read a finished call's remaining output, at most one pipe buffer, since a daemon may keep writing."""
+        """Read the remaining output of a finished call, up to a limit, because a daemon may keep writing forever."""
         for _ in range(8):
             size = self.size
-            if not self.open or not self.pull() or self.size == size:
+            if not self.open or not self.read_once() or self.size == size:
                 break
 
     def finish(self):
@@ -186,11 +209,11 @@ class Pipe:
         """Close the pipe, keeping the buffered data."""
         if self.open:
             self.open = False
-            self.runner.forget(self.number)
+            self.runner.unwatch_and_close(self.fd)
 
 
 class Runner:
-    """The loop: frames in, children, frames out."""
+    """The main loop, which reads frames, starts children and sends their results."""
 
     def __init__(self, sources):
         self.sources = sources
@@ -199,29 +222,31 @@ class Runner:
         self.out_size = 0
         self.calls = {}
         self.waiting = []
-        self.stopped = {}  # by lane, the groups with failed calls; None marks a call that was held back
+        # For each lane, the groups in which a call has failed. None in the set means that the whole lane is blocked.
+        self.failed_groups = {}
         self.modules = {}
         self.shared_child = None
-        self.leaving = set()  # dismissed shared children that have not been reaped yet
-        self.imported = {name: entry[0] for name, entry in sources.own.items()}
+        # Shared children that were told to exit and have not been reaped yet.
+        self.exiting_pids = set()
+        self.imported = {name: entry[0] for name, entry in sources.runner_table.items()}
         self.handlers = {}
         self.poll = select.poll()
         self.options = {"heartbeat": 30, "grace": 30, "limit": 64, "become": False}
-        self.heard = time.monotonic()
+        self.last_input = time.monotonic()
         self.ending = False
-        self.asked = False
+        self.exit_requested = False
         self.watchdog = Watchdog()
         self.wake = os.pipe()
         self.watched = [sys.executable, os.__file__]
-        self.stamps = stamps(self.watched)
+        self.stamps = file_stamps(self.watched)
         self.streams = make_streams()
 
     # -- the loop -----------------------------------------------------------------------------------------------
 
     def run(self):
-        """Serve until the controller is gone and no call runs."""
+        """Serve calls until the controller is gone and no call is running, then exit."""
         _signal.signal(_signal.SIGCHLD, lambda *_: None)
-        for number in (0, 1) + self.wake:  # noqa: RUF005  # Python 3.6 reads it
+        for number in (0, 1) + self.wake:  # noqa: RUF005
             os.set_blocking(number, False)
         _signal.set_wakeup_fd(self.wake[1])
         for number in (_signal.SIGTERM, _signal.SIGHUP):
@@ -231,7 +256,7 @@ class Runner:
         self.watch(self.wake[0], self.on_child)
         self.watch(0, self.on_input)
         while self.calls or not self.ending:
-            for number, event in self.poll.poll(self.pause()):
+            for number, event in self.poll.poll(self.poll_timeout()):
                 handler = self.handlers.get(number)
                 if handler is not None:
                     handler(event)
@@ -240,44 +265,44 @@ class Runner:
 
     def on_signal(self, *_):
         """Record the request to exit; the wakeup descriptor wakes the loop."""
-        self.asked = True
+        self.exit_requested = True
 
-    def watch(self, number, handler, events=select.POLLIN):
-        """Call `handler` when `number` is ready."""
-        self.handlers[number] = handler
-        self.poll.register(number, events)
+    def watch(self, fd, handler, events=select.POLLIN):
+        """Call `handler` when `fd` is ready."""
+        self.handlers[fd] = handler
+        self.poll.register(fd, events)
 
-    def ignore(self, number):
+    def unwatch(self, fd):
         """Stop watching a descriptor."""
-        if self.handlers.pop(number, None) is not None:
-            self.poll.unregister(number)
+        if self.handlers.pop(fd, None) is not None:
+            self.poll.unregister(fd)
 
-    def forget(self, number):
+    def unwatch_and_close(self, fd):
         """Stop watching a descriptor and close it."""
-        self.ignore(number)
-        os.close(number)
+        self.unwatch(fd)
+        os.close(fd)
 
     def descriptors(self):
         """Return every Runner descriptor that a child must not keep."""
         numbers = [self.watchdog.descriptor, self.wake[0], self.wake[1]]
         idle = [self.shared_child] if self.shared_child is not None and self.shared_child.call is None else []
         for call in list(self.calls.values()) + idle:
-            numbers += [pipe.number for pipe in call.pipes if pipe.open]
+            numbers += [pipe.fd for pipe in call.pipes if pipe.open]
             if call.feed_fd >= 0:
                 numbers.append(call.feed_fd)
         return numbers
 
-    def pause(self):
+    def poll_timeout(self):
         """Return how long the loop may sleep, in milliseconds."""
         times = [call.deadline for call in self.calls.values() if call.deadline is not None]
         if not self.ending:
-            times.append(self.heard + self.options["heartbeat"])
+            times.append(self.last_input + self.options["heartbeat"])
         return max(0, int((min(times) - time.monotonic()) * 1000) + 10) if times else None
 
     def check_time(self):
         """Kill calls past their deadline, and shut down if the controller has been silent too long."""
         now = time.monotonic()
-        if self.asked or now - self.heard > self.options["heartbeat"]:
+        if self.exit_requested or now - self.last_input > self.options["heartbeat"]:
             self.end()
         for call in self.calls.values():
             if call.deadline is not None and now >= call.deadline:
@@ -285,13 +310,13 @@ class Runner:
                 call.deadline = now + 1
 
     def end(self):
-        """The controller is gone: take no more calls and end those that run."""
+        """Shut down because the controller is gone: accept no more calls, and terminate the running ones."""
         if self.ending:
             return
         self.ending = True
         self.waiting, self.out, self.out_size = [], [], 0
-        self.ignore(0)
-        self.ignore(1)
+        self.unwatch(0)
+        self.unwatch(1)
         self.resume()
         for call in self.calls.values():
             if not call.module.finish:
@@ -301,7 +326,8 @@ class Runner:
         """Ask a call's process group to exit, and set the deadline for killing it."""
         if call.deadline is None:
             if not kill_group(call.pid, _signal.SIGTERM):
-                kill_one(call.pid)  # forked a moment ago, no group leader yet
+                # The child was only just forked, and has no process group of its own yet.
+                kill_one(call.pid)
             call.deadline = time.monotonic() + self.options["grace"]
 
     # -- frames -------------------------------------------------------------------------------------------------
@@ -317,11 +343,11 @@ class Runner:
         if not data:
             self.end()
             return
-        self.heard = time.monotonic()
+        self.last_input = time.monotonic()
         self.buffer += data
-        self.split()
+        self.handle_frames()
 
-    def split(self):
+    def handle_frames(self):
         """Process the complete frames in the buffer."""
         buffer, at = self.buffer, 0
         while len(buffer) - at >= HEAD and not self.ending:
@@ -335,14 +361,14 @@ class Runner:
             if len(buffer) < middle + body_size:
                 break
             header = json_text.read(buffer[at + HEAD : middle].decode()) if header_size else {}
-            self.take(buffer[at], number, header, bytes(buffer[middle : middle + body_size]))
+            self.handle_frame(buffer[at], number, header, bytes(buffer[middle : middle + body_size]))
             at = middle + body_size
         del buffer[:at]
 
-    def take(self, kind, number, header, body):
+    def handle_frame(self, kind, number, header, body):
         """Act on one frame."""
         if kind == CALL:
-            self.waiting.append(Call(number, header, self.learn(header, body)))
+            self.waiting.append(Call(number, header, self.store_parts(header, body)))
             self.start_waiting()
         elif kind == PING:
             self.send(frame(PING, number))
@@ -357,8 +383,8 @@ class Runner:
         elif kind == SETUP:
             self.options.update(header)
             if self.options["become"]:
-                self.watched += WATCHED
-                self.stamps = stamps(self.watched)
+                self.watched += LOGIN_FILES
+                self.stamps = file_stamps(self.watched)
 
     def send(self, data):
         """Queue a frame and write as much as possible without blocking."""
@@ -369,7 +395,7 @@ class Runner:
                 self.on_output(0)
 
     def on_output(self, _event):
-        """Write queued frames; the output is watched only while it is full."""
+        """Write queued frames. Standard output is polled only while it cannot take more data."""
         while self.out:
             try:
                 size = os.write(1, self.out[0])
@@ -384,7 +410,7 @@ class Runner:
             if not self.out[0]:
                 del self.out[0]
         if 1 in self.handlers:
-            self.ignore(1)
+            self.unwatch(1)
             self.resume()
 
     def resume(self):
@@ -395,31 +421,34 @@ class Runner:
     def listen(self, call):
         """Resume reading a call's paused pipes."""
         for pipe in call.pipes:
-            if pipe.open and pipe.number not in self.handlers:
-                self.watch(pipe.number, pipe.ready)
+            if pipe.open and pipe.fd not in self.handlers:
+                self.watch(pipe.fd, pipe.on_readable)
 
     # -- modules ------------------------------------------------------------------------------------------------
 
-    def learn(self, header, body):
+    def store_parts(self, header, body):
         """Store the parts and description that came with a call; return the rest of the body."""
         at = 0
         for digest, size, compiled in header.get("new", ()):
-            self.sources.take(digest, zlib.decompress(body[at : at + size]), compiled)
+            self.sources.add_part(digest, zlib.decompress(body[at : at + size]), compiled)
             at += size
         if "describe" in header:
             self.modules[header["module"]] = Module(header["describe"])
         return body[at:] if at else body
 
-    def warm(self, module):
-        """Preload the module's imports once, before forking.
+    def preload(self, module):
+        """Import the module's dependencies once, before forking, so that its children need not import them.
 
-        A part that came in another version under the same name, or that cannot be imported, is left to the child.
+        An import that fails is left to the child, which reports the error. If the Runner has already imported another
+        version of one of the module's parts, nothing is preloaded.
         """
-        module.warm = True
+        module.preloaded = True
         sources = self.sources
         sources.table = table = module.table
-        module.private = any(self.imported.get(name, entry[0]) != entry[0] for name, entry in table.items())
-        if not module.private:
+        module.has_version_conflict = any(
+            self.imported.get(name, entry[0]) != entry[0] for name, entry in table.items()
+        )
+        if not module.has_version_conflict:
             for name in module.imports:
                 try:
                     __import__(name)
@@ -432,19 +461,23 @@ class Runner:
             sources.code(module.main, module.path)
         except (SyntaxError, ValueError):
             pass  # the child will hit the same error and report it
-        if module.ours and not module.private and not module.needs_site:
-            module.ready = prepare(module, sources)
-        look_up_once()
+        if module.builtin and not module.has_version_conflict and not module.needs_site:
+            module.prepared = prepare_module(module, sources)
+        preload_nss()
         if hasattr(gc, "freeze"):
-            gc.freeze()  # keeps the children's collectors from touching, and so copying, these pages
+            # Without this, garbage collection in a child would write to these pages, and the kernel would copy them.
+            gc.freeze()
 
     # -- calls --------------------------------------------------------------------------------------------------
 
     def start_waiting(self):
-        """Start waiting calls, up to the limit. Calls are refused if our user or environment has changed.
+        """Start the waiting calls, up to the limit on concurrent calls.
 
-        Calls in one lane (loop items or tasks that were sent ahead) run one at a time, in order. A following call is
-        held back if an earlier call of another group failed or was held back, because its turn may never come.
+        A *lane* is a sequence of tasks or loop items that the controller sent without waiting for results. Its calls
+        run one at a time, in order. A call is answered with BARRED, and not started, if an earlier failure in its lane
+        means that the playbook might never have reached it.
+
+        A call is answered with RENEW if a watched file has changed, so that a new Runner must take over.
         """
         busy = {call.lane for call in self.calls.values()} - {0}
         waiting, self.waiting = self.waiting, []
@@ -452,12 +485,12 @@ class Runner:
             if len(self.calls) >= self.options["limit"] or call.lane in busy:
                 self.waiting.append(call)
                 continue
-            if call.follows is not None and (self.bars(call) or not unchanged(call.follows)):
-                self.stop(call.lane, None)
+            if call.follows is not None and (self.is_blocked(call) or not are_unchanged(call.follows)):
+                self.block_lane(call.lane, None)
                 self.send(frame(BARRED, call.number))
                 continue
-            if stamps(self.watched) != self.stamps:
-                self.stop(call.lane, None)
+            if file_stamps(self.watched) != self.stamps:
+                self.block_lane(call.lane, None)
                 self.send(frame(RENEW, call.number))
                 continue
             try:
@@ -465,31 +498,33 @@ class Runner:
                 if call.lane:
                     busy.add(call.lane)
             except OSError as error:
-                self.stop(call.lane, call.group)
+                self.block_lane(call.lane, call.group)
                 self.release(call)
                 self.send(frame(RESULT, call.number, {"error": str(error)}))
 
-    def stop(self, lane, group):
-        """Record that a call of `group` failed, or with None, that a call was held back."""
-        self.stopped.setdefault(lane, set()).add(group)
+    def block_lane(self, lane, group):
+        """Record that a call of `group` failed. With `group` None, block the lane for all groups."""
+        self.failed_groups.setdefault(lane, set()).add(group)
 
-    def bars(self, call):
-        """Whether a call of another group has stopped this call's lane."""
-        return bool(self.stopped.get(call.lane, set()) - {call.group})
+    def is_blocked(self, call):
+        """Whether this call's lane is blocked by anything other than a failure in the call's own group."""
+        return bool(self.failed_groups.get(call.lane, set()) - {call.group})
 
     def start(self, call):
         """Fork a child for a call, or pass the call to the shared child."""
         call.module = module = self.modules[call.header["module"]]
-        if call.header.get("shared") and self.to_shared_child(call):
+        if call.header.get("shared") and self.try_shared_child(call):
             return
         python = module.style in ("pyplay", "python")
-        if python and not module.warm:
-            self.warm(module)
-        shared = call.header.get("shared") and module.ready is not None and self.shared_child is None
+        if python and not module.preloaded:
+            self.preload(module)
+        shared = call.header.get("shared") and module.prepared is not None and self.shared_child is None
         if not python or call.header.get("fresh"):
             call.folder = make_folder()
-        elif module.ready is not None:  # decoded here, where the decoder is warm
+        elif module.prepared is not None:
+            # Parsing is faster here than in a newly forked child.
             call.parsed_args = json_text.read(call.body[: call.header["args"]].decode())["ANSIBLE_MODULE_ARGS"]
+        # Pipes 1 and 2 are the child's stdout and stderr. 3 is the channel from the child, and 4 the channel to it.
         pipes = {kind: os.pipe() for kind in ((1, 2, 3, 4) if shared or call.header.get("channel") else (1, 2))}
         pid = os.fork()
         if not pid and shared:
@@ -500,8 +535,8 @@ class Runner:
         call.body = b""
         call.parsed_args = None
         if call.header.get("job"):
-            call.folder = None  # the job's from now on
-        call.slot = self.watchdog.note(pid, call.folder)
+            call.folder = None  # the async job removes it
+        call.slot = self.watchdog.register(pid, call.folder)
         self.calls[call.number] = call
         for kind, meaning in ((1, OUT), (2, ERR), (3, LINE)):
             if kind in pipes:
@@ -514,38 +549,38 @@ class Runner:
         if shared:
             self.shared_child = SharedChild(pid, call, self)
 
-    def to_shared_child(self, call):
-        """Pass a call to the shared child, if there is an idle one."""
+    def try_shared_child(self, call):
+        """Pass a call to the shared child if there is an idle one, and return whether that worked."""
         shared_child = self.shared_child
         if shared_child is None or shared_child.call is not None:
             return False
-        if not shared_child.take(call, self.sources):
+        if not shared_child.send_call(call, self.sources):
             self.dismiss()
             return False
         call.body = b""
-        call.slot = self.watchdog.note(shared_child.pid, None)
+        call.slot = self.watchdog.register(shared_child.pid, None)
         self.calls[call.number] = call
         self.listen(call)
         return True
 
     def dismiss(self):
-        """Dismiss the idle shared child."""
+        """Make the idle shared child exit, by closing its pipes."""
         shared_child, self.shared_child = self.shared_child, None
         for pipe in shared_child.pipes:
             pipe.close()
-        self.forget(shared_child.feed_fd)
-        self.leaving.add(shared_child.pid)
+        self.unwatch_and_close(shared_child.feed_fd)
+        self.exiting_pids.add(shared_child.pid)
 
-    def answer(self, call, text):
+    def finish_shared(self, call, text):
         """Answer a call that finished in the shared child, which is now idle."""
         shared_child = self.shared_child
         for pipe in call.pipes[:2]:
             pipe.drain()
-        out, err = call.pipes[0].taken() + text, call.pipes[1].taken()
+        out, err = call.pipes[0].take_buffer() + text, call.pipes[1].take_buffer()
         del self.calls[call.number]
-        self.watchdog.clear(call.slot)
+        self.watchdog.unregister(call.slot)
         call.slot = None
-        self.send(frame(RESULT, call.number, {"rc": 0, "out": len(out), "used": call.used}, out + err))
+        self.send(frame(RESULT, call.number, {"rc": 0, "out": len(out), "used": call.used_blob}, out + err))
         if shared_child is not None:
             shared_child.call = None
             if call.deadline is not None:  # it was signalled just as it finished
@@ -553,7 +588,10 @@ class Runner:
             self.start_waiting()
 
     def feed(self, number, data):
-        """Queue content for a child; it is acknowledged when the child has taken it."""
+        """Queue a chunk of file content for a call's child.
+
+        ACK is sent once the chunk has been written to the child.
+        """
         call = self.calls.get(number)
         if call is not None and call.feed_fd >= 0:
             call.feed.append(data)
@@ -573,17 +611,17 @@ class Runner:
             if not call.feed[0]:
                 del call.feed[0]
                 self.send(frame(ACK, call.number))
-        self.ignore(call.feed_fd)
+        self.unwatch(call.feed_fd)
 
     def stop_feed(self, call):
         """Close a child's channel."""
         if call.feed_fd >= 0:
             call.feed = []
-            self.forget(call.feed_fd)
+            self.unwatch_and_close(call.feed_fd)
             call.feed_fd = -1
 
     def on_child(self, _event):
-        """Find out which calls have ended."""
+        """Handle SIGCHLD: reap the children that have exited, and answer their calls."""
         try:
             os.read(self.wake[0], 4096)
         except OSError:
@@ -591,12 +629,12 @@ class Runner:
         if (
             self.shared_child is not None
             and self.shared_child.call is None
-            and reaped(self.shared_child.pid) is not None
+            and try_reap(self.shared_child.pid) is not None
         ):
             self.dismiss()
-        self.leaving = {pid for pid in self.leaving if reaped(pid) is None}
+        self.exiting_pids = {pid for pid in self.exiting_pids if try_reap(pid) is None}
         for call in list(self.calls.values()):
-            status = reaped(call.pid)
+            status = try_reap(call.pid)
             if status is not None:
                 self.finish(call, status)
         self.start_waiting()
@@ -610,21 +648,21 @@ class Runner:
         self.release(call)
         if self.calls.pop(call.number, None) is None:  # a shared child that answered before it was killed
             return
-        out, err = call.pipes[0].taken(), call.pipes[1].taken()
+        out, err = call.pipes[0].take_buffer(), call.pipes[1].take_buffer()
         code = -os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
         if code and call.lane:
-            self.stop(call.lane, None if code == HALT else call.group)
-        self.send(frame(RESULT, call.number, {"rc": code, "out": len(out), "used": call.used}, out + err))
+            self.block_lane(call.lane, None if code == HALT else call.group)
+        self.send(frame(RESULT, call.number, {"rc": code, "out": len(out), "used": call.used_blob}, out + err))
 
     def release(self, call):
         """Release a call's resources."""
         self.stop_feed(call)
-        self.watchdog.clear(call.slot)
+        self.watchdog.unregister(call.slot)
         if call.folder:
             remove_tree(call.folder)
 
 
-def reaped(pid):
+def try_reap(pid):
     """Return the status of a child that has exited, None while it runs."""
     try:
         reaped_pid, status = os.waitpid(pid, os.WNOHANG)
@@ -633,20 +671,24 @@ def reaped(pid):
     return status if reaped_pid else None
 
 
-def unchanged(files):
-    """Whether the controller's files that this host shares are unchanged since they were read."""
-    for path, *seen in files:
+def are_unchanged(files):
+    """Whether the controller's files that a call uses are unchanged, as far as this host can see them.
+
+    The controller read these files when it sent the call ahead. If the host is the controller's own machine, an earlier
+    task may have changed them since. `files` holds (path, ctime in ns, size, inode) for each.
+    """
+    for path, *stamp in files:
         try:
             status = os.stat(path)
         except OSError:
             continue
-        if [status.st_ctime_ns, status.st_size, status.st_ino] != seen:
+        if [status.st_ctime_ns, status.st_size, status.st_ino] != stamp:
             return False
     return True
 
 
-def look_up_once():
-    """Make the C library read nsswitch.conf and load its modules, once here and not in every child."""
+def preload_nss():
+    """Look up a user and a group, so that the C library loads its NSS modules once here and not in every child."""
     for name, look_up in (("pwd", "getpwuid"), ("grp", "getgrgid")):
         if name in sys.modules:
             try:
@@ -658,7 +700,7 @@ def look_up_once():
 def make_folder():
     """Create a private directory for a program, preferably on a file system that allows execution."""
     home = os.path.expanduser("~")
-    places = [os.environ.get("TMPDIR", "/tmp"), "/tmp", "/var/tmp", home, "/dev/shm"]  # 0700 and random
+    places = [os.environ.get("TMPDIR", "/tmp"), "/tmp", "/var/tmp", home, "/dev/shm"]
     for noexec in (False, True):
         for place in places:
             try:

@@ -1,14 +1,16 @@
-"""The shared child: a child of the Runner that runs one call after another. Python 3.6 and up.
+"""The shared child: a child of the Runner that runs one module call after another.
 
-A fork costs more than a small module's work. Built-in modules that leave process state unchanged (declared as `shared`)
-avoid that cost. The shared child is forked like any other, so a hang, crash or kill affects only its current call. It
-takes another call only if the last one left no trace: it succeeded, its content was fully read, and umask, directory,
-descriptors, environment, signals, users, import path, threads, children and memory are unchanged. Otherwise it exits,
-which ends the call, and the next call gets a new one.
+The Runner, the process that runs modules on a host, normally forks for each call. For a small module, the fork costs
+more than the work. Built-in modules that do not alter the state of their process declare `shared` in their OPTIONS, and
+reuse this child instead. If the child hangs, crashes or is killed, only its current call fails.
 
-To the child, over the content pipe: a length (4 bytes), then the marshalled call number, header and body. If the module
-arrived after the fork, its description and parts follow, and the child compiles them. From the child, over the channel:
-`E`, a length and the result. A large result is written to standard output before exiting instead.
+The child accepts another call only if the last one succeeded, read all the file content that it requested, and left the
+process unchanged (see `snapshot_state`). Otherwise the child returns the result and exits, and the Runner forks a new
+one for the next call.
+
+The Runner sends each call as a 4-byte length, followed by the marshalled call number, header and body. If the child
+does not have the module yet, its description and source files are included. The child answers over its channel with
+`E`, a length and the result. For its last call, it prints the result to standard output instead. Python 3.6 and up.
 """
 
 import _signal
@@ -16,14 +18,23 @@ import marshal
 import os
 import sys
 
-from pyplay.remote.child import API, CHANNEL, blobs_of, enter, exit_status, leave, report, run_python
+from pyplay.remote.child import (
+    API,
+    CHANNEL,
+    attached_blobs,
+    detach_from_runner,
+    exit_child,
+    exit_status,
+    print_traceback,
+    run_python,
+)
 from pyplay.remote.module_utils import json_text
 from pyplay.remote.watchdog import kill_one
 
-CALLS = 500
-TEXT = 1 << 16
-PIPE = 60000
-MEMORY = 16 << 20
+MAX_CALLS = 500
+MAX_RESULT = 1 << 16
+MAX_REQUEST = 60000
+MAX_MEMORY_GROWTH = 16 << 20
 SIGNALS = (_signal.SIGTERM, _signal.SIGHUP, _signal.SIGINT, _signal.SIGCHLD, _signal.SIGPIPE, _signal.SIGALRM)
 
 
@@ -38,27 +49,30 @@ class SharedChild:
         self.pipes = call.pipes
         self.feed_fd = call.feed_fd
 
-    def take(self, call, sources):
-        """Send a call to the child and return whether that worked. If not, the child must be dismissed."""
+    def send_call(self, call, sources):
+        """Send a call to the child, and return whether that worked.
+
+        If it did not, the Runner must dismiss the child.
+        """
         header = {key: value for key, value in call.header.items() if key not in ("describe", "new")}
-        news = None
+        new_module = None
         if header["module"] not in self.modules:
-            wanted = {entry[0] for entry in call.module.table.values()} - self.parts
-            parts = [(digest, sources.parts[digest], digest in sources.compiled) for digest in wanted]
-            news = (call.module.description, parts)
-        data = marshal.dumps((call.number, header, call.body, news))
-        if len(data) > PIPE:
+            missing = {entry[0] for entry in call.module.table.values()} - self.parts
+            parts = [(digest, sources.parts[digest], digest in sources.compiled) for digest in missing]
+            new_module = (call.module.description, parts)
+        data = marshal.dumps((call.number, header, call.body, new_module))
+        if len(data) > MAX_REQUEST:
             return False
         try:
-            whole = os.write(self.feed_fd, len(data).to_bytes(4, "big") + data) == len(data) + 4
+            complete = os.write(self.feed_fd, len(data).to_bytes(4, "big") + data) == len(data) + 4
         except OSError:
             return False
-        if not whole:  # a small pipe buffer: the child must not run the partial call
+        if not complete:  # a small pipe buffer: the child must not run the partial call
             kill_one(self.pid)
             return False
-        if news:
+        if new_module:
             self.modules.add(header["module"])
-            self.parts.update(wanted)
+            self.parts.update(missing)
         for pipe in self.pipes:
             pipe.call = call
         call.pid, call.pipes, call.feed_fd = self.pid, self.pipes, self.feed_fd
@@ -67,65 +81,75 @@ class SharedChild:
 
 
 def become_shared_child(runner, call, pipes):
-    """Run this call and those that come after it; exits with the status of the last one."""
+    """In a newly forked child, run `call` and the calls that follow it. Exits with the status of the last one."""
     status = 1
     try:
-        enter(runner, pipes)
+        detach_from_runner(runner, pipes)
         status = serve(runner, call, pipes)
     except SystemExit as error:
         status = exit_status(error)
     except BaseException:  # the process's top-level handler
-        report(__file__)
+        print_traceback(__file__)
     finally:
-        leave(status)
+        exit_child(status)
 
 
 def serve(runner, call, pipes):
-    """Run calls as long as each leaves this process as it was; returns the status of the last."""
+    """Run calls for as long as each leaves this process unchanged. Returns the exit status of the last one."""
     source, target = pipes[4][0], pipes[3][1]
     api = sys.modules[API]
-    api.unwind()
-    inputs, before, size, left = call.parsed_args, state(), memory(), CALLS
+    api.exit_on_signals()
+    inputs, before, size, calls_left = call.parsed_args, snapshot_state(), memory_usage(), MAX_CALLS
     while True:
         module = runner.modules[call.header["module"]]
-        if not module.warm:
-            runner.warm(module)
-            before = state()
-        if module.ready is None:  # as any child
+        if not module.preloaded:
+            runner.preload(module)
+            before = snapshot_state()
+        if module.prepared is None:  # run it like an ordinary child
             return run_python(runner, call, module, pipes if call.header.get("channel") else {})
         runner.sources.table = module.table
-        wire = attach(call, source, target, CHANNEL in module.table)
-        main = sys.modules["__main__"] = module.ready
+        call_channel = attach_channel(call, source, target, CHANNEL in module.table)
+        main = sys.modules["__main__"] = module.prepared
         main.__name__ = "__main__"
         sys.argv = [module.path]
-        text, status = api.answer(main.run, main.OPTIONS, inputs)
-        left -= 1
-        unread = wire is not None and wire.unread
-        if status or unread or not left or len(text) > TEXT or state() != before or memory() - size > MEMORY:
+        text, status = api.run_and_encode(main.run, main.OPTIONS, inputs)
+        calls_left -= 1
+        unread = call_channel is not None and call_channel.unread
+        if (
+            status
+            or unread
+            or not calls_left
+            or len(text) > MAX_RESULT
+            or snapshot_state() != before
+            or memory_usage() - size > MAX_MEMORY_GROWTH
+        ):
             sys.stdout.buffer.write(text)
             return status
         write(target, b"E" + len(text).to_bytes(4, "big") + text)
         length = read(source, 4)
         if not length:
             return 0
-        call.number, call.header, call.body, news = marshal.loads(read(source, int.from_bytes(length, "big")))
+        call.number, call.header, call.body, new_module = marshal.loads(read(source, int.from_bytes(length, "big")))
         call.parsed_args = None
-        if news:
-            runner.modules[call.header["module"]] = type(module)(news[0])
-            for part in news[1]:
-                runner.sources.take(*part)
+        if new_module:
+            runner.modules[call.header["module"]] = type(module)(new_module[0])
+            for part in new_module[1]:
+                runner.sources.add_part(*part)
         inputs = json_text.read(call.body[: call.header["args"]].decode())["ANSIBLE_MODULE_ARGS"]
 
 
-def attach(call, source, target, knows):
-    """Open and return a call's channel; None if none is offered or the module does not use (`knows`) channels."""
-    if not knows:
+def attach_channel(call, source, target, uses_channel):
+    """Connect the module to its channel for file content, and return the channel.
+
+    Returns None if the module does not use channels, or if this call has none.
+    """
+    if not uses_channel:
         return None
     channel = __import__(CHANNEL, None, None, ["attach"])
     offered = call.header.get("channel")
-    wire = channel.Channel(source, target, blobs_of(call)) if offered else None
-    channel.attach(wire)
-    return wire
+    call_channel = channel.Channel(source, target, attached_blobs(call)) if offered else None
+    channel.attach(call_channel)
+    return call_channel
 
 
 def write(target, data):
@@ -135,7 +159,7 @@ def write(target, data):
 
 
 def read(source, size):
-    """Read `size` bytes; nothing if the Runner is gone."""
+    """Read exactly `size` bytes, or return b"" if the Runner is gone."""
     data = b""
     while len(data) < size:
         piece = os.read(source, size - len(data))
@@ -145,29 +169,30 @@ def read(source, size):
     return data
 
 
-def state():
+def snapshot_state():
     """Return the process state that a call must not change."""
     mask = os.umask(0o77)
     os.umask(mask)
-    free = os.dup(0)  # the lowest number that is not in use: a descriptor left open, or closed, changes it
+    # The lowest unused descriptor changes if a call leaks a descriptor or closes one of ours.
+    free = os.dup(0)
     os.close(free)
     try:
-        here = os.stat(".")[1:3]
+        cwd = os.stat(".")[1:3]
     except OSError:
-        here = None
+        cwd = None
     try:
         children = os.waitpid(-1, os.WNOHANG)
     except OSError:
         children = None
     threads = sys.modules["threading"].active_count() if "threading" in sys.modules else 1
-    ending = sys.modules["atexit"]._ncallbacks() if "atexit" in sys.modules else 0  # noqa: SLF001  # there is no other way
+    exit_handlers = sys.modules["atexit"]._ncallbacks() if "atexit" in sys.modules else 0  # noqa: SLF001  # there is no other way
     users = os.getresuid() + os.getresgid() if hasattr(os, "getresuid") else os.getuid()
     signals = [_signal.getsignal(number) for number in SIGNALS]
     python = [list(sys.path), list(sys.meta_path), sys.getrecursionlimit(), id(sys.stdout), id(sys.stderr)]
-    return [mask, free, here, children, threads, ending, users, signals, python, dict(os.environ)]
+    return [mask, free, cwd, children, threads, exit_handlers, users, signals, python, dict(os.environ)]
 
 
-def memory():
+def memory_usage():
     """Return the bytes of memory that this process holds, or 0 if that is unknown."""
     try:
         number = os.open("/proc/self/statm", os.O_RDONLY)

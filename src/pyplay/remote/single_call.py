@@ -1,7 +1,8 @@
-"""Runs one call in a Runner that ends with it, for connections that cannot keep a process.
+"""Run one module call in a short-lived Runner, for connections that cannot keep a process running.
 
-Input and output are base64, since such connections may pass them through a terminal. The input is all that the
-controller would write to a Runner; the output is the Runner's frames up to the call's last, and a line with a dot.
+`shipping.single_calls` sends this program to the host for each call. Its input is everything that the controller would
+write to a Runner. Its output is the Runner's frames, followed by a line with a dot. Both are in base64, because such
+connections may pass them through a terminal.
 """
 
 import base64
@@ -24,8 +25,11 @@ def send(runner, data):
         return
 
 
-def answers(runner):
-    """Yield the frames of the call. All contents came with it, so one that is asked for does not exist."""
+def read_frames(runner):
+    """Yield the Runner's frames until the call ends.
+
+    All file content was sent with the call, so a request for more is answered with "missing".
+    """
     kind = None
     while kind not in (RESULT, RENEW):
         head = runner.stdout.read(HEAD.size)
@@ -47,7 +51,7 @@ def main():
     threading.Thread(target=send, args=(runner, data), daemon=True).start()
     for _ in range(2):  # an empty line and the greeting
         runner.stdout.readline()
-    sys.stdout.buffer.write(base64.encodebytes(b"".join(answers(runner))) + b".\n")
+    sys.stdout.buffer.write(base64.encodebytes(b"".join(read_frames(runner))) + b".\n")
     runner.stdin.close()
     sys.exit(runner.wait())
 

@@ -1,7 +1,10 @@
-"""The importer of Python parts that came over the wire, and the first pyplay code that runs on a host.
+"""The importer for Python files that the controller sends, and the entry point of the Runner.
 
-`shipping.payload` sends this file to `bootstrap`, and with it `PARTS`: module name → (digest, path, is_package, data,
-whether that is code or source). The last lines then start the Runner. Python 3.6 and up.
+A *part* is one such file. Parts are kept in memory and never written to the host's disk.
+
+`bootstrap` executes this file first, with a global `PARTS` that holds the Runner's own files. `PARTS` maps each module
+name to (digest, path, is_package, data, is_bytecode). The last lines of this file then start the Runner, the process
+that runs modules on the host. `shipping.payload` builds all this on the controller. Python 3.6 and up.
 """
 
 import marshal
@@ -9,9 +12,13 @@ import sys
 
 
 class Sources:
-    """Imports parts by name. `table` lists the current module's: name → [digest, path, is_package].
+    """A finder and loader for `sys.meta_path` that imports parts from memory.
 
-    `own` are the Runner's. `parts` are the sources by digest; those in `compiled` are marshalled code instead.
+    Attributes:
+        parts: The content of each part, by digest.
+        compiled: The digests of the parts whose content is marshalled bytecode and not source.
+        table: The parts of the module that is being run, as {name: [digest, path, is_package]}.
+        runner_table: The Runner's own parts, in the same form.
     """
 
     def __init__(self):
@@ -19,16 +26,17 @@ class Sources:
         self.compiled = set()
         self.codes = {}
         self.table = {}
-        self.own = {}
+        self.runner_table = {}
         self.spec = type(sys.__spec__)
 
-    def take(self, digest, data, compiled):
+    def add_part(self, digest, data, compiled):
         """Store a received part."""
         self.parts[digest] = data
         if compiled:
             self.compiled.add(digest)
         else:
-            self.compiled.discard(digest)  # a part may come as code first, and as source with a module
+            # A part that was sent as bytecode is sent again as source if a module needs that.
+            self.compiled.discard(digest)
 
     def find_spec(self, name, path=None, target=None):  # noqa: ARG002  # the protocol's argument
         """Return the spec of a part of the current module, or None."""
@@ -41,10 +49,10 @@ class Sources:
 
     def entry(self, name):
         """Return the table entry of a part, or None."""
-        return self.table.get(name) or self.own.get(name)
+        return self.table.get(name) or self.runner_table.get(name)
 
     def create_module(self, spec):
-        """Leave the making of the module object to Python."""
+        """Return None, so that Python creates the module object as usual."""
 
     def exec_module(self, module):
         """Run the code of a part in its module."""
@@ -62,14 +70,15 @@ class Sources:
         return code
 
     def get_source(self, name):
-        """Return the text of a part, for the lines of a traceback; None if only its code came."""
+        """Return the source of a part, for tracebacks; None if it was sent as bytecode."""
         entry = self.entry(name)
         if entry is None or entry[0] in self.compiled:
             return None
         return self.parts[entry[0]].decode("utf-8", "replace")
 
 
-ENDED = 129  # this status stops interpreter discovery: the interpreter did work
+# This status tells the discovery script not to try another interpreter, since the interpreter is not the problem.
+FATAL_STATUS = 129
 
 
 def begin(parts):
@@ -78,15 +87,15 @@ def begin(parts):
         serve(parts)
     except OSError as error:  # the host has no process, memory or descriptor left
         sys.stderr.write("%s\n" % error)
-        sys.exit(ENDED)
+        sys.exit(FATAL_STATUS)
 
 
 def serve(parts):
     """Import the Runner from its parts, and run it."""
     sources = Sources()
     for name, (digest, path, package, data, compiled) in parts.items():
-        sources.take(digest, data, compiled)
-        sources.own[name] = [digest, path, package]
+        sources.add_part(digest, data, compiled)
+        sources.runner_table[name] = [digest, path, package]
     sys.meta_path.insert(0, sources)
     from pyplay.remote.runner import Runner  # noqa: PLC0415  # importable only now
 

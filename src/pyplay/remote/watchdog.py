@@ -1,17 +1,17 @@
-"""A Runner's watchdog: it sleeps until the Runner is dead, then cleans up its remaining calls.
+"""The watchdog: a sleeping process that stops the running modules if the Runner is killed.
 
-Both share a table of slots, one per running call: the process group and the temporary directory. A Runner that exits
-normally leaves an empty table. Without this, `kill -9` of the Runner would leave its modules running. Keeping the table
-costs a call two writes into memory and no system call. Python 3.6 and up.
+The Runner is the process that runs modules on a host. Without the watchdog, `kill -9` of the Runner would leave those
+modules running. The two processes share a table in memory, with one slot for each running call. A slot holds the call's
+process group and temporary directory. Updating the table needs no system call. Python 3.6 and up.
 """
 
-import _signal  # see `runner`
+import _signal  # loads faster than `signal`
 import mmap
 import os
 import time
 
-SLOT = 512
-SLOTS = 128
+SLOT_SIZE = 512
+SLOT_COUNT = 128
 GRACE = 5
 
 
@@ -48,18 +48,18 @@ def remove_tree(path):
 
 
 class Watchdog:
-    """The table, seen from the Runner."""
+    """The shared table of running calls, and the process that watches it."""
 
     def __init__(self):
-        self.table = mmap.mmap(-1, SLOT * SLOTS)
-        self.free = list(range(SLOTS))
+        self.table = mmap.mmap(-1, SLOT_SIZE * SLOT_COUNT)
+        self.free = list(range(SLOT_COUNT))
         self.descriptor = -1
 
     def start(self):
-        """Fork the watchdog. Its only tie to the Runner is a pipe whose end-of-file means that the Runner is dead."""
-        near, self.descriptor = os.pipe()
+        """Fork the watchdog. It blocks reading a pipe, whose end-of-file means that the Runner has exited."""
+        read_end, self.descriptor = os.pipe()
         if os.fork():
-            os.close(near)
+            os.close(read_end)
             return
         try:
             os.setsid()
@@ -70,44 +70,44 @@ class Watchdog:
             os.chdir("/")
             for number in (_signal.SIGTERM, _signal.SIGHUP, _signal.SIGINT):
                 _signal.signal(number, _signal.SIG_IGN)
-            os.read(near, 1)
+            os.read(read_end, 1)
             self.clean()
         finally:
             os._exit(0)
 
-    def note(self, pid, folder):
+    def register(self, pid, folder):
         """Record a running call; returns its slot, or None if the table is full."""
         if not self.free:
             return None
         slot = self.free.pop()
-        text = ("%d %s" % (pid, folder or "")).encode("utf-8", "surrogateescape")[: SLOT - 1]
-        at = slot * SLOT
+        text = ("%d %s" % (pid, folder or "")).encode("utf-8", "surrogateescape")[: SLOT_SIZE - 1]
+        at = slot * SLOT_SIZE
         self.table[at : at + len(text) + 1] = text + b"\0"
         return slot
 
-    def clear(self, slot):
+    def unregister(self, slot):
         """Free the slot of a finished call."""
         if slot is not None:
-            self.table[slot * SLOT : slot * SLOT + 1] = b"\0"
+            self.table[slot * SLOT_SIZE : slot * SLOT_SIZE + 1] = b"\0"
             self.free.append(slot)
 
-    def noted(self):
+    def registered_calls(self):
         """Yield (process group, directory) of every call in the table."""
-        for at in range(0, SLOT * SLOTS, SLOT):
-            text = bytes(self.table[at : at + SLOT]).split(b"\0", 1)[0]
+        for at in range(0, SLOT_SIZE * SLOT_COUNT, SLOT_SIZE):
+            text = bytes(self.table[at : at + SLOT_SIZE]).split(b"\0", 1)[0]
             if text:
                 pid, folder = text.decode("utf-8", "surrogateescape").split(" ", 1)
                 yield int(pid), folder
 
     def clean(self):
         """End the calls in the table and remove their directories."""
-        calls = list(self.noted())
-        left = [pid for pid, _folder in calls if kill_group(pid, _signal.SIGTERM)]
+        calls = list(self.registered_calls())
+        running = [pid for pid, _folder in calls if kill_group(pid, _signal.SIGTERM)]
         until = time.monotonic() + GRACE
-        while left and time.monotonic() < until:
+        while running and time.monotonic() < until:
             time.sleep(0.1)
-            left = [pid for pid in left if kill_group(pid, 0)]
-        for pid in left:
+            running = [pid for pid in running if kill_group(pid, 0)]
+        for pid in running:
             kill_group(pid, _signal.SIGKILL)
         for _pid, folder in calls:
             if folder:

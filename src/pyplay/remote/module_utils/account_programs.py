@@ -1,8 +1,12 @@
-"""The programs that make, change and remove users and groups: shadow-utils, busybox (Alpine), pw(8) (FreeBSD).
+"""Create, change and remove users and groups with the host's tools: shadow-utils, BusyBox or FreeBSD's pw(8).
 
-A change is a mapping with any of uid, group, groups (the whole set), add_groups and drop_groups (the difference, for
-programs that take one at a time), append, comment, home, move_home, shell, seuser, expires (seconds, negative: never),
-lock, login_class.
+The modules `user` and `group` use this. They describe a `change` to a user as a dictionary with any of these keys:
+
+- `uid`, `group`, `comment`, `home`, `move_home`, `shell`, `seuser`, `lock`, `login_class`: the new values.
+- `groups` and `append`: the supplementary groups that the task lists, and whether the user keeps other groups.
+- `add_groups` and `drop_groups`: the difference from the current groups, for tools that handle one at a time.
+- `have`: the user's current groups.
+- `expires`: seconds since 1970, or a negative number for never.
 """
 
 import os
@@ -17,7 +21,7 @@ _LOGOUT_SECONDS = 20  # systemd stops a user's manager 10 s after the last logou
 
 
 def choose(module: object) -> "ShadowUtils":
-    """Return the programs that this host has."""
+    """Return the implementation for the account tools that this host has."""
     if os.uname().sysname in ("FreeBSD", "DragonFly"):
         return Pw(module)
     if module.find_program("useradd") is None and module.find_program("adduser") is not None:
@@ -25,9 +29,12 @@ def choose(module: object) -> "ShadowUtils":
     return LibUser(module) if module.args["local"] else ShadowUtils(module)
 
 
-def _wait_for_logout(complaint: str) -> bool:
-    """Wait for the process named in `complaint` to exit, if it is left from a login; return whether it did."""
-    pid = re.search(r"(\d+)\s*$", complaint)
+def _wait_for_logout(error_message: str) -> bool:
+    """Wait for the process that usermod or userdel complained about, if it is a leftover from a login.
+
+    Returns whether that process has exited.
+    """
+    pid = re.search(r"(\d+)\s*$", error_message)
     deadline = time.monotonic() + _LOGOUT_SECONDS
     while pid and time.monotonic() < deadline:
         try:
@@ -35,16 +42,19 @@ def _wait_for_logout(complaint: str) -> bool:
                 if file.read().strip() not in (b"systemd", b"(sd-pam)", b"sshd", b"sshd-session"):
                     return False
         except OSError:
-            time.sleep(0.5)  # its helpers follow it
+            time.sleep(0.5)  # give its child processes time to exit, too
             return True
         time.sleep(0.1)
     return False
 
 
 class ShadowUtils:
-    """useradd, usermod, groupadd and so on, of nearly every Linux."""
+    """useradd, usermod, groupadd and related tools, which nearly every Linux has.
 
-    ages = True  # can set the ages of passwords
+    Also the base of the other classes.
+    """
+
+    ages = True  # whether the tools support password aging
     login_classes = False
 
     def __init__(self, module: object) -> None:
@@ -52,92 +62,94 @@ class ShadowUtils:
         self.module = module
         self.args = module.args
         self.out, self.err = "", ""
-        self.view = None  # see `pinning.enforcer`
+        self.view = None  # if set, the result of `pinning.enforcer`, which protects the paths that the tools use
 
-    def run(self, program: str, *words: str, **how: object) -> None:
-        """Run a program that makes a change; fail if it does."""
+    def run(self, program: str, *argv: str, **run_options: object) -> None:
+        """Run one of the tools. If it fails, fail the module."""
         path = self.module.find_program(program, required=True)
-        rc, out, err = self.module.run_command([path] + list(words), prepare=self.view, **how)
+        rc, out, err = self.module.run_command([path] + list(argv), prepare=self.view, **run_options)
         if rc == _USER_BUSY and _wait_for_logout(err):
-            rc, out, err = self.module.run_command([path] + list(words), prepare=self.view, **how)
+            rc, out, err = self.module.run_command([path] + list(argv), prepare=self.view, **run_options)
         if rc != 0:
             reason = (err or out).strip() or "%s exited with status %d" % (path, rc)
-            self.module.fail(reason, name=self.args["name"], **self._status(rc))
+            self.module.fail(reason, name=self.args["name"], **self._rc_fields(rc))
         self.out += out
         self.err += err
 
-    def _status(self, rc: int) -> dict:
+    def _rc_fields(self, rc: int) -> dict:
         return {"rc": rc} if "uid" in self.args else {}
 
-    def _number(self, option: str, letter: str) -> list:
+    def _id_option(self, option: str, letter: str) -> list:
         value = self.args[option]
         return [] if value is None else [letter, str(value)] + (["-o"] if self.args["non_unique"] else [])
 
-    def _range(self, least: str, most: str) -> list:
-        words = []
-        for option in (least, most):
+    def _range_options(self, min_option: str, max_option: str) -> list:
+        argv = []
+        for option in (min_option, max_option):
             if self.args[option] is not None:
-                words += ["-K", "%s=%d" % (option.upper(), self.args[option])]
-        return words
+                argv += ["-K", "%s=%d" % (option.upper(), self.args[option])]
+        return argv
 
     def add_group(self, name: str) -> None:
         """Make a group."""
         system = ["-r"] if self.args["system"] else []
-        self.run("groupadd", *self._number("gid", "-g") + system + self._range("gid_min", "gid_max") + [name])
+        self.run(
+            "groupadd", *self._id_option("gid", "-g") + system + self._range_options("gid_min", "gid_max") + [name]
+        )
 
     def change_group(self, name: str) -> None:
         """Set the group's gid."""
-        self.run("groupmod", *self._number("gid", "-g") + [name])
+        self.run("groupmod", *self._id_option("gid", "-g") + [name])
 
     def remove_group(self, name: str) -> None:
         """Remove a group."""
         self.run("groupdel", *(["-f"] if self.args["force"] else []) + [name])
 
     def add_user(self, name: str, change: dict, own_group: bool) -> None:
-        """Make a user; `own_group` is true where a group of its name is to be made with it."""
+        """Create a user. With `own_group`, also create a group with the same name."""
         args = self.args
-        words = self._number("uid", "-u")
+        argv = self._id_option("uid", "-u")
         if "group" in change:
-            words += ["-g", change["group"]]
+            argv += ["-g", change["group"]]
         elif not own_group:
-            words.append("-N")  # useradd would fail to make a group of the user's name
+            argv.append("-N")  # otherwise useradd would try to create that group, and fail
         if change.get("groups"):
-            words += ["-G", ",".join(sorted(change["groups"]))]
+            argv += ["-G", ",".join(sorted(change["groups"]))]
         for key, letter in (("comment", "-c"), ("home", "-d"), ("shell", "-s"), ("seuser", "-Z")):
             if key in change:
-                words += [letter, change[key]]
+                argv += [letter, change[key]]
         if "expires" in change:
-            words += ["-e", _date(change["expires"])]
+            argv += ["-e", _date(change["expires"])]
         if args["create_home"]:
-            words.append("-m")
-            words += ["-k", args["skeleton"]] if args["skeleton"] is not None else []
-            words += ["-K", "UMASK=" + args["umask"]] if args["umask"] is not None else []
+            argv.append("-m")
+            argv += ["-k", args["skeleton"]] if args["skeleton"] is not None else []
+            argv += ["-K", "UMASK=" + args["umask"]] if args["umask"] is not None else []
         else:
-            words.append("-M")
+            argv.append("-M")
         if args["system"]:
-            words.append("-r")
-        self.run("useradd", *words + self._range("uid_min", "uid_max") + [name])
+            argv.append("-r")
+        self.run("useradd", *argv + self._range_options("uid_min", "uid_max") + [name])
 
     def change_user(self, name: str, change: dict) -> None:
         """Change a user."""
-        words = self._number("uid", "-u") if "uid" in change else []
+        argv = self._id_option("uid", "-u") if "uid" in change else []
         if "group" in change:
-            words += ["-g", change["group"]]
+            argv += ["-g", change["group"]]
         if "groups" in change:
             wanted = change["add_groups"] if change["append"] else change["groups"]
-            words += (["-a"] if change["append"] else []) + ["-G", ",".join(sorted(wanted))]
+            argv += (["-a"] if change["append"] else []) + ["-G", ",".join(sorted(wanted))]
         if "comment" in change:
-            words += ["-c", change["comment"]]
+            argv += ["-c", change["comment"]]
         if "home" in change:
-            words += ["-d", change["home"]] + (["-m"] if change["move_home"] else [])
+            argv += ["-d", change["home"]] + (["-m"] if change["move_home"] else [])
         for key, letter in (("shell", "-s"), ("seuser", "-Z")):
             if key in change:
-                words += [letter, change[key]]
+                argv += [letter, change[key]]
         if "expires" in change:
-            words += ["-e", _date(change["expires"])]
+            argv += ["-e", _date(change["expires"])]
         if "lock" in change:
-            words.append("-L" if change["lock"] else "-U")
-        self.run("usermod", *words + [name])
+            argv.append("-L" if change["lock"] else "-U")
+        self.run("usermod", *argv + [name])
 
     def remove_user(self, name: str) -> None:
         """Remove a user."""
@@ -148,64 +160,67 @@ class ShadowUtils:
         """Store a password's hash; it goes through stdin, so that no process list shows it."""
         self.run("chpasswd", "-e", stdin="%s:%s\n" % (name, hashed))
 
-    def set_ages(self, name: str, words: list) -> None:
+    def set_ages(self, name: str, argv: list) -> None:
         """Set password aging, given as arguments for chage."""
-        self.run("chage", *words + [name])
+        self.run("chage", *argv + [name])
 
 
 class LibUser(ShadowUtils):
-    """For `local`: luseradd and lgroupadd, which add a name even if a directory has it too.
+    """luseradd and lgroupadd, for the option `local`. They add an account even if LDAP or NIS has one of that name.
 
-    They have few options. All else is left to shadow-utils, which changes the same files.
+    They have few options, so everything else is done with shadow-utils, which edits the same files.
     """
 
-    def _suffices(self, program: str, *lacking: str) -> bool:
-        wanted = self.args["non_unique"] or any(self.args[option] is not None for option in lacking)
+    def _can_use(self, program: str, *unsupported_options: str) -> bool:
+        wanted = self.args["non_unique"] or any(self.args[option] is not None for option in unsupported_options)
         return not wanted and self.module.find_program(program) is not None
 
     def add_group(self, name: str) -> None:
         """Make a group."""
-        if self._suffices("lgroupadd", "gid_min", "gid_max"):
-            self.run("lgroupadd", *self._number("gid", "-g") + (["-r"] if self.args["system"] else []) + [name])
+        if self._can_use("lgroupadd", "gid_min", "gid_max"):
+            self.run("lgroupadd", *self._id_option("gid", "-g") + (["-r"] if self.args["system"] else []) + [name])
         else:
             super().add_group(name)
 
     def add_user(self, name: str, change: dict, own_group: bool) -> None:
         """Make a user, then set the options that luseradd lacks."""
-        if not self._suffices("luseradd", "uid_min", "uid_max", "umask"):
+        if not self._can_use("luseradd", "uid_min", "uid_max", "umask"):
             super().add_user(name, change, own_group)
             return
         args = self.args
-        words = self._number("uid", "-u") + (["-r"] if args["system"] else [])
+        argv = self._id_option("uid", "-u") + (["-r"] if args["system"] else [])
         for key, letter in (("group", "-g"), ("comment", "-c"), ("home", "-d"), ("shell", "-s")):
             if key in change:
-                words += [letter, change[key]]
+                argv += [letter, change[key]]
         if "group" not in change and not own_group:
-            words.append("-n")
+            argv.append("-n")
         if not args["create_home"]:
-            words.append("-M")
+            argv.append("-M")
         elif args["skeleton"] is not None:
-            words += ["-k", args["skeleton"]]
-        self.run("luseradd", *words + [name])
+            argv += ["-k", args["skeleton"]]
+        self.run("luseradd", *argv + [name])
         rest = {key: change[key] for key in ("groups", "seuser", "expires") if key in change}
         if rest:
             self.change_user(name, dict(rest, append=False))
 
 
 class BusyBox(ShadowUtils):
-    """busybox's adduser, deluser, addgroup and delgroup. What they cannot change is written to the files."""
+    """BusyBox's adduser, deluser, addgroup and delgroup.
+
+    For changes they cannot make, the files are edited directly.
+    """
 
     ages = False
 
     def add_group(self, name: str) -> None:
         """Make a group."""
-        self._refuse("gid_min", "gid_max", "non_unique")
+        self._reject_options("gid_min", "gid_max", "non_unique")
         number = ["-g", str(self.args["gid"])] if self.args["gid"] is not None else []
         self.run("addgroup", *number + (["-S"] if self.args["system"] else []) + [name])
 
     def change_group(self, name: str) -> None:
         """Set the group's gid."""
-        _edit("/etc/group", name, {2: str(self.args["gid"])})
+        _edit_passwd_line("/etc/group", name, {2: str(self.args["gid"])})
 
     def remove_group(self, name: str) -> None:
         """Remove a group."""
@@ -213,21 +228,21 @@ class BusyBox(ShadowUtils):
 
     def add_user(self, name: str, change: dict, own_group: bool) -> None:  # noqa: ARG002  # adduser decides itself
         """Make a user, then put it into its groups."""
-        self._refuse("uid_min", "uid_max", "non_unique", "seuser")
+        self._reject_options("uid_min", "uid_max", "non_unique", "seuser")
         args = self.args
-        words = ["-D"]
+        argv = ["-D"]
         for key, letter in (("comment", "-g"), ("home", "-h"), ("shell", "-s"), ("group", "-G")):
             if key in change:
-                words += [letter, change[key]]
+                argv += [letter, change[key]]
         if args["uid"] is not None:
-            words += ["-u", str(args["uid"])]
+            argv += ["-u", str(args["uid"])]
         if not args["create_home"]:
-            words.append("-H")
+            argv.append("-H")
         elif args["skeleton"] is not None:
-            words += ["-k", args["skeleton"]]
+            argv += ["-k", args["skeleton"]]
         if args["system"]:
-            words.append("-S")
-        self.run("adduser", *words + [name])
+            argv.append("-S")
+        self.run("adduser", *argv + [name])
         for group in sorted(change.get("groups", ())):
             self.run("adduser", name, group)
         if "expires" in change:
@@ -236,13 +251,13 @@ class BusyBox(ShadowUtils):
     def change_user(self, name: str, change: dict) -> None:
         """Change a user."""
         if "seuser" in change:
-            self._refuse("seuser")
+            self._reject_options("seuser")
         fields = {"uid": 2, "group": 3, "comment": 4, "home": 5, "shell": 6}
         values = {number: str(change[key]) for key, number in fields.items() if key in change}
         if change.get("move_home") and "home" in change:
             self.module.fail("busybox cannot move a home directory: install the shadow package")
         if values:
-            _edit("/etc/passwd", name, values)
+            _edit_passwd_line("/etc/passwd", name, values)
         for group in sorted(change.get("add_groups", ())):
             self.run("adduser", name, group)
         for group in sorted(change.get("drop_groups", ())):
@@ -257,9 +272,9 @@ class BusyBox(ShadowUtils):
         self.run("deluser", *(["--remove-home"] if self.args["remove"] else []) + [name])
 
     def _set_expiry(self, name: str, seconds: float) -> None:
-        _edit("/etc/shadow", name, {7: "" if seconds < 0 else str(int(seconds // _SECONDS_PER_DAY))})
+        _edit_passwd_line("/etc/shadow", name, {7: "" if seconds < 0 else str(int(seconds // _SECONDS_PER_DAY))})
 
-    def _refuse(self, *options: str) -> None:
+    def _reject_options(self, *options: str) -> None:
         unsupported = [name for name in options if self.args[name] not in (None, False)]
         if unsupported:
             self.module.fail("busybox does not support %s: install the shadow package" % ", ".join(unsupported))
@@ -273,11 +288,11 @@ class Pw(ShadowUtils):
 
     def add_group(self, name: str) -> None:
         """Make a group."""
-        self.run("pw", "groupadd", name, *self._number("gid", "-g"))
+        self.run("pw", "groupadd", name, *self._id_option("gid", "-g"))
 
     def change_group(self, name: str) -> None:
         """Set the group's gid."""
-        self.run("pw", "groupmod", name, *self._number("gid", "-g"))
+        self.run("pw", "groupmod", name, *self._id_option("gid", "-g"))
 
     def remove_group(self, name: str) -> None:
         """Remove a group."""
@@ -286,33 +301,33 @@ class Pw(ShadowUtils):
     def add_user(self, name: str, change: dict, own_group: bool) -> None:  # noqa: ARG002  # pw decides itself
         """Make a user."""
         args = self.args
-        words = ["-n", name] + self._number("uid", "-u") + self._words(change)
+        argv = ["-n", name] + self._id_option("uid", "-u") + self._user_options(change)
         if args["create_home"]:
-            words.append("-m")
-            words += ["-k", args["skeleton"]] if args["skeleton"] is not None else []
-            words += ["-M", "%04o" % (0o777 & ~int(args["umask"], 8))] if args["umask"] is not None else []
-        self.run("pw", "useradd", *words)
+            argv.append("-m")
+            argv += ["-k", args["skeleton"]] if args["skeleton"] is not None else []
+            argv += ["-M", "%04o" % (0o777 & ~int(args["umask"], 8))] if args["umask"] is not None else []
+        self.run("pw", "useradd", *argv)
 
     def change_user(self, name: str, change: dict) -> None:
         """Change a user."""
-        words = (self._number("uid", "-u") if "uid" in change else []) + self._words(change)
-        if words:
-            self.run("pw", "usermod", "-n", name, *words + (["-m"] if change.get("move_home") else []))
+        argv = (self._id_option("uid", "-u") if "uid" in change else []) + self._user_options(change)
+        if argv:
+            self.run("pw", "usermod", "-n", name, *argv + (["-m"] if change.get("move_home") else []))
         if "lock" in change:
             self.run("pw", "lock" if change["lock"] else "unlock", name)
 
-    def _words(self, change: dict) -> list:
-        words = []
+    def _user_options(self, change: dict) -> list:
+        argv = []
         keys = (("comment", "-c"), ("home", "-d"), ("group", "-g"), ("shell", "-s"), ("login_class", "-L"))
         for key, letter in keys:
             if key in change:
-                words += [letter, change[key]]
+                argv += [letter, change[key]]
         if "groups" in change:
             wanted = set(change["groups"]) | (set(change["have"]) if change["append"] else set())
-            words += ["-G", ",".join(sorted(wanted))]
+            argv += ["-G", ",".join(sorted(wanted))]
         if "expires" in change:
-            words += ["-e", "0" if change["expires"] < 0 else str(int(change["expires"]))]
-        return words
+            argv += ["-e", "0" if change["expires"] < 0 else str(int(change["expires"]))]
+        return argv
 
     def remove_user(self, name: str) -> None:
         """Remove a user."""
@@ -328,7 +343,7 @@ def _date(seconds: float) -> str:
     return "" if seconds < 0 else time.strftime("%Y-%m-%d", time.gmtime(seconds))
 
 
-def _edit(path: str, name: str, fields: dict) -> None:
+def _edit_passwd_line(path: str, name: str, fields: dict) -> None:
     """Replace `fields` ({index from 0: text}) in the line for `name` of a passwd-format file."""
     original = files.Original(path)
     lines = original.text().splitlines()

@@ -1,4 +1,4 @@
-"""Users and groups as the host knows them: through NSS, or only from the files in /etc."""
+"""Look up users and groups, either through NSS or only in the files in /etc."""
 
 import grp
 import os
@@ -15,7 +15,7 @@ def _rows(path: str) -> list:
 
 
 def find_user(name: str, local: bool = False) -> object:
-    """Return a user's entry in pwd's form, or None if there is none; `local` reads only /etc/passwd."""
+    """Return a user's `pwd.struct_passwd`, or None if there is no such user. With `local`, read only /etc/passwd."""
     if not local:
         try:
             return pwd.getpwnam(name)
@@ -28,7 +28,7 @@ def find_user(name: str, local: bool = False) -> object:
 
 
 def all_groups(local: bool = False) -> list:
-    """Return every group in grp's form; `local` reads only /etc/group."""
+    """Return the `grp.struct_group` of every group. With `local`, read only /etc/group."""
     if not local:
         return grp.getgrall()
     return [
@@ -59,12 +59,12 @@ def find_group(name: str, local: bool = False) -> object:
 
 
 def groups_of(name: str, primary: int, local: bool = False) -> list:
-    """Return the names of the groups that list `name` as a member, in their order, its primary group left out."""
+    """Return the names of the groups that list the user `name` as a member, except the group with the gid `primary`."""
     return [group.gr_name for group in all_groups(local) if name in group.gr_mem and group.gr_gid != primary]
 
 
 class Shadow:
-    """A user's line in /etc/shadow: `hashed` password, whether it is `locked`, the ages in days (None: not set)."""
+    """A user's line in /etc/shadow. The password ages and the expiry date are in days, or None if they are not set."""
 
     login_class = None
 
@@ -90,7 +90,7 @@ class MasterPasswd(Shadow):
 
 
 def find_shadow(name: str) -> object:
-    """Return a user's Shadow, or None if there is none or this user may not read it."""
+    """Return a user's Shadow entry, or None if there is none or the current user may not read it."""
     for path, kind in (("/etc/shadow", Shadow), ("/etc/master.passwd", MasterPasswd)):
         for row in _rows(path):
             if row[0] == name:
@@ -99,5 +99,5 @@ def find_shadow(name: str) -> object:
 
 
 def may_read_shadow() -> bool:
-    """Whether passwords can be compared at all."""
+    """Whether the current user may read password hashes, which is needed to tell whether a password would change."""
     return os.access("/etc/shadow", os.R_OK) or os.access("/etc/master.passwd", os.R_OK)

@@ -1,12 +1,19 @@
-"""Transfer content between a module and its controller: blobs requested by name, or a stream sent back.
+"""The channel over which a running module exchanges file content with the controller.
 
-Under the Runner content travels in chunks, separately from the arguments, so nothing is held whole in memory and
-nothing is sent that the module does not ask for. Run by hand, there is no controller: `request_blob` raises KeyError
-and the module falls back to its arguments; `send_stream` counts and drops.
+A module can request a *blob*, which is file content that the controller offers under a name, and it can stream data
+back. Both travel in chunks through the Runner, the module's parent process. So large files are never held in memory,
+and content that the module does not request is usually not sent. If a module is run by hand, there is no channel:
+`request_blob` raises KeyError, and `send_stream` discards its data.
 
-On the wire towards the Runner: kind (`N` a name wanted, `S` a piece of the stream, `L` a line to show, `U` content that
-came along was used), length (4 bytes), bytes. From it: length (4 bytes), bytes; length 0 ends a content, `MISSING` says
-that there is none of that name.
+A message to the Runner is a kind (1 byte), a length (4 bytes) and the data. The kinds are:
+
+- `N`: request the blob with this name.
+- `S`: a piece of the stream.
+- `L`: a line to display.
+- `U`: the module used a blob that was attached to the call.
+
+A message from the Runner is a length (4 bytes) and a chunk of the blob. The length 0 ends the blob, and the length
+`MISSING` means that there is no such blob.
 """
 
 import os
@@ -16,7 +23,7 @@ PIECE = 1 << 17
 
 
 class Channel:
-    """The module's end. `blobs` are contents that came along with the call."""
+    """The module's end of the channel. `blobs` holds the blobs that were attached to the call, by name."""
 
     def __init__(self, source: int, target: int, blobs: dict) -> None:
         """Initialize with the descriptors to read from and to write to."""
@@ -43,7 +50,7 @@ class Channel:
         return b"".join(pieces)
 
     def request(self, name: str) -> object:
-        """Yield the pieces of the content called `name`. Raises KeyError if there is none."""
+        """Yield the chunks of the blob `name`. Raises KeyError if there is no such blob."""
         if name in self.blobs:
             try:
                 self.send(b"U", b"")
@@ -64,20 +71,20 @@ class Channel:
             yield self.read(size)
 
 
-_open = []
+_attached = []
 
 
-def attach(there: object) -> None:
-    """Connect this process to the Runner by a Channel, or by None; called in the child, before the module runs."""
-    _open[:] = [] if there is None else [there]
+def attach(new_channel: object) -> None:
+    """Set this process's Channel, or None for no channel. The Runner's child calls this before the module runs."""
+    _attached[:] = [] if new_channel is None else [new_channel]
 
 
 def channel() -> object:
     """Return the channel of this process, None when the module was started by hand."""
-    if not _open and os.environ.get("PYPLAY_CHANNEL"):
+    if not _attached and os.environ.get("PYPLAY_CHANNEL"):
         source, target = os.environ.pop("PYPLAY_CHANNEL").split(",")
         attach(Channel(int(source), int(target), {}))
-    return _open[0] if _open else None
+    return _attached[0] if _attached else None
 
 
 def connected() -> bool:
@@ -86,27 +93,27 @@ def connected() -> bool:
 
 
 def request_blob(name: str) -> object:
-    """Return the pieces (bytes) of the content called `name`. Raises KeyError if there is none, or no controller."""
-    there = channel()
-    if there is None:
+    """Return an iterator over the chunks of the blob `name`. Raises KeyError if there is no such blob or no channel."""
+    current = channel()
+    if current is None:
         raise KeyError(name)
-    return there.request(name)
+    return current.request(name)
 
 
 def send_stream(pieces: object) -> int:
     """Stream chunks to the controller and return the byte count. Without a controller they are dropped."""
-    there = channel()
+    current = channel()
     total = 0
     for piece in pieces:
         for at in range(0, len(piece), PIECE):
-            if there is not None:
-                there.send(b"S", piece[at : at + PIECE])
+            if current is not None:
+                current.send(b"S", piece[at : at + PIECE])
         total += len(piece)
     return total
 
 
 def send_line(text: str) -> None:
     """Ask the controller to show a line while the module runs."""
-    there = channel()
-    if there is not None:
-        there.send(b"L", text.encode("utf-8", "surrogateescape"))
+    current = channel()
+    if current is not None:
+        current.send(b"L", text.encode("utf-8", "surrogateescape"))

@@ -1,4 +1,4 @@
-"""Running one command line for the modules command and shell."""
+"""Run a command line. This is the shared implementation of the modules `command` and `shell`."""
 
 import os
 import time
@@ -7,13 +7,14 @@ from pyplay.remote.module_utils import process
 from pyplay.remote.module_utils.module import missing_path
 
 
-def run(module: object, shown: object, words: object, executable: object = None) -> dict:
-    """Run `words` (list, or text for the shell `executable`) with the module's options, and return its result.
+def run(module: object, cmd: object, words: object, executable: object = None) -> dict:
+    """Run a command as the module's options describe, and return the module's result.
 
-    `shown` is the command as the result names it (`cmd`). A status other than 0 fails the task.
+    `words` is a list of arguments, or a command line for the shell `executable`. `cmd` is the command as it appears in
+    the result. A non-zero exit status fails the module.
     """
     args = module.args
-    result = {"changed": False, "cmd": shown, "rc": None, "stdout": "", "stderr": "", "msg": ""}
+    result = {"changed": False, "cmd": cmd, "rc": None, "stdout": "", "stderr": "", "msg": ""}
     result.update({"start": None, "end": None, "delta": None})
     if args["chdir"]:
         try:
@@ -37,15 +38,15 @@ def run(module: object, shown: object, words: object, executable: object = None)
 
 
 def reason_to_skip(args: dict) -> str:
-    """Return why the command need not run, or "" if it must."""
-    if args["creates"] and _there(args["creates"]):
+    """Return why `creates` or `removes` makes the command unnecessary, or "" if it must run."""
+    if args["creates"] and _glob_matches(args["creates"]):
         return "%s exists" % args["creates"]
-    if args["removes"] and not _there(args["removes"]):
+    if args["removes"] and not _glob_matches(args["removes"]):
         return "%s does not exist" % args["removes"]
     return ""
 
 
-def _there(pattern: str) -> bool:
+def _glob_matches(pattern: str) -> bool:
     import glob  # noqa: PLC0415  # most commands have no such condition
 
     return bool(glob.glob(pattern))
@@ -70,10 +71,10 @@ def _execute(module: object, result: dict, words: object, executable: object) ->
         rc, out, err = process.run(words, stdin=stdin, executable=executable, plain=False)
     except OSError as error:
         name = words[0] if isinstance(words, list) else executable or "/bin/sh"
-        whole = words if isinstance(words, list) else [name, "-c", words]
+        argv = words if isinstance(words, list) else [name, "-c", words]
         import shlex  # noqa: PLC0415  # only needed for errors
 
-        result["cmd"] = " ".join(shlex.quote(word) for word in whole)
+        result["cmd"] = " ".join(shlex.quote(word) for word in argv)
         result["rc"] = error.errno or 1
         for key in ("msg", "start", "end", "delta"):
             del result[key]
@@ -83,20 +84,20 @@ def _execute(module: object, result: dict, words: object, executable: object) ->
     if args["strip_empty_ends"]:
         out, err = out.rstrip("\r\n"), err.rstrip("\r\n")
     result.update(changed=True, rc=rc, stdout=out, stderr=err)
-    result.update(start=_clock(start), end=_clock(end), delta=_format_duration(seconds))
+    result.update(start=_format_time(start), end=_format_time(end), delta=_format_duration(seconds))
     if rc != 0:
         result.pop("msg")
         module.fail("the command exited with status %d (non-zero return code)" % rc, **result)
     return result
 
 
-def _clock(moment: float) -> str:
-    """Return a moment in the host's local time, with microseconds."""
-    return "%s.%06d" % (time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(moment)), moment % 1 * 1000000)
+def _format_time(timestamp: float) -> str:
+    """Format a timestamp in the host's local time, with microseconds."""
+    return "%s.%06d" % (time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(timestamp)), timestamp % 1 * 1000000)
 
 
 def _format_duration(seconds: float) -> str:
-    """Format a duration like `datetime.timedelta`, which takes 2 ms to import."""
+    """Format a duration as `datetime.timedelta` does, without the 2 ms that importing `datetime` takes."""
     rest, micro = divmod(round(seconds * 1000000), 1000000)
     minutes, seconds = divmod(rest, 60)
     hours, minutes = divmod(minutes, 60)

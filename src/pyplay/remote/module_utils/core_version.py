@@ -1,3 +1,3 @@
-"""The release of ansible-core whose behaviour pyplay has."""
+"""The version of ansible-core whose behaviour pyplay matches."""
 
 COMPATIBLE = "2.21.5"

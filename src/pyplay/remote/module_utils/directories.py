@@ -1,4 +1,7 @@
-"""Opening and making directories in places where another user may swap names or plant links."""
+"""Safely open and create directories in places where another user could rename entries or plant symlinks.
+
+This matters when a module runs as root and works in a directory such as a user's home.
+"""
 
 import errno
 import os
@@ -8,17 +11,18 @@ from pyplay.remote.module_utils import files, trees
 
 
 def make_private(name: str, parent: object = None) -> int:
-    """Make a directory that only this user can write to, and return a descriptor of it. Raises OSError.
+    """Create a directory that only the current user can write to, and return a descriptor for it. Raises OSError.
 
-    No system call makes and opens a directory in one step, so the owner of the parent can swap in another one.
+    No system call creates and opens a directory in one step, so the owner of the parent could swap in another directory
+    in between. This function checks that the directory it opened is private and empty.
     """
     os.mkdir(name, 0o700, dir_fd=parent)
-    held = os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
+    descriptor = os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
     try:
-        if _is_private(held) and not os.listdir(held):
-            return os.dup(held)
+        if _is_private(descriptor) and not os.listdir(descriptor):
+            return os.dup(descriptor)
     finally:
-        os.close(held)
+        os.close(descriptor)
     raise OSError(errno.EBUSY, "another process replaced the new directory %s" % name)
 
 
@@ -26,26 +30,29 @@ def _is_private(directory: int) -> bool:
     status = os.fstat(directory)
     if status.st_uid == os.geteuid() and not status.st_mode & 0o022:
         return True
-    # NFS with root_squash, vfat and shared folders choose owner and mode themselves: compare with a new file's.
+    # Some file systems (NFS with root_squash, vfat, shared folders) choose the owner and mode themselves. Create a file
+    # to see what they choose, and compare the directory with that.
     name = ".pyplay-" + os.urandom(6).hex()
-    held = os.open(name, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600, dir_fd=directory)
-    probe = os.fstat(held)
-    os.close(held)
+    descriptor = os.open(name, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600, dir_fd=directory)
+    probe = os.fstat(descriptor)
+    os.close(descriptor)
     os.unlink(name, dir_fd=directory)
     return probe.st_uid == status.st_uid and (not status.st_mode & 0o022 or stat.S_IMODE(probe.st_mode) != 0o600)
 
 
 class UserDirectory:
-    """A directory in which root makes files for a user, such as ~/.ssh; a context manager that yields its descriptor.
+    """A context manager that opens a directory in which root creates files for a user, such as ~/.ssh.
 
-    A link on the way that a user owns, or could have moved there, must lead to a directory of that user. Otherwise
-    `ln -s /root/.ssh ~/.ssh` would make root hand over its own keys. The descriptor is None if there is no directory.
+    It yields the directory's descriptor, or None if the directory does not exist.
+
+    If the path goes through a symlink that a user owns or could have put there, the path must end in a directory that
+    belongs to that user. Otherwise, `ln -s /root/.ssh ~/.ssh` would trick root into handing over its own keys.
     """
 
     def __init__(self, path: str, create: object = None) -> None:
-        """Open `path`; with `create`, a `files.WantedAttributes`, create any missing directories.
+        """Open `path`. If `create` is a `files.WantedAttributes`, create missing directories with those attributes.
 
-        Raises OSError, ModuleFailed.
+        Raises OSError or ModuleFailed.
         """
         self._links = {}  # {user who controls a link that was followed: its path}
         self._path = "/" if os.path.isabs(path) else "."
@@ -75,7 +82,7 @@ class UserDirectory:
             part = parts.pop(0) or "."
             status = files.lstat(part, self.descriptor)
             if status is None and create is not None:
-                self._check()
+                self._check_link_owners()
                 files.make_directories(
                     os.path.join(files.descriptor_path(self.descriptor, self._path), part), 0o700, create
                 )
@@ -89,7 +96,7 @@ class UserDirectory:
                 self._links[user] = os.path.normpath(os.path.join(self._path, part))
             target = os.readlink(part, dir_fd=self.descriptor)
             parts[:0] = (["/"] if os.path.isabs(target) else []) + target.split("/")
-        self._check()
+        self._check_link_owners()
 
     def _enter(self, name: str) -> None:
         flags = getattr(os, "O_PATH", os.O_RDONLY) | os.O_DIRECTORY | os.O_NOFOLLOW
@@ -97,15 +104,18 @@ class UserDirectory:
         self.close()
         self.descriptor, self._path = inner, os.path.join(self._path, name)
 
-    def _check(self) -> None:
+    def _check_link_owners(self) -> None:
         for user, link in self._links.items():
             if os.geteuid() == 0 and user != os.fstat(self.descriptor).st_uid:
                 text = "user %s controls the link %s, which points to another user's directory"
                 raise OSError(errno.EPERM, text % (files.user_name(user), link))
 
 
-def _read_as(entry: object, path: str) -> bytes:
-    """Return a file's content, read with the rights of the user with passwd `entry` if we are root. Raises OSError."""
+def _read_as_user(entry: object, path: str) -> bytes:
+    """Return a file's content. If we are root, read it with the rights of the user whose passwd entry is `entry`.
+
+    Raises OSError.
+    """
     if os.geteuid() != 0 or entry is None:
         return files.read_bytes(path)
     group, groups = os.getegid(), os.getgroups()
@@ -121,10 +131,12 @@ def _read_as(entry: object, path: str) -> bytes:
 
 
 def read_for(entry: object, path: str, directory: int) -> tuple:
-    """Return (`files.Original`, content) of a user's file in an open directory; the content is None if there is none.
+    """Read the file `path` for the user with the passwd `entry`, and return (`files.Original`, content).
 
-    The user may have made a link, symbolic or hard, to a file that only root may read. Those are read with the user's
-    rights, and have no `Original`. Raises OSError.
+    `directory` is a descriptor of the file's directory. The content is None if the file does not exist.
+
+    The user may have made the file a symlink or hard link to a file that only root may read. A link is therefore read
+    with the user's rights, and its `Original` is None. Raises OSError.
     """
     try:
         original = files.Original(path, False, directory)
@@ -135,6 +147,6 @@ def read_for(entry: object, path: str, directory: int) -> tuple:
         if original.data is None or os.fstat(original.descriptor).st_nlink <= 1:
             return original, original.data
     try:
-        return None, _read_as(entry, path)
+        return None, _read_as_user(entry, path)
     except FileNotFoundError:
         return None, None

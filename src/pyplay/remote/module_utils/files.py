@@ -1,6 +1,10 @@
-"""Files on the host, for all modules: atomic replacement, owner, group, mode, flags, context, checksums, backups.
+"""File operations for modules: atomic replacement, owner, group, mode, flags, SELinux context, checksums and backups.
 
-Every function works on text paths (bytes that are not UTF-8 as surrogates, as from `os.fsdecode`).
+Modules often run as root in directories that another user controls. That user could swap a file for a symlink between
+two system calls, and so redirect root to any file. The code here therefore opens a file or its directory once, and then
+works through the descriptor.
+
+Paths are strings. Bytes that are not UTF-8 are represented as surrogates, as by `os.fsdecode`.
 """
 
 import errno
@@ -13,15 +17,15 @@ import sys
 import time
 
 from pyplay.remote.module_utils.modes import ModeError, current_umask, format_mode, parse_mode
-from pyplay.remote.module_utils.module import ModuleFailed, lacking
+from pyplay.remote.module_utils.module import ModuleFailed, with_lacks
 
 CHUNK = 1 << 18
-LITTLE = 1 << 13
-"""Below this many bytes, a digest is not worth loading OpenSSL, which takes a host 2 ms."""
+SMALL_DIGEST = 1 << 13
+"""For less data than this, Python's built-in SHA-1 is used, because loading OpenSSL takes a host 2 ms."""
 _SELINUX = "security.selinux"
 _ACL = "system.posix_acl_access"
-_DESCRIPTORS = "/proc/self/fd/"  # such a path refers to the open file itself, even if it is a link
-_IN_PLACE = (errno.EACCES, errno.EPERM, errno.EROFS, errno.EBUSY, errno.EXDEV, errno.ETXTBSY)
+_PROC_FD = "/proc/self/fd/"  # such a path refers to the open file itself, even if it is a link
+_CANNOT_RENAME = (errno.EACCES, errno.EPERM, errno.EROFS, errno.EBUSY, errno.EXDEV, errno.ETXTBSY)
 
 
 def checksum(path: str, algorithm: str = "sha1") -> str:
@@ -42,14 +46,14 @@ def digest_of(data: bytes, algorithm: str = "sha1") -> str:
 
 def _new_digest(algorithm: str, size: int) -> object:
     """Return a hash object suited to about `size` bytes. Raises ValueError for an unknown algorithm."""
-    if algorithm == "sha1" and size < LITTLE and "hashlib" not in sys.modules:
+    if algorithm == "sha1" and size < SMALL_DIGEST and "hashlib" not in sys.modules:
         try:
-            from _sha1 import sha1  # noqa: PLC0415  # as above
+            from _sha1 import sha1  # noqa: PLC0415  # see SMALL_DIGEST
         except ImportError:
             pass
         else:
             return sha1()
-    import hashlib  # noqa: PLC0415  # as above
+    import hashlib  # noqa: PLC0415  # loads OpenSSL
 
     return hashlib.new(algorithm)
 
@@ -71,9 +75,9 @@ def md5_or_none(path: str) -> object:
 
 
 def lstat(path: str, directory: object = None) -> object:
-    """Return the status of `path` itself, without following a link; None if it is missing. Raises other OSErrors.
+    """Like `os.lstat`, but return None if `path` does not exist.
 
-    A relative path counts from the descriptor `directory`, if given.
+    A relative path is resolved against the descriptor `directory`, if that is given.
     """
     try:
         return os.lstat(path, dir_fd=directory)
@@ -82,7 +86,7 @@ def lstat(path: str, directory: object = None) -> object:
 
 
 def kind_of(status: object) -> str:
-    """Return the file kind for a status: absent, link, directory, hard (a file with several names) or file."""
+    """Return `absent`, `link`, `directory`, `hard` (a file with several hard links) or `file` for an lstat result."""
     if status is None:
         return "absent"
     if stat.S_ISLNK(status.st_mode):
@@ -93,7 +97,7 @@ def kind_of(status: object) -> str:
 
 
 def user_name(uid: int) -> str:
-    """Return a user's name, the number as text if it has none."""
+    """Return the name of a user, or the uid as a string if there is no such user."""
     try:
         return pwd.getpwuid(uid).pw_name
     except KeyError:
@@ -101,7 +105,7 @@ def user_name(uid: int) -> str:
 
 
 def group_name(gid: int) -> str:
-    """Return a group's name, the number as text if it has none."""
+    """Return the name of a group, or the gid as a string if there is no such group."""
     try:
         return grp.getgrgid(gid).gr_name
     except KeyError:
@@ -109,9 +113,9 @@ def group_name(gid: int) -> str:
 
 
 def describe(path: str) -> dict:
-    """Return a file's result fields: uid, gid, owner, group, mode, state, size, secontext (with SELinux).
+    """Return the fields with which results describe a file: uid, gid, owner, group, mode, state, size and secontext.
 
-    A path below a directory that may not be searched counts as absent.
+    A path that cannot be reached for lack of permission is reported as absent.
     """
     try:
         status = lstat(path)
@@ -134,14 +138,11 @@ def describe(path: str) -> dict:
 
 
 def fail(path: str, msg: str, lacks: object = None, **result: object) -> None:
-    """Raise ModuleFailed, with the attributes of `path` in the result.
-
-    `lacks`, (kind, name), names an object missing on the host: see `module.LACKS`.
-    """
-    raise ModuleFailed(msg, lacking(lacks, dict(describe(path), path=path, **result)))
+    """Raise ModuleFailed, with the attributes of `path` in the result. For `lacks`, see `module.Module.fail`."""
+    raise ModuleFailed(msg, with_lacks(lacks, dict(describe(path), path=path, **result)))
 
 
-# SELinux, through the extended attribute: the host need not have libselinux's Python bindings
+# SELinux. This uses the extended attribute, so that the host does not need libselinux's Python bindings.
 
 
 def selinux_enabled() -> bool:
@@ -153,7 +154,7 @@ def read_context(path: str) -> object:
     """Return the parts of a file's SELinux context (user, role, type, level), or None if it has none."""
     try:
         text = (
-            os.getxattr(path, _SELINUX, follow_symlinks=path.startswith(_DESCRIPTORS))
+            os.getxattr(path, _SELINUX, follow_symlinks=path.startswith(_PROC_FD))
             .rstrip(b"\0")
             .decode("utf-8", "replace")
         )
@@ -174,21 +175,24 @@ def default_context(path: str) -> object:
     return parts if rc == 0 and len(parts) > 2 else None
 
 
-# Holding
+# Keeping files open
 
 
 class FileHandle:
-    """A file held by a descriptor, so that it cannot be swapped for another; a context manager.
+    """A context manager that keeps a file open with O_PATH, so that it cannot be swapped for another file.
 
-    A link is held itself, not followed. `status` is its lstat, and `name` is the path to pass to calls that change it.
-    The ordinary path is unsafe in another user's directory, because they could redirect root to any file. Without such
-    descriptors or /proc, `name` is the ordinary path. Raises OSError, or FileNotFoundError if it is missing.
+    A symlink is opened itself, not followed. `status` is the file's lstat. `name` is a path below /proc/self/fd that
+    always refers to this file; pass it to functions such as `os.chmod`. On systems without O_PATH or /proc, `name` is
+    the ordinary path. Raises OSError, such as FileNotFoundError.
     """
 
     __slots__ = ("descriptor", "name", "status")
 
     def __init__(self, path: str, directory: object = None, full_path: str = "") -> None:
-        """Hold `path`. With `directory`, a descriptor, it is relative to that, and `full_path` is its whole path."""
+        """Open `path`.
+
+        If the descriptor `directory` is given, `path` is relative to it, and `full_path` is the file's whole path.
+        """
         self.name = path if directory is None else full_path
         self.descriptor = -1
         if not hasattr(os, "O_PATH"):
@@ -208,31 +212,33 @@ class FileHandle:
 
 def descriptor_path(descriptor: int, path: str) -> str:
     """Return a path that refers to the open `descriptor`, or `path` if there is no /proc."""
-    name = "%s%d" % (_DESCRIPTORS, descriptor)
+    name = "%s%d" % (_PROC_FD, descriptor)
     return name if os.path.lexists(name) else path
 
 
 class Original:
-    """A file to be edited. `data` is its content, or None if `path` does not exist.
+    """The current version of a file that is about to be edited. `data` is its content, or None if it does not exist.
 
-    The file and its directory stay open, so that its `Replacement` copies this very file's attributes and goes into
-    this very directory. Otherwise the directory's owner could make root overwrite another file, or copy root-only
-    content into a file of theirs. By default a link is followed, once. Raises OSError, also for a link if `follow` is
-    off.
+    The file and its directory stay open, so that a `Replacement` takes its attributes from the same file and goes into
+    the same directory. Otherwise the directory's owner could make root overwrite another file, or copy content that
+    only root may read into a file of theirs.
+
+    By default, symlinks are resolved once, when the file is opened. Raises OSError, also for a symlink if `follow` is
+    false.
     """
 
-    __slots__ = ("base", "data", "descriptor", "place", "target")
+    __slots__ = ("base", "data", "descriptor", "directory_fd", "target")
 
     def __init__(self, path: str, follow: bool = True, directory: object = None) -> None:
-        """Read the file at `path`; `directory` is a descriptor of the path's directory, if that is held already."""
+        """Read the file at `path`. `directory` is a descriptor of its directory, if the caller already has one."""
         self.data = None
-        self.place = self.descriptor = -1
+        self.directory_fd = self.descriptor = -1
         self.target = os.path.realpath(path) if follow else os.path.abspath(path)
         parent, self.base = os.path.split(self.target)
         try:
-            self.place = open_directory(parent) if directory is None else os.dup(directory)
+            self.directory_fd = open_directory(parent) if directory is None else os.dup(directory)
             flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
-            self.descriptor = os.open(self.base or ".", flags, dir_fd=self.place)
+            self.descriptor = os.open(self.base or ".", flags, dir_fd=self.directory_fd)
         except FileNotFoundError:
             return
         with open(self.descriptor, "rb", closefd=False) as stream:
@@ -244,10 +250,10 @@ class Original:
 
     def close(self) -> None:
         """Close the file and its directory."""
-        for descriptor in (self.place, self.descriptor):
+        for descriptor in (self.directory_fd, self.descriptor):
             if descriptor >= 0:
                 os.close(descriptor)
-        self.place = self.descriptor = -1
+        self.directory_fd = self.descriptor = -1
 
     def text(self) -> str:
         """Return the content as text, with undecodable bytes as surrogates; "" if there is no file."""
@@ -255,16 +261,16 @@ class Original:
 
     def apply(self, path: str, wanted: "WantedAttributes", check: bool) -> "Changes":
         """Apply the wanted attributes to the file; `path` is its name in messages. See `apply`."""
-        if self.place < 0:
+        if self.directory_fd < 0:
             return apply(self.target, wanted, check, path)
-        return apply(self.base, wanted, check, path, self.place)
+        return apply(self.base, wanted, check, path, self.directory_fd)
 
 
 # Attributes
 
 
 class WantedAttributes:
-    """The attributes that a task asks for; None if it does not care."""
+    """The file attributes that a task asks for. None means that the attribute is left alone."""
 
     __slots__ = ("attributes", "context", "group", "mode", "owner", "unsafe")
 
@@ -277,7 +283,11 @@ class WantedAttributes:
         context: object = (None, None, None, None),
         unsafe: bool = False,
     ) -> None:
-        """Initialize with owner and group (name or number), mode, chattr's letters, and the four parts of a context."""
+        """Store the attributes.
+
+        `owner` and `group` are names or ids. `attributes` are chattr flags, such as `+i`. `context` is the SELinux
+        (user, role, type, level). `unsafe` allows writing in place if a file cannot be replaced atomically.
+        """
         self.owner = owner
         self.group = group
         self.mode = mode
@@ -305,10 +315,10 @@ class WantedAttributes:
 
 
 def user_id(owner: object, path: str, lenient: bool) -> object:
-    """Return the number of a user given by name or number.
+    """Return the uid of a user, given by name or id.
 
-    If it does not exist, `lenient` returns the name, since an earlier task may create it. Otherwise raises ModuleFailed
-    about `path`.
+    If there is no such user, this raises ModuleFailed about `path`. With `lenient` it returns the name instead, since
+    in check mode an earlier task might have created the user.
     """
     text = str(owner)
     if text.isdigit():
@@ -322,10 +332,10 @@ def user_id(owner: object, path: str, lenient: bool) -> object:
 
 
 def group_id(group: object, path: str, lenient: bool) -> object:
-    """Return the number of a group given by name or number.
+    """Return the gid of a group, given by name or id.
 
-    If it does not exist, `lenient` returns the name, since an earlier task may create it. Otherwise raises ModuleFailed
-    about `path`.
+    If there is no such group, this raises ModuleFailed about `path`. With `lenient` it returns the name instead, since
+    in check mode an earlier task might have created the group.
     """
     text = str(group)
     if text.isdigit():
@@ -339,12 +349,12 @@ def group_id(group: object, path: str, lenient: bool) -> object:
 
 
 def unknown_names(wanted: object) -> list:
-    """Return which of the wanted owner and group the host does not know, as (kind, name)."""
-    asked = (("user", wanted.owner, pwd.getpwnam), ("group", wanted.group, grp.getgrnam))
-    return [(kind, str(name)) for kind, name, find in asked if name is not None and not _knows(find, str(name))]
+    """Return `("user", name)` and `("group", name)` for a wanted owner or group that does not exist on the host."""
+    requested = (("user", wanted.owner, pwd.getpwnam), ("group", wanted.group, grp.getgrnam))
+    return [(kind, str(name)) for kind, name, find in requested if name is not None and not _exists_in(find, str(name))]
 
 
-def _knows(find: object, name: str) -> bool:
+def _exists_in(find: object, name: str) -> bool:
     if name.isdigit():
         return True
     try:
@@ -355,9 +365,9 @@ def _knows(find: object, name: str) -> bool:
 
 
 class Changes:
-    """The differences in a file's attributes, as the two sides of a diff. True if there are any.
+    """The changes to a file's attributes, as the `before` and `after` of a diff. It is true if there are any.
 
-    `validation` is the (rc, stdout, stderr) of the program that validated the new content, or None.
+    `validation` holds the rc, stdout and stderr of the program that validated the new content, or None.
     """
 
     __slots__ = ("after", "before", "validation")
@@ -382,32 +392,36 @@ class Changes:
         return bool(self.after)
 
 
-def apply(path: str, wanted: WantedAttributes, check: bool, shown: str = "", directory: object = None) -> Changes:
-    """Apply the wanted attributes to a file and return the changes.
+def apply(
+    path: str, wanted: WantedAttributes, check: bool, display_path: str = "", directory: object = None
+) -> Changes:
+    """Apply the wanted attributes to a file, and return the changes. Raises ModuleFailed.
 
-    `path` itself is changed, not a link's target; a link's mode is left alone. With `check` nothing is written; if the
-    file does not exist yet, nothing is compared. `shown` is its name in messages; with `directory`, a descriptor, a
-    relative path counts from there. Raises ModuleFailed.
+    A symlink is changed itself, not its target, and its mode is left alone. With `check`, the changes are only
+    computed. If the file does not exist, there are no changes. `display_path` is the path to use in messages. A
+    relative `path` is resolved against the descriptor `directory`, if that is given.
     """
     changes = Changes()
-    shown = shown or path
+    display_path = display_path or path
     try:
-        with FileHandle(path, directory, shown) as held:
-            _apply_all(held.name, held.status, wanted, changes, check, shown)
+        with FileHandle(path, directory, display_path) as handle:
+            _apply_all(handle.name, handle.status, wanted, changes, check, display_path)
     except (FileNotFoundError, NotADirectoryError):
         return changes
     except OSError as error:
-        fail(shown, "cannot change the attributes of %s: %s" % (shown, error.strerror or error))
+        fail(display_path, "cannot change the attributes of %s: %s" % (display_path, error.strerror or error))
     return changes
 
 
-def _apply_all(name: str, status: object, wanted: WantedAttributes, changes: Changes, check: bool, shown: str) -> None:
-    _apply_owner(name, wanted, status, changes, check, shown)
-    _apply_mode(name, wanted, status, changes, check, shown)
+def _apply_all(
+    name: str, status: object, wanted: WantedAttributes, changes: Changes, check: bool, display_path: str
+) -> None:
+    _apply_owner(name, wanted, status, changes, check, display_path)
+    _apply_mode(name, wanted, status, changes, check, display_path)
     if wanted.attributes:
-        _apply_flags(name, wanted.attributes, changes, check, shown)
+        _apply_flags(name, wanted.attributes, changes, check, display_path)
     if any(wanted.context) and selinux_enabled():
-        _apply_context(name, wanted.context, changes, check, shown)
+        _apply_context(name, wanted.context, changes, check, display_path)
 
 
 def predict(status: object, wanted: WantedAttributes, path: str) -> Changes:
@@ -424,80 +438,83 @@ def _apply_owner(
     status: object,
     changes: Changes,
     check: bool,
-    shown: str,
+    display_path: str,
     lenient: bool = False,
 ) -> None:
     uid = gid = -1
     if wanted.owner is not None:
-        uid = user_id(wanted.owner, shown, lenient)
+        uid = user_id(wanted.owner, display_path, lenient)
         if uid != status.st_uid:
             changes.add("owner", status.st_uid, uid)
     if wanted.group is not None:
-        gid = group_id(wanted.group, shown, lenient)
+        gid = group_id(wanted.group, display_path, lenient)
         if gid != status.st_gid:
             changes.add("group", status.st_gid, gid)
     if not check and ("owner" in changes.after or "group" in changes.after):
-        os.chown(path, uid, gid, follow_symlinks=path.startswith(_DESCRIPTORS))
+        os.chown(path, uid, gid, follow_symlinks=path.startswith(_PROC_FD))
 
 
-def _apply_mode(path: str, wanted: WantedAttributes, status: object, changes: Changes, check: bool, shown: str) -> None:
+def _apply_mode(
+    path: str, wanted: WantedAttributes, status: object, changes: Changes, check: bool, display_path: str
+) -> None:
     if wanted.mode is None or stat.S_ISLNK(status.st_mode):
         return
-    mode = _mode(wanted, status, shown)
-    had = stat.S_IMODE(status.st_mode)
-    if mode != had:
-        changes.add("mode", format_mode(had), format_mode(mode))
-    lost = mode & (stat.S_ISUID | stat.S_ISGID) and set(changes.after) & {"owner", "group"}  # chown clears them
-    if not check and (mode != had or lost):
+    mode = _mode(wanted, status, display_path)
+    old_mode = stat.S_IMODE(status.st_mode)
+    if mode != old_mode:
+        changes.add("mode", format_mode(old_mode), format_mode(mode))
+    # chown clears the setuid and setgid bits
+    setid_cleared = mode & (stat.S_ISUID | stat.S_ISGID) and set(changes.after) & {"owner", "group"}
+    if not check and (mode != old_mode or setid_cleared):
         os.chmod(path, mode)
-        if stat.S_IMODE(_status_now(path).st_mode) == had:  # the file system has no modes, or ignores a bit
+        if stat.S_IMODE(_status_now(path).st_mode) == old_mode:  # the file system has no modes, or ignores a bit
             changes.drop("mode")
 
 
 def _status_now(path: str) -> object:
-    return os.stat(path) if path.startswith(_DESCRIPTORS) else os.lstat(path)
+    return os.stat(path) if path.startswith(_PROC_FD) else os.lstat(path)
 
 
-def _mode(wanted: WantedAttributes, status: object, shown: str) -> int:
+def _mode(wanted: WantedAttributes, status: object, display_path: str) -> int:
     """Return the wanted permissions for a file with `status`, or else its current ones. Raises ModuleFailed."""
     if wanted.mode is None:
         return stat.S_IMODE(status.st_mode)
     try:
         return parse_mode(wanted.mode, status.st_mode, stat.S_ISDIR(status.st_mode))
     except ModeError as error:
-        return fail(shown, str(error), details=str(error))
+        return fail(display_path, str(error), details=str(error))
 
 
-def _apply_flags(path: str, text: str, changes: Changes, check: bool, shown: str) -> None:
+def _apply_flags(path: str, text: str, changes: Changes, check: bool, display_path: str) -> None:
     from pyplay.remote.module_utils import flags  # noqa: PLC0415  # rarely asked for
 
-    have = flags.read_flags(path)
+    current = flags.read_flags(path)
     try:
-        want = flags.wanted_flags(text, have or 0)
+        want = flags.wanted_flags(text, current or 0)
     except ValueError as error:
-        fail(shown, str(error), details=str(error))
-    if have is None or want != have:
-        changes.add("attributes", flags.letters(have or 0), text)
+        fail(display_path, str(error), details=str(error))
+    if current is None or want != current:
+        changes.add("attributes", flags.letters(current or 0), text)
         if not check:
             flags.write_flags(path, want)
 
 
-def _apply_context(path: str, context: tuple, changes: Changes, check: bool, shown: str) -> None:
-    have = read_context(path)
-    if have is None:
+def _apply_context(path: str, context: tuple, changes: Changes, check: bool, display_path: str) -> None:
+    current = read_context(path)
+    if current is None:
         return
-    policy = default_context(shown) if "_default" in context else None
-    want = list(have)
+    policy = default_context(display_path) if "_default" in context else None
+    want = list(current)
     for index, part in enumerate(context):
         if part == "_default":
             part = policy[index] if policy and index < len(policy) else None  # noqa: PLW2901
         if part and index < len(want):
             want[index] = part
-    if want != have:
-        changes.add("secontext", have, want)
+    if want != current:
+        changes.add("secontext", current, want)
         if not check:
             text = ":".join(want).encode()
-            os.setxattr(path, _SELINUX, text, follow_symlinks=path.startswith(_DESCRIPTORS))
+            os.setxattr(path, _SELINUX, text, follow_symlinks=path.startswith(_PROC_FD))
 
 
 # Replacing
@@ -510,32 +527,31 @@ def read_bytes(path: str) -> bytes:
 
 
 def backup(path: str) -> str:
-    """Copy a file (content, owner, mode, times) beside itself and return the copy's path; "" if there is no file.
+    """Make a backup in the file's directory, with its owner, mode and times. Raises ModuleFailed.
 
-    Raises ModuleFailed.
+    Returns the path of the backup, or "" if the file does not exist.
     """
     if not os.path.exists(path):
         return ""
     try:
-        return _copied_beside(path)
+        return _make_backup(path)
     except OSError as error:
         fail(path, "cannot back up %s: %s" % (path, error.strerror or error))
 
 
-def _copied_beside(path: str) -> str:
+def _make_backup(path: str) -> str:
     number, now = os.getpid(), time.strftime("%Y-%m-%d@%H:%M:%S", time.localtime())
-    while os.path.lexists("%s.%d.%s~" % (path, number, now)):  # this process made one a moment ago
+    while os.path.lexists("%s.%d.%s~" % (path, number, now)):  # this process made another backup in the same second
         number += 1
     copy = "%s.%d.%s~" % (path, number, now)
     copy_with_attributes(path, copy, os.path.basename(path))
     return copy
 
 
-def copy_with_attributes(source: str, target: str, beside: str = "") -> None:
-    """Copy a file with its owner, mode, times and extended attributes, all taken from one descriptor.
+def copy_with_attributes(source: str, target: str, temporary_base: str = "") -> None:
+    """Copy a file with its owner, mode, times and extended attributes. Raises OSError or ModuleFailed.
 
-    A link at `source` is followed, one at `target` is replaced. `beside` is the name of the file whose next change
-    removes the leftovers if this process is killed; the target's if empty. Raises OSError, ModuleFailed.
+    A symlink at `source` is followed, and a symlink at `target` is replaced. For `temporary_base`, see `Replacement`.
     """
     real = source
     try:
@@ -547,7 +563,7 @@ def copy_with_attributes(source: str, target: str, beside: str = "") -> None:
         handle = os.open(real, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
     with open(handle, "rb", buffering=0) as old:
         status = os.fstat(old.fileno())
-        with Replacement(target, follow=False, beside=beside) as new:
+        with Replacement(target, follow=False, temporary_base=temporary_base) as new:
             copy_stream(old, new)
             new.commit_as(descriptor_path(old.fileno(), real), status)
 
@@ -565,9 +581,9 @@ def copy_stream(stream: object, new: "Replacement") -> None:
 
 
 def _copy_xattrs(source: str, target: str, mode: int) -> None:
-    """Copy ACLs, the SELinux label and users' attributes, as far as the file system and this user's rights go.
+    """Copy ACLs, the SELinux label and `user.*` attributes, skipping any that cannot be set.
 
-    ACLs are adjusted to `mode`, as chmod does, so that they never grant more, even briefly.
+    The ACL is adjusted to `mode` first, as chmod would do, so that it never grants more than that, even briefly.
     """
     try:
         names = os.listxattr(source)
@@ -577,18 +593,18 @@ def _copy_xattrs(source: str, target: str, mode: int) -> None:
         if name.startswith(("user.", "system.posix_acl")) or name == _SELINUX:
             try:
                 value = os.getxattr(source, name)
-                os.setxattr(target, name, _fitted(value, mode) if name == _ACL else value)
+                os.setxattr(target, name, _acl_with_mode(value, mode) if name == _ACL else value)
             except OSError:
                 continue
 
 
 def copy_attributes(source: int, target: int, status: object) -> None:
-    """Copy the owner, mode, times and extended attributes of `source`, with `status`, to the descriptor `target`.
+    """Copy the owner, mode, times and extended attributes from the descriptor `source` to the descriptor `target`.
 
-    Raises OSError.
+    `status` is the stat result of `source`. Raises OSError.
     """
-    mine = os.fstat(target)
-    if (mine.st_uid, mine.st_gid) != (status.st_uid, status.st_gid):
+    target_status = os.fstat(target)
+    if (target_status.st_uid, target_status.st_gid) != (status.st_uid, status.st_gid):
         _try_chown(target, status.st_uid, status.st_gid)
     mode = stat.S_IMODE(status.st_mode)
     _copy_xattrs(descriptor_path(source, "."), descriptor_path(target, "."), mode)
@@ -596,8 +612,8 @@ def copy_attributes(source: int, target: int, status: object) -> None:
     os.utime(target, ns=(status.st_atime_ns, status.st_mtime_ns))
 
 
-def _fitted(acl: bytes, mode: int) -> bytes:
-    """Return an access control list, in the kernel's form, whose base entries are the permissions `mode`.
+def _acl_with_mode(acl: bytes, mode: int) -> bytes:
+    """Return an ACL, in the kernel's binary format, with its owner, group and other entries set from `mode`.
 
     Source: acl(5), the correspondence between ACL entries and file permission bits; linux/posix_acl_xattr.h.
     """
@@ -610,8 +626,8 @@ def _fitted(acl: bytes, mode: int) -> bytes:
     )
 
 
-def _sweep(directory: int, prefix: str) -> None:
-    """Remove the unlocked temporary files that killed runs left for the same target."""
+def _remove_abandoned(directory: int, prefix: str) -> None:
+    """Remove the temporary files with this `prefix` that killed runs left behind. Locked files are still in use."""
     for name in os.listdir(directory):
         if not name.startswith(prefix):
             continue
@@ -637,67 +653,73 @@ def open_directory(path: str, directory: object = None) -> int:
 
 
 def replace_with_link(path: str, make: object, source: str) -> None:
-    """Put a link at `path`, made by `make` (`os.symlink`, `os.link`) of `source`.
+    """Create a link to `source` at `path`, where `make` is `os.symlink` or `os.link`. Raises OSError.
 
-    It replaces a file, a link or an empty directory. It is made under another name and renamed, so that the path never
-    goes missing. Raises OSError.
+    An existing file, link or empty directory is replaced. The link is created under a temporary name and then renamed,
+    so that an existing file never goes missing.
     """
-    above, base = os.path.split(path.rstrip("/"))
-    place = os.open(above or ".", os.O_RDONLY | os.O_DIRECTORY)
+    parent_path, base = os.path.split(path.rstrip("/"))
+    directory_fd = os.open(parent_path or ".", os.O_RDONLY | os.O_DIRECTORY)
     prefix = temporary_prefix(base)
     try:
-        _sweep(place, prefix)
+        _remove_abandoned(directory_fd, prefix)
         for attempt in range(3):
             name = prefix + os.urandom(6).hex()
-            make(source, name, dst_dir_fd=place) if make is os.link else make(source, name, dir_fd=place)
+            make(source, name, dst_dir_fd=directory_fd) if make is os.link else make(source, name, dir_fd=directory_fd)
             try:
-                _rename_over(name, base, place)
+                _rename_over(name, base, directory_fd)
             except FileNotFoundError:  # another run removed it as a leftover
                 if attempt == 2:
                     raise
                 continue
             break
     finally:
-        os.close(place)
+        os.close(directory_fd)
 
 
-def _rename_over(name: str, base: str, place: int) -> None:
-    """Rename within a directory, over a file or an empty directory; removes `name` where that fails. Raises OSError."""
+def _rename_over(name: str, base: str, directory_fd: int) -> None:
+    """Rename `name` to `base` within a directory, replacing a file or an empty directory.
+
+    If that fails, `name` is removed and OSError is raised.
+    """
     try:
-        if stat.S_ISDIR(os.lstat(base, dir_fd=place).st_mode):
-            os.rmdir(base, dir_fd=place)
+        if stat.S_ISDIR(os.lstat(base, dir_fd=directory_fd).st_mode):
+            os.rmdir(base, dir_fd=directory_fd)
     except FileNotFoundError:
         pass
     except OSError:
-        os.unlink(name, dir_fd=place)
+        os.unlink(name, dir_fd=directory_fd)
         raise
     try:
-        os.rename(name, base, src_dir_fd=place, dst_dir_fd=place)
+        os.rename(name, base, src_dir_fd=directory_fd, dst_dir_fd=directory_fd)
     except FileNotFoundError:
         raise
     except OSError:
-        os.unlink(name, dir_fd=place)
+        os.unlink(name, dir_fd=directory_fd)
         raise
     try:
-        os.unlink(name, dir_fd=place)  # two names of one file are not renamed over one another
+        os.unlink(name, dir_fd=directory_fd)  # rename does nothing if both names are hard links to the same file
     except FileNotFoundError:
         pass
 
 
 def temporary_prefix(base: str) -> str:
-    """Return the name prefix of the temporary files next to the file `base`; digits follow it."""
+    """Return the name prefix for temporary files that will replace the file `base`.
+
+    Random digits are appended to it.
+    """
     return ".%s.pyplay-" % base[:200]
 
 
 class Replacement:
-    """New content for a file, written beside it and put in its place by `commit`; a context manager.
+    """A context manager that writes new content to a temporary file, which `commit` then renames over the target.
 
-    A link is followed by default: its target is replaced. The temporary file is locked while it is written, so that the
-    next run can tell a leftover (the host was killed) from one in use. It is not synced to disk: a sync per file costs
-    more than all the rest of a task, and the rename keeps file systems from showing half of it.
+    By default, a symlink is followed and its target is replaced. The temporary file is locked while it is in use, so
+    that a later run can recognize and remove one that a killed run left behind. It is not synced to disk: that would
+    take longer than the rest of a task, and the rename already prevents readers from seeing partial content.
 
-    The directory, the old file and the new one are held by descriptors: whoever owns the directory may swap names at
-    any moment, to make root read or give away another file.
+    The directory, the old file and the new file are all accessed through descriptors, because the directory's owner
+    could swap names at any moment to make root read or give away another file.
     """
 
     def __init__(
@@ -707,17 +729,24 @@ class Replacement:
         follow: bool = True,
         original: Original = None,
         directory: object = None,
-        beside: str = "",
+        temporary_base: str = "",
     ) -> None:
-        """Begin a replacement for `path`, or for the link itself with `follow` off.
+        """Create the temporary file. Raises ModuleFailed if the directory is not writable.
 
-        `original` is the file that the new content is derived from, if any; `directory` a descriptor of the path's
-        directory, if it is held already; `beside` the file whose temporary names are used, if it is another one. Raises
-        ModuleFailed if the directory cannot be written.
+        Args:
+            path: The file to replace.
+            wanted: The attributes that the file should get.
+            follow: If false, a symlink at `path` is itself replaced.
+            original: The file from which the new content is derived, if any.
+            directory: A descriptor of the file's directory, if the caller already has one.
+            temporary_base: Name the temporary file after this file instead of after `path`. If this process is
+                killed, the next replacement of that file removes the leftover.
         """
         self.path = path
         self.original = original
-        self.held = original.place if original is not None else -1 if directory is None else directory
+        self.given_directory_fd = (
+            original.directory_fd if original is not None else -1 if directory is None else directory
+        )
         if directory is not None:
             self.target = path
         elif original is None:
@@ -729,39 +758,39 @@ class Replacement:
         self.size = 0
         self.temporary = ""
         self.descriptor = -1
-        self.place = -1  # the directory of the temporary file
-        self.beside = True  # it is the target's
+        self.directory_fd = -1  # the directory of the temporary file
+        self.in_target_directory = True  # false if the temporary file had to go to TMPDIR
         directory, self.base = os.path.split(self.target)
-        prefix = temporary_prefix(beside or self.base)
+        prefix = temporary_prefix(temporary_base or self.base)
         try:
             self._open(directory, prefix)
         except OSError as error:
-            if not (self.wanted.unsafe and error.errno in _IN_PLACE):
+            if not (self.wanted.unsafe and error.errno in _CANNOT_RENAME):
                 fail(path, "cannot write to the directory %s: %s" % (directory, error.strerror or error))
-            self.beside = False
-            self._open(os.environ.get("TMPDIR") or "/tmp", prefix)  # content only passes through it
+            self.in_target_directory = False
+            self._open(os.environ.get("TMPDIR") or "/tmp", prefix)  # `commit` will copy the content from there
 
     def _open(self, directory: str, prefix: str) -> None:
-        self._close_place()
-        if self.beside and self.held >= 0:
-            self.place = os.open(".", os.O_RDONLY | os.O_DIRECTORY, dir_fd=self.held)
+        self._close_directory()
+        if self.in_target_directory and self.given_directory_fd >= 0:
+            self.directory_fd = os.open(".", os.O_RDONLY | os.O_DIRECTORY, dir_fd=self.given_directory_fd)
         elif not os.path.isdir(directory):
             raise OSError(errno.ENOENT, "it does not exist")
         else:
-            self.place = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
-        _sweep(self.place, prefix)
+            self.directory_fd = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
+        _remove_abandoned(self.directory_fd, prefix)
         while True:
             name = prefix + os.urandom(6).hex()
             flags = os.O_RDWR | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW
-            self.descriptor = os.open(name, flags, 0o600, dir_fd=self.place)
+            self.descriptor = os.open(name, flags, 0o600, dir_fd=self.directory_fd)
             self.temporary = os.path.join(directory, name)
             try:
                 fcntl.flock(self.descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except OSError:
-                pass  # a file system without locks: then the next run also leaves such files in place
+                pass  # the file system has no locks, so other runs cannot lock the file either and will not remove it
             if os.fstat(self.descriptor).st_nlink:
                 return
-            os.close(self.descriptor)  # another run swept it between open and lock
+            os.close(self.descriptor)  # another run removed it as a leftover before it was locked
 
     def __enter__(self) -> "Replacement":
         return self
@@ -776,19 +805,19 @@ class Replacement:
             self.descriptor = -1
         if self.temporary:
             try:
-                os.unlink(os.path.basename(self.temporary), dir_fd=self.place)
+                os.unlink(os.path.basename(self.temporary), dir_fd=self.directory_fd)
             except FileNotFoundError:
                 pass
             self.temporary = ""
-        self._close_place()
+        self._close_directory()
 
-    def _close_place(self) -> None:
-        if self.place >= 0:
-            os.close(self.place)
-            self.place = -1
+    def _close_directory(self) -> None:
+        if self.directory_fd >= 0:
+            os.close(self.directory_fd)
+            self.directory_fd = -1
 
     def write(self, data: bytes) -> None:
-        """Add content; raises OSError (a full disk)."""
+        """Append to the new content. Raises OSError, for example if the disk is full."""
         if self.digest is None:
             self.digest = _new_digest("sha1", len(data))
         self.digest.update(data)
@@ -809,10 +838,10 @@ class Replacement:
         return self.digest.hexdigest() if self.digest is not None else digest_of(b"")
 
     def validate(self, command: object, owner: bool = True) -> object:
-        """Validate the new content with `command`, in which %s is the path of the temporary file.
+        """Validate the new content with `command`, in which %s stands for the path of the temporary file.
 
-        Returns (rc, stdout, stderr), or None without a command. Raises ModuleFailed with exit_status, stdout and stderr
-        if validation fails.
+        With `owner`, the file first gets its final attributes. Returns a dictionary with `rc`, `stdout` and `stderr`,
+        or None if there is no command. Raises ModuleFailed if validation fails.
         """
         if not command:
             return None
@@ -820,10 +849,10 @@ class Replacement:
             raise ModuleFailed("validate must contain %%s: %s has no placeholder for the file" % command, {})
         import shlex  # noqa: PLC0415  # most tasks have no validate
 
-        from pyplay.remote.module_utils import process  # noqa: PLC0415  # as above
+        from pyplay.remote.module_utils import process  # noqa: PLC0415  # most tasks have no validate
 
         if owner:
-            self._prepare(None, None, Changes())
+            self._set_final_attributes(None, None, Changes())
         try:
             argv = [word.replace("%s", self.temporary) for word in shlex.split(command)]
         except ValueError as error:
@@ -842,46 +871,62 @@ class Replacement:
             )
         return {"rc": rc, "stdout": out, "stderr": err}
 
-    def _prepare(self, initial_mode: object, gid: object, changes: Changes) -> None:
-        """Set the final attributes on the temporary file.
+    def _set_final_attributes(self, initial_mode: object, gid: object, changes: Changes) -> None:
+        """Give the temporary file its final attributes.
 
-        They are the replaced file's, or a new file's, overridden by the wanted ones. The file never has other
-        attributes, which might expose the new content.
+        These are the attributes of the old file, or the defaults for a new file, overridden by the wanted ones. They
+        are set without intermediate steps that could expose the new content to other users.
         """
         if self.original is not None and self.original.data is not None:
-            held = self.original.descriptor
-            self._take_on(descriptor_path(held, self.target), os.fstat(held), initial_mode, changes)
+            original_fd = self.original.descriptor
+            self._set_attributes(
+                descriptor_path(original_fd, self.target), os.fstat(original_fd), initial_mode, changes
+            )
             return
         try:
-            with FileHandle(self.base, self.place, self.target) if self.beside else FileHandle(self.target) as old:
+            with (
+                FileHandle(self.base, self.directory_fd, self.target)
+                if self.in_target_directory
+                else FileHandle(self.target)
+            ) as old:
                 if stat.S_ISREG(old.status.st_mode):
-                    self._take_on(old.name, old.status, initial_mode, changes)
+                    self._set_attributes(old.name, old.status, initial_mode, changes)
                     return
         except (FileNotFoundError, NotADirectoryError):
             pass
-        mine = os.fstat(self.descriptor)
+        temporary_status = os.fstat(self.descriptor)
         mode = 0o666 & ~current_umask() if initial_mode is None else initial_mode
-        group = mine.st_gid if gid is None else gid
-        self._take_on("", os.stat_result((mode, 0, 0, 1, mine.st_uid, group, 0, 0, 0, 0)), initial_mode, changes)
+        group = temporary_status.st_gid if gid is None else gid
+        self._set_attributes(
+            "", os.stat_result((mode, 0, 0, 1, temporary_status.st_uid, group, 0, 0, 0, 0)), initial_mode, changes
+        )
 
-    def _take_on(self, source: str, status: object, initial_mode: object, changes: Changes) -> None:
+    def _set_attributes(self, source: str, status: object, initial_mode: object, changes: Changes) -> None:
         """Copy extended attributes from `source`, and owner, group and mode from `status`; wanted values win."""
-        wanted, mine = self.wanted, os.fstat(self.descriptor)
+        wanted, temporary_status = self.wanted, os.fstat(self.descriptor)
         mode = stat.S_IMODE(status.st_mode) if initial_mode is None else initial_mode
-        before = os.stat_result((stat.S_IFREG | mode, 0, 0, 1, *self._owner_before(status, mine), 0, 0, 0, 0))
+        before = os.stat_result(
+            (stat.S_IFREG | mode, 0, 0, 1, *self._owner_before(status, temporary_status), 0, 0, 0, 0)
+        )
         _apply_owner(self.path, wanted, before, changes, True, self.path)
         _apply_mode(self.path, wanted, before, changes, True, self.path)
         mode = _mode(wanted, before, self.path)
-        kept = [-1 if wanted.owner is not None else status.st_uid, -1 if wanted.group is not None else status.st_gid]
-        if kept[0] not in (-1, mine.st_uid) or kept[1] not in (-1, mine.st_gid):
-            _try_chown(self.descriptor, kept[0], kept[1])
-        asked = [-1, -1]
+        inherited_ids = [
+            -1 if wanted.owner is not None else status.st_uid,
+            -1 if wanted.group is not None else status.st_gid,
+        ]
+        if inherited_ids[0] not in (-1, temporary_status.st_uid) or inherited_ids[1] not in (
+            -1,
+            temporary_status.st_gid,
+        ):
+            _try_chown(self.descriptor, inherited_ids[0], inherited_ids[1])
+        requested = [-1, -1]
         if wanted.owner is not None:
-            asked[0] = user_id(wanted.owner, self.path, False)
+            requested[0] = user_id(wanted.owner, self.path, False)
         if wanted.group is not None:
-            asked[1] = group_id(wanted.group, self.path, False)
-        if asked[0] not in (-1, mine.st_uid) or asked[1] not in (-1, mine.st_gid):
-            os.fchown(self.descriptor, *asked)
+            requested[1] = group_id(wanted.group, self.path, False)
+        if requested[0] not in (-1, temporary_status.st_uid) or requested[1] not in (-1, temporary_status.st_gid):
+            os.fchown(self.descriptor, *requested)
         name = descriptor_path(self.descriptor, self.temporary)
         if source:
             _copy_xattrs(source, name, mode)
@@ -889,27 +934,29 @@ class Replacement:
             _apply_context(name, wanted.context, changes, False, self.path)
         os.fchmod(self.descriptor, mode)
         if stat.S_IMODE(os.fstat(self.descriptor).st_mode) == stat.S_IMODE(before.st_mode):
-            changes.drop("mode")  # as in `_apply_mode`
+            changes.drop("mode")  # the file system has no modes, or ignores a bit
 
     @staticmethod
-    def _owner_before(status: object, mine: object) -> tuple:
-        """Return the default user and group of the file. Only root can assign it to another user."""
-        return (status.st_uid if mine.st_uid == 0 or os.geteuid() == 0 else mine.st_uid), status.st_gid
+    def _owner_before(status: object, temporary_status: object) -> tuple:
+        """Return the uid and gid that the file gets unless others are wanted. Only root can keep another user's uid."""
+        return (
+            status.st_uid if temporary_status.st_uid == 0 or os.geteuid() == 0 else temporary_status.st_uid
+        ), status.st_gid
 
     def commit(self, mode: object = None, gid: object = None) -> Changes:
-        """Put the new content in place, with the old file's attributes or the wanted ones; return the changes.
+        """Put the new content in place, and return the changes to the attributes. Raises ModuleFailed.
 
-        `mode` is the mode to begin with in place of the old file's or the default, `gid` the group of a new file.
-        Raises ModuleFailed.
+        The file keeps the old file's attributes, except where others are wanted. `mode`, if given, is used instead of
+        the old or default mode. `gid` is the group for a file that did not exist.
         """
         changes = Changes()
         try:
-            self._prepare(mode, gid, changes)
+            self._set_final_attributes(mode, gid, changes)
             if self.original is not None:
                 self.original.close()  # file systems remove a replaced file faster if it is not open
             self._move()
             if self.wanted.attributes:
-                self._attributes(
+                self._apply_to_open_file(
                     self.descriptor, self.target, WantedAttributes(attributes=self.wanted.attributes), changes
                 )
         except OSError as error:
@@ -917,42 +964,47 @@ class Replacement:
         return changes
 
     def commit_as(self, source: str, status: object) -> None:
-        """Put the new content in place as a copy of `source`, with the attributes and times of its `status`.
+        """Put the new content in place, with the attributes and times of the file `source`, whose stat is `status`.
 
         Raises OSError.
         """
-        self._take_on(source, status, None, Changes())
+        self._set_attributes(source, status, None, Changes())
         os.utime(self.descriptor, ns=(status.st_atime_ns, status.st_mtime_ns))
         self._move()
 
-    def _attributes(self, descriptor: int, path: str, wanted: WantedAttributes, changes: Changes) -> None:
+    def _apply_to_open_file(self, descriptor: int, path: str, wanted: WantedAttributes, changes: Changes) -> None:
         """Apply the wanted attributes to the open file `descriptor`, which is at `path`."""
         _apply_all(descriptor_path(descriptor, path), os.fstat(descriptor), wanted, changes, False, self.path)
 
     def _move(self) -> None:
         try:
-            if self.beside:
-                os.rename(os.path.basename(self.temporary), self.base, src_dir_fd=self.place, dst_dir_fd=self.place)
+            if self.in_target_directory:
+                os.rename(
+                    os.path.basename(self.temporary),
+                    self.base,
+                    src_dir_fd=self.directory_fd,
+                    dst_dir_fd=self.directory_fd,
+                )
             else:
                 os.rename(self.temporary, self.target)
         except OSError as error:
-            if not (self.wanted.unsafe and error.errno in _IN_PLACE):
+            if not (self.wanted.unsafe and error.errno in _CANNOT_RENAME):
                 raise
             self._write_in_place()
             os.unlink(self.temporary)
         self.temporary = ""
 
     def _write_in_place(self) -> None:
-        """Copy over the target: for files that cannot be renamed over. Readers may see half of it."""
+        """Copy the content into the target, for a file that cannot be replaced by a rename. This is not atomic."""
         flags = os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW
-        name, place = (self.base, self.place) if self.beside else (self.target, None)
-        with open(os.open(name, flags, 0o666, dir_fd=place), "wb", buffering=0) as target:
+        name, directory_fd = (self.base, self.directory_fd) if self.in_target_directory else (self.target, None)
+        with open(os.open(name, flags, 0o666, dir_fd=directory_fd), "wb", buffering=0) as target:
             os.lseek(self.descriptor, 0, os.SEEK_SET)
             for block in iter(lambda: os.read(self.descriptor, CHUNK), b""):
                 view = memoryview(block)
                 while view:
                     view = view[target.write(view) :]
-            self._attributes(target.fileno(), self.target, self.wanted.copy_with(attributes=None), Changes())
+            self._apply_to_open_file(target.fileno(), self.target, self.wanted.copy_with(attributes=None), Changes())
 
 
 def _try_chown(descriptor: int, uid: int, gid: int) -> None:
@@ -999,36 +1051,36 @@ def make_directories(
         if parent == current:
             break
         current = parent
-    made = []
+    created = []
     if not missing:
-        return made
-    place = open_directory(current)
+        return created
+    directory_fd = open_directory(current)
     try:
         for directory in reversed(missing):
             name = os.path.basename(directory)
             if not name:  # a slash at the end
                 continue
             try:
-                os.mkdir(name, mode, dir_fd=place)
+                os.mkdir(name, mode, dir_fd=directory_fd)
             except FileExistsError:
-                inner = _inner_directory(name, place)
+                inner = _inner_directory(name, directory_fd)
             else:
-                made.append(directory)
-                inner = _inner_directory(name, place)
+                created.append(directory)
+                inner = _inner_directory(name, directory_fd)
                 _apply_attributes(
                     inner, directory, last if last is not None and directory == path.rstrip("/") else wanted
                 )
-            os.close(place)
-            place = inner
+            os.close(directory_fd)
+            directory_fd = inner
     finally:
-        os.close(place)
-    return made
+        os.close(directory_fd)
+    return created
 
 
-def _inner_directory(name: str, place: int) -> int:
+def _inner_directory(name: str, directory_fd: int) -> int:
     flags = getattr(os, "O_PATH", os.O_RDONLY) | os.O_DIRECTORY | os.O_NOFOLLOW
     try:
-        return os.open(name, flags, dir_fd=place)
+        return os.open(name, flags, dir_fd=directory_fd)
     except NotADirectoryError:
         raise FileExistsError(errno.EEXIST, os.strerror(errno.EEXIST)) from None
 

@@ -32,23 +32,24 @@ LETTERS = (
 _BIT = {letter: bit for letter, bit, _ in LETTERS}
 
 
-def _number(read: bool, kind: str, index: int) -> int:
-    odd = os.uname().machine.startswith(("ppc", "mips", "sparc", "alpha"))  # other direction bits: asm/ioctl.h
-    way = (2 if read else 4) << 29 if odd else (2 if read else 1) << 30
-    return way | (struct.calcsize("l") << 16) | (ord(kind) << 8) | index
+def _ioctl_number(read: bool, kind: str, index: int) -> int:
+    # these use other direction bits: asm/ioctl.h
+    unusual_bits = os.uname().machine.startswith(("ppc", "mips", "sparc", "alpha"))
+    direction = (2 if read else 4) << 29 if unusual_bits else (2 if read else 1) << 30
+    return direction | (struct.calcsize("l") << 16) | (ord(kind) << 8) | index
 
 
 def _open(path: str) -> object:
-    """Return a descriptor of a regular file or directory, or None for other or unreadable files.
+    """Open a regular file or directory and return the descriptor; None for other file types or on errors.
 
-    A link is followed only where it is the name of a descriptor (`files.descriptor_path`).
+    Symlinks are not followed, except for the paths that `files.descriptor_path` returns.
     """
-    held = path.startswith("/proc/self/fd/")
+    is_descriptor_path = path.startswith("/proc/self/fd/")
     try:
-        mode = os.stat(path, follow_symlinks=held).st_mode
+        mode = os.stat(path, follow_symlinks=is_descriptor_path).st_mode
         if not (stat.S_ISREG(mode) or stat.S_ISDIR(mode)):
             return None
-        return os.open(path, os.O_RDONLY | os.O_NONBLOCK | (0 if held else os.O_NOFOLLOW))
+        return os.open(path, os.O_RDONLY | os.O_NONBLOCK | (0 if is_descriptor_path else os.O_NOFOLLOW))
     except OSError:
         return None
 
@@ -68,12 +69,12 @@ def _get(path: str, number: int) -> object:
 
 def read_flags(path: str) -> object:
     """Return the flags of a file as a number, or None if the file system has none."""
-    return _get(path, _number(True, "f", 1))
+    return _get(path, _ioctl_number(True, "f", 1))
 
 
 def read_version(path: str) -> object:
     """Return the generation of a file's inode, or None if the file system has none."""
-    return _get(path, _number(True, "v", 1))
+    return _get(path, _ioctl_number(True, "v", 1))
 
 
 def letters(flags: int) -> str:
@@ -98,15 +99,16 @@ def wanted_flags(text: str, current: int) -> int:
         return current | bits
     if operator == "-":
         return current & ~bits
-    return (current & (_BIT["e"] | _BIT["I"] | _BIT["N"] | _BIT["E"] | _BIT["V"])) | bits  # those chattr cannot clear
+    # keep the flags that chattr cannot clear
+    return (current & (_BIT["e"] | _BIT["I"] | _BIT["N"] | _BIT["E"] | _BIT["V"])) | bits
 
 
 def write_flags(path: str, value: int) -> None:
-    """Set the flags of a file. Raises OSError if the file system has none or this user may not."""
+    """Set the flags of a file. Raises OSError if the file system has no flags, or if permission is denied."""
     descriptor = _open(path)
     if descriptor is None:
         raise OSError(95, "%s does not support file attributes" % path)
     try:
-        fcntl.ioctl(descriptor, _number(False, "f", 2), struct.pack("L", value))
+        fcntl.ioctl(descriptor, _ioctl_number(False, "f", 2), struct.pack("L", value))
     finally:
         os.close(descriptor)

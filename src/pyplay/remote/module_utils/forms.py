@@ -8,10 +8,10 @@ from pyplay.remote.module_utils import channel
 
 
 def multipart(fields: dict) -> tuple:
-    """Return (content type, content) of a form.
+    """Encode a form and return (content type, body). Raises ValueError or OSError.
 
-    A field is text, or a mapping with `content` or `filename` (a file of this host), and maybe `mime_type` and
-    `multipart_encoding` (base64 or 7or8bit). Raises ValueError, OSError.
+    Each field is a string or a mapping. A mapping has `content`, or `filename` for a file on this host. It may also
+    have `mime_type` and `multipart_encoding` (base64 or 7or8bit).
     """
     if not isinstance(fields, dict):
         raise ValueError("it must be a mapping of fields")
@@ -36,10 +36,10 @@ def _part(name: str, field: object) -> bytes:
             data = stream.read()
     else:
         data = content.encode("utf-8") if isinstance(content, str) else str(content).encode("utf-8")
-    disposition = 'form-data; name="%s"' % _quoted(name)
+    disposition = 'form-data; name="%s"' % _escape(name)
     kind = field.get("mime_type")
     if filename is not None:
-        disposition += '; filename="%s"' % _quoted(os.path.basename(filename))
+        disposition += '; filename="%s"' % _escape(os.path.basename(filename))
         kind = kind or mimetypes.guess_type(filename)[0] or "application/octet-stream"
     head = ["Content-Disposition: " + disposition]
     if kind:
@@ -53,5 +53,5 @@ def _part(name: str, field: object) -> bytes:
     return "\r\n".join(head).encode("utf-8") + b"\r\n\r\n" + data
 
 
-def _quoted(text: str) -> str:
+def _escape(text: str) -> str:
     return text.replace("\\", "\\\\").replace('"', '\\"').replace("\r", "%0D").replace("\n", "%0A")

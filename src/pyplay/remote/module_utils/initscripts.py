@@ -1,4 +1,4 @@
-"""Services of hosts without systemd: OpenRC, FreeBSD's rc.d, and init scripts as System V has them."""
+"""Manage services on hosts without systemd: System V init scripts, OpenRC and FreeBSD's rc.d."""
 
 import glob
 import os
@@ -21,16 +21,16 @@ class InitScript:
         return (self.module.args.get("arguments") or "").split()
 
     def enabled(self) -> bool:
-        """Whether a start link is in a runlevel."""
+        """Whether any runlevel starts the service."""
         return bool(self.runlevels())
 
     def runlevels(self) -> set:
-        """Return the runlevels that start it."""
+        """Return the runlevels that start the service."""
         links = glob.glob("/etc/rc[0-9S].d/S??" + self.name) + glob.glob("/etc/rc.d/rc[0-9S].d/S??" + self.name)
         return {re.search(r"rc([0-9S])\.d/S", path).group(1) for path in links}
 
     def enable(self, wanted: bool) -> None:
-        """Make or remove the links."""
+        """Enable or disable the service, by creating or removing its links."""
         tool = self.module.find_program("update-rc.d")
         if tool:
             self.module.run_command([tool, self.name, "defaults"], check=True)
@@ -41,7 +41,7 @@ class InitScript:
         self.module.run_command([tool, self.name, "on" if wanted else "off"], check=True)
 
     def running(self) -> bool:
-        """Whether it runs: by the process list, or by the script's status."""
+        """Whether the service is running, judging by the option `pattern` or else by the script's status."""
         pattern = self.module.args.get("pattern")
         if pattern:
             return any(pattern in line for line in process_lines())
@@ -61,7 +61,10 @@ class InitScript:
         return self.module.run_command(argv + self._words())
 
     def act(self, verb: str) -> tuple:
-        """Run the script's start, stop, restart or reload; return (status, stdout, stderr), or fail if it does."""
+        """Run the script with `verb`, such as `start`, and return (rc, stdout, stderr).
+
+        Fails the module on an error.
+        """
         rc, out, err = self._call(verb)
         if rc != 0:
             text = (err or out).strip()
@@ -73,11 +76,11 @@ class OpenRc(InitScript):
     """A service of OpenRC."""
 
     def enabled(self) -> bool:
-        """Whether it is in the runlevel."""
+        """Whether the service is in the task's runlevel."""
         return os.path.lexists("/etc/runlevels/%s/%s" % (self.module.args.get("runlevel") or "default", self.name))
 
     def enable(self, wanted: bool) -> None:
-        """Add it to the runlevel, or remove it."""
+        """Add the service to the task's runlevel, or remove it."""
         tool = self.module.find_program("rc-update", required=True)
         level = self.module.args.get("runlevel") or "default"
         self.module.run_command([tool, "add" if wanted else "delete", self.name, level], check=True)
@@ -99,7 +102,7 @@ class RcScript(InitScript):
             module.fail(text, lacks=("unit", self.name))
 
     def _variable(self) -> tuple:
-        """Return the variable that enables it, and its value."""
+        """Return the name and value of the rc.conf variable that enables the service."""
         _, out, _ = super()._call("rcvar")
         match = re.search(r'^(\w+)="?(\w*)"?', out, re.MULTILINE)
         if not match:
@@ -107,16 +110,16 @@ class RcScript(InitScript):
         return match.groups()
 
     def enabled(self) -> bool:
-        """Whether its variable says yes."""
+        """Whether the service's rc.conf variable is set to yes."""
         return self._variable()[1].lower() in ("yes", "true", "on", "1")
 
     def enable(self, wanted: bool) -> None:
-        """Set its variable."""
+        """Set the service's rc.conf variable."""
         tool = self.module.find_program("sysrc", required=True)
         self.module.run_command([tool, "%s=%s" % (self._variable()[0], "YES" if wanted else "NO")], check=True)
 
     def _call(self, verb: str) -> tuple:
-        return super()._call("one" + verb)  # whether it is enabled or not
+        return super()._call("one" + verb)  # `onestart` and the like also work if the service is disabled
 
 
 def process_lines() -> list:

@@ -1,7 +1,7 @@
-"""JSON for the controller, Runner and modules, without the imports of `json`. Python 3.6 and up.
+"""Read and write JSON on a host without importing `json`. Python 3.6 and up.
 
-`json` imports `re`, `enum` and more, which takes 6 ms of a host's CPU, as long as starting Python. This uses its C core
-`_json` directly, and falls back to `json` if that is missing or rejects the input.
+`json` imports `re`, `enum` and more, which takes 6 ms, as long as starting Python itself. This module uses the C
+extension `_json` directly, and falls back to `json` if the extension is missing or rejects the input.
 """
 
 try:
@@ -12,7 +12,7 @@ except ImportError:
 BLANKS = " \t\n\r"
 
 
-class _Plain:
+class _DecoderSettings:
     """The decoder attributes that `_json` requires."""
 
     strict = True
@@ -28,7 +28,7 @@ def read(text: str) -> object:
     """Return the value that JSON text holds, as `json.loads` does. Raises ValueError."""
     try:
         stripped = text.strip(BLANKS)
-        value, end = make_scanner(_Plain)(stripped, 0)
+        value, end = make_scanner(_DecoderSettings)(stripped, 0)
         if end == len(stripped):
             return value
     except (StopIteration, TypeError, AttributeError):
@@ -47,7 +47,7 @@ def write(value: object, default: object = _refuse) -> str:
     try:
         encoder = make_encoder({}, default, encode_basestring_ascii, None, ": ", ", ", False, False, True)
     except TypeError:
-        import json  # noqa: PLC0415  # another Python's
+        import json  # noqa: PLC0415  # `_json` is missing, or has a different signature
 
         return json.dumps(value, default=default)
     return "".join(encoder(value, 0))

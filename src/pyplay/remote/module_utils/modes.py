@@ -1,4 +1,4 @@
-"""File permissions as users write them: octal digits, numbers, or chmod's symbolic form."""
+"""Parse file modes as users write them: octal digits, numbers, or chmod's symbolic form."""
 
 import os
 import stat
@@ -19,11 +19,11 @@ def current_umask() -> int:
 
 
 def parse_mode(value: object, current: int, directory: bool, umask: object = None) -> int:
-    """Return the permission bits that `value` asks for, on a file that has `current` (st_mode or permission bits).
+    """Return the permission bits that the mode `value` gives to a file whose mode is now `current`. Raises ModeError.
 
-    A string of digits is octal, and a number is used unchanged. Any other string is symbolic, as in chmod(1): without a
-    class (`+w`) the bits in the umask are left alone; X sets x on directories and on files that already have an x bit.
-    Raises ModeError.
+    A string of digits is octal, and a number is used unchanged. Any other string is symbolic, as in chmod(1). If it
+    names no user class, as in `+w`, the bits in the umask are left alone. `X` sets the execute bit on directories, and
+    on files that already have one.
     """
     if isinstance(value, int) and not isinstance(value, bool):
         mode = value
@@ -53,13 +53,13 @@ def _symbolic(text: str, mode: int, directory: bool, umask: object) -> int:
             raise ModeError("%r is not a valid file mode: write octal digits ('0644') or symbols ('u=rw,g=r')" % text)
         classes = re.match(r"[ugoa]*", clause).group()
         for operator, permissions in re.findall(r"([-+=])([ugo]|[rwxXst]*)", clause[len(classes) :]):
-            mode = _act(mode, classes, operator, permissions, directory, umask)
+            mode = _apply_operator(mode, classes, operator, permissions, directory, umask)
     return mode
 
 
-def _act(mode: int, classes: str, operator: str, permissions: str, directory: bool, umask: object) -> int:
+def _apply_operator(mode: int, classes: str, operator: str, permissions: str, directory: bool, umask: object) -> int:
     names = "ugo" if not classes or "a" in classes else classes
-    bits = _wanted(mode, names, permissions, directory)
+    bits = _permission_bits(mode, names, permissions, directory)
     affected = 0
     for name in names:
         affected |= 0o7 << _SHIFT[name]
@@ -76,11 +76,11 @@ def _act(mode: int, classes: str, operator: str, permissions: str, directory: bo
     if operator == "-":
         return mode & ~bits
     if directory and not set("st") & set(permissions):
-        affected &= ~(stat.S_ISUID | stat.S_ISGID)  # as chmod: a directory keeps them unless they are named
+        affected &= ~(stat.S_ISUID | stat.S_ISGID)  # like chmod, keep a directory's set-id bits unless they are named
     return (mode & ~affected) | bits
 
 
-def _wanted(mode: int, names: str, permissions: str, directory: bool) -> int:
+def _permission_bits(mode: int, names: str, permissions: str, directory: bool) -> int:
     """Return the bits that `permissions` mean for the classes `names`."""
     value = special = 0
     for letter in permissions:

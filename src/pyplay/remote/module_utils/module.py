@@ -1,37 +1,42 @@
-"""The Module API: the inputs of a module written for pyplay, and how it returns its result.
+"""The API for modules written for pyplay: how they get their arguments and return their result.
 
-A module file holds a docstring, a literal `OPTIONS` table (see `options`), `run(module)` and ends with
+A module file contains a docstring, a literal `OPTIONS` table (see `options`) and a function `run(module)`. It ends
+with:
 
     if __name__ == "__main__":
         from pyplay.remote.module_utils.module import main
 
         main(run, OPTIONS)
 
-`run` returns the result as a dictionary (`changed` defaults to false), or calls `module.fail`. Arguments come as
-`{"ANSIBLE_MODULE_ARGS": {...}}` on stdin, or in the file named by the first argument; the result is one JSON object on
-stdout. Exit status: 0, or 1 where the module failed.
+`run` returns the result as a dictionary, in which `changed` defaults to false, or it calls `module.fail`. The arguments
+arrive as `{"ANSIBLE_MODULE_ARGS": {...}}`, on stdin or in the file named by the first command-line argument. The result
+is printed to stdout as one JSON object. The exit status is 1 if the module failed, and 0 otherwise.
+
+A call is *examined* if a plan, an apply or the ledger needs to know which resources it manages. Such a call carries
+extra instructions, its *terms*, and runs through the package `examining`.
 """
 
-import _signal  # `signal` wraps this in enums, which touch many pages of a forked child
+import _signal  # `signal` wraps this in enums, whose use makes a forked child copy many memory pages
 import os
 import sys
 
 from pyplay.remote.module_utils import json_text, no_log, options, rules
 
 LACKS = "_lacks"
-"""Key of a failed check-mode result: the missing object, [kind, name], which an earlier task may create.
+"""The result key with which a module that fails in check mode says what is missing on the host, as [kind, name].
 
-Kinds are user, group, path, unit, program, library and package. `workers.task.predictions` reads it.
+An earlier task might create that object in a real run, so `workers.task.predictions` may excuse the failure. The kinds
+are user, group, path, unit, program, library and package.
 """
 RESOURCES = "_resources"
-"""Key of the result of an examined call: what it manages. See the package `resources`."""
+"""The result key under which an examined call lists the resources that it manages. See the package `resources`."""
 MACHINE = "_machine"
-"""Key of the result of an examined call that was asked which machine this is."""
+"""The result key under which an examined call returns the machine's identifiers, if it was asked for them."""
 CONTRADICTED = "_contradicted"
-"""Key of the result of a call that was not made, because the host no longer matches the plan."""
+"""The result key that marks a call that an apply did not make, because the host no longer matches the plan."""
 HALT = 93
-"""The exit status of such a call: the Runner starts nothing that was sent after it."""
-_EXAMINERS = "pyplay.remote.module_utils.examining."  # by name: plain calls do not ship them
+"""The exit status of a CONTRADICTED call. It stops the Runner from starting the calls that are queued behind it."""
+_EXAMINERS = "pyplay.remote.module_utils.examining."  # imported by name, so that it is not sent with ordinary calls
 
 
 class ModuleFailed(Exception):
@@ -53,12 +58,12 @@ class ModuleSkipped(Exception):
 
 
 class Module:
-    """One call of a module: its checked arguments and the ways to answer."""
+    """One call of a module: its validated arguments, and methods for reporting the outcome."""
 
     def __init__(self, name: str, spec: dict, raw_args: dict) -> None:
-        """Check `raw_args` against the table `spec`; raises ModuleFailed naming every fault.
+        """Validate `raw_args` against the OPTIONS table `spec`. Raises ModuleFailed with all the problems found.
 
-        `raw_args` holds the arguments together with the internal ones (`_ansible_check_mode`, `_ansible_diff` …).
+        `raw_args` includes the internal arguments, such as `_ansible_check_mode` and `_ansible_diff`.
         """
         self.name = raw_args.get("_ansible_module_name") or name
         self.check_mode = bool(raw_args.get("_ansible_check_mode", False))
@@ -67,8 +72,8 @@ class Module:
         self.tmpdir = raw_args.get("_ansible_tmpdir") or None
         self.shell = raw_args.get("_ansible_shell_executable") or "/bin/sh"
         self.spec = spec
-        self.terms = raw_args.get("_ansible_terms")  # of an examined call
-        self.notes = {}  # data shared between the module and its resource survey
+        self.terms = raw_args.get("_ansible_terms")  # None unless the call is examined
+        self.notes = {}  # data that the module leaves for its survey (`resources.survey`), or gets from it
         checked = options.validate(spec, raw_args)
         self.args = checked.args
         self.secrets = set(checked.secrets)
@@ -89,11 +94,11 @@ class Module:
         return other
 
     def fail(self, msg: str, lacks: object = None, **result: object) -> None:
-        """End the module as failed, with `msg` and further keys for its result; raises ModuleFailed.
+        """Raise ModuleFailed to end the module with `msg`. `result` holds further keys for the result.
 
-        `lacks`, (kind, name), names an object missing on the host: see LACKS.
+        If the cause is something missing on the host, pass it as `lacks`, such as `("user", "deploy")`; see LACKS.
         """
-        raise ModuleFailed(msg, lacking(lacks, result))
+        raise ModuleFailed(msg, with_lacks(lacks, result))
 
     def skip(self, msg: str, **result: object) -> None:
         """End the module as skipped, with `msg` and further keys for its result; raises ModuleSkipped."""
@@ -113,21 +118,23 @@ class Module:
         if text:
             self.secrets.add(text)
 
-    def run_command(self, argv: object, **how: object) -> tuple:
-        """Run a program (list) or shell line (text) and return (rc, stdout, stderr); see `process.run` for `how`.
+    def run_command(self, argv: object, **run_options: object) -> tuple:
+        """Run a program, given as a list, or a shell command line, and return (rc, stdout, stderr).
 
-        Raises ModuleFailed when it cannot be started or, with `check=True`, when its exit status is not 0.
+        `run_options` are passed to `process.run`. Raises ModuleFailed if the program cannot be started, or with
+        `check=True` if its exit status is not 0.
         """
         from pyplay.remote.module_utils import process  # noqa: PLC0415  # most modules start no program
 
-        check = how.pop("check", False)
+        check = run_options.pop("check", False)
         shown = argv if isinstance(argv, str) else " ".join(argv)
         try:
-            rc, out, err = process.run(argv, **how)
+            rc, out, err = process.run(argv, **run_options)
         except OSError as error:
             details = {"cmd": shown, "rc": error.errno or 1}
             raise ModuleFailed(
-                "cannot run %s: %s" % (shown, error.strerror or error), lacking(_not_started(error, argv), details)
+                "cannot run %s: %s" % (shown, error.strerror or error),
+                with_lacks(_missing_prerequisite(error, argv), details),
             ) from error
         if check and rc != 0:
             reason = (err or out if isinstance(err, str) else "").strip().splitlines()
@@ -138,25 +145,25 @@ class Module:
         return rc, out, err
 
     def find_program(self, name: str, required: bool = False, extra: tuple = ()) -> object:
-        """Return the path of a program on PATH, in `extra` or in the system's sbin directories; else None.
+        """Return the path of a program, searching `extra`, PATH and the system directories.
 
-        Raises ModuleFailed if it is `required`.
+        If it is not found, this returns None, or raises ModuleFailed if it is `required`.
         """
         from pyplay.remote.module_utils import process  # noqa: PLC0415  # most modules start no program
 
         path = process.find(name, extra)
         if path is None and required:
-            raise ModuleFailed("the required program %r is not installed" % name, lacking(("program", name), {}))
+            raise ModuleFailed("the required program %r is not installed" % name, with_lacks(("program", name), {}))
         return path
 
 
-def lacking(lacks: object, result: dict) -> dict:
-    """Return `result` with the missing object `lacks`, (kind, name), added unless it is None."""
+def with_lacks(lacks: object, result: dict) -> dict:
+    """Return `result` with `lacks`, a (kind, name) pair, added under the key LACKS. Does nothing if `lacks` is None."""
     return result if lacks is None else dict(result, **{LACKS: [str(part) for part in lacks]})
 
 
-def _not_started(error: OSError, argv: object) -> object:
-    """Return the missing object that kept a program from starting: itself, or its working directory."""
+def _missing_prerequisite(error: OSError, argv: object) -> object:
+    """Return the `lacks` pair for a program that did not start because it or its working directory is missing."""
     if not isinstance(error, (FileNotFoundError, NotADirectoryError)):
         return None
     name = argv.split()[0] if isinstance(argv, str) else argv[0]
@@ -164,11 +171,11 @@ def _not_started(error: OSError, argv: object) -> object:
 
 
 def missing_path(error: OSError, path: str) -> object:
-    """Return the `lacks` argument of `fail` for an unreadable file: its path, if it does not exist."""
+    """Return the `lacks` argument for `Module.fail`: `("path", path)` if `error` says that it is missing, else None."""
     return ("path", path) if isinstance(error, (FileNotFoundError, NotADirectoryError)) else None
 
 
-def _hidden_args(spec: dict, args: dict) -> dict:
+def _mask_args(spec: dict, args: dict) -> dict:
     """Return `args` with the values of no_log and hidden options replaced, in sub-options too."""
     table = options.options_of(spec)
     shown = {}
@@ -177,16 +184,16 @@ def _hidden_args(spec: dict, args: dict) -> dict:
         if (option.get("no_log") or option.get("hidden")) and value is not None:
             shown[name] = no_log.HIDDEN
         elif option.get("options") and isinstance(value, dict):
-            shown[name] = _hidden_args(option, value)
+            shown[name] = _mask_args(option, value)
         elif option.get("options") and isinstance(value, list):
-            shown[name] = [_hidden_args(option, item) if isinstance(item, dict) else item for item in value]
+            shown[name] = [_mask_args(option, item) if isinstance(item, dict) else item for item in value]
         else:
             shown[name] = value
     return shown
 
 
-def _secrets_of_refused_call(spec: dict, args: dict) -> list:
-    """Return the texts of the no_log options among unchecked arguments: under aliases and in nested options, too."""
+def _secrets_in_invalid_args(spec: dict, args: dict) -> list:
+    """Return the values of no_log options in arguments that failed validation, including aliases and sub-options."""
     table = options.options_of(spec)
     aliases = rules.aliases_of(table)
     secrets = []
@@ -197,34 +204,37 @@ def _secrets_of_refused_call(spec: dict, args: dict) -> list:
         elif rules.nested_options(option):
             for item in value if isinstance(value, list) else [value]:
                 try:
-                    secrets += _secrets_of_refused_call(option, options.to_dict(item))
+                    secrets += _secrets_in_invalid_args(option, options.to_dict(item))
                 except options.ConversionError:
                     continue
     return secrets
 
 
-_KEEP = ("changed", "failed", "skipped", "rc")
+_UNMASKED_KEYS = ("changed", "failed", "skipped", "rc")
 
 
 def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
-    """Complete a result: `changed`, `invocation`, warnings; secrets hidden. `module` is None if it was not created."""
+    """Add `changed`, `invocation` and warnings to a result, and mask the secrets in it.
+
+    `module` is None if no Module could be created, for example because the arguments were invalid.
+    """
     result = dict(result)
     result.setdefault("changed", False)
     if module is None or not module.check_mode:
         result.pop(LACKS, None)
     if module is None:
-        secrets = _secrets_of_refused_call(spec, raw_args)
+        secrets = _secrets_in_invalid_args(spec, raw_args)
         shown = {name: value for name, value in raw_args.items() if not name.startswith("_ansible_")}
         warnings, deprecations = [], []
     else:
         secrets, shown = module.secrets, module.args
         warnings, deprecations = module.warnings, module.deprecations
-    shown = _hidden_args(spec, shown)
+    shown = _mask_args(spec, shown)
     if secrets:
         secrets = no_log.longest_first(secrets)
-        kept = {key: result[key] for key in _KEEP if key in result}
+        unmasked = {key: result[key] for key in _UNMASKED_KEYS if key in result}
         result = no_log.hide(result, secrets, keys=True)
-        result.update(kept)
+        result.update(unmasked)
         shown = no_log.hide(shown, secrets, keys=True)
     result["invocation"] = {"module_args": shown}
     if warnings:
@@ -235,24 +245,27 @@ def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
 
 
 def call(run: object, spec: dict, raw_args: dict, name: str = "module") -> dict:
-    """Run a module in this process and return its complete result, a failure included."""
-    module = attempt(Module, name, spec, raw_args)
+    """Run a module in this process and return its complete result. A failure is returned, not raised."""
+    module = call_catching(Module, name, spec, raw_args)
     if isinstance(module, dict):
         return finish(module, None, spec, raw_args)
     if module.terms is None:
-        return finish(attempt(run, module), module, spec, raw_args)
+        return finish(call_catching(run, module), module, spec, raw_args)
     examiner = _EXAMINERS + ("recorded" if module.terms.get("recorded") else "examination")
-    result = attempt(__import__(examiner, None, None, ["examine"]).examine, run, module)
+    result = call_catching(__import__(examiner, None, None, ["examine"]).examine, run, module)
     report = {key: result.pop(key) for key in (RESOURCES, MACHINE, CONTRADICTED) if key in result}
     return dict(finish(result, module, spec, raw_args), **report)
 
 
-def attempt(function: object, *args: object) -> object:
-    """Return the result of `function`, converting any exception into a result."""
+def call_catching(function: object, *args: object) -> object:
+    """Return `function(*args)`.
+
+    If it raises an exception, return the corresponding failed or skipped result instead.
+    """
     try:
         return function(*args) or {}
-    except (ModuleFailed, ModuleSkipped) as ended:
-        return ended.result
+    except (ModuleFailed, ModuleSkipped) as exit_request:
+        return exit_request.result
     except Exception as error:  # any error in a module becomes its result
         import traceback  # noqa: PLC0415  # only needed for errors
 
@@ -260,7 +273,7 @@ def attempt(function: object, *args: object) -> object:
         return {"failed": True, "msg": "Task failed: Module failed: %s" % text, "exception": traceback.format_exc()}
 
 
-def _spell(value: object) -> object:
+def _json_default(value: object) -> object:
     if isinstance(value, bytes):
         return value.decode("utf-8", "backslashreplace")
     if isinstance(value, (set, frozenset)):
@@ -269,9 +282,9 @@ def _spell(value: object) -> object:
 
 
 def read_arguments(argv: list) -> dict:
-    """Return the arguments of a call, from the file that `argv` names or from stdin.
+    """Return the arguments of a call, from the file `argv[0]`, or from stdin if `argv` is empty.
 
-    Raises ValueError if they are not the JSON object that the contract asks for.
+    Raises ValueError if they are not a JSON object.
     """
     if argv:
         with open(argv[0], "rb") as stream:
@@ -291,38 +304,38 @@ def _stop(number: int, frame: object) -> None:  # noqa: ARG001  # the signature 
     raise SystemExit(128 + number)
 
 
-def unwind() -> None:
-    """Make SIGTERM and SIGHUP unwind the stack, so that temporary files are removed."""
+def exit_on_signals() -> None:
+    """Make SIGTERM and SIGHUP raise SystemExit, so that cleanup code runs and temporary files are removed."""
     _signal.signal(_signal.SIGTERM, _stop)
     _signal.signal(_signal.SIGHUP, _stop)
 
 
-def answer(run: object, spec: dict, raw_args: dict) -> tuple:
+def run_and_encode(run: object, spec: dict, raw_args: dict) -> tuple:
     """Run a module and return its output as bytes and the exit status."""
-    return _spelled(call(run, spec, raw_args, _name_of(run)))
+    return _encode_result(call(run, spec, raw_args, _module_name(run)))
 
 
-def _name_of(run: object) -> str:
+def _module_name(run: object) -> str:
     return os.path.splitext(os.path.basename(run.__code__.co_filename))[0]
 
 
-def _spelled(result: dict) -> tuple:
+def _encode_result(result: dict) -> tuple:
     failed = result["failed"] if "failed" in result else result.get("rc") not in (None, 0, "0")
-    return json_text.write(result, _spell).encode("ascii") + b"\n", HALT if CONTRADICTED in result else int(
+    return json_text.write(result, _json_default).encode("ascii") + b"\n", HALT if CONTRADICTED in result else int(
         bool(failed)
     )
 
 
 def main(run: object, spec: dict, raw_args: object = None) -> None:
-    """The module's entry point: read the arguments (unless they are `raw_args`), run, write the result, exit."""
-    unwind()
+    """The entry point of a module: read the arguments unless `raw_args` is given, run, print the result and exit."""
+    exit_on_signals()
     try:
         raw_args = read_arguments(sys.argv[1:]) if raw_args is None else raw_args
     except (ValueError, OSError) as error:
         msg = "cannot read the module's arguments: %s" % error
-        text, status = _spelled({"failed": True, "changed": False, "msg": msg})
+        text, status = _encode_result({"failed": True, "changed": False, "msg": msg})
     else:
-        text, status = answer(run, spec, raw_args)
+        text, status = run_and_encode(run, spec, raw_args)
     sys.stdout.flush()
     sys.stdout.buffer.write(text)
     sys.stdout.buffer.flush()

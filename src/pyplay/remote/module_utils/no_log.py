@@ -1,15 +1,15 @@
-"""Hiding the values of `no_log` options in results, for our modules and for `ansible.module_utils` alike."""
+"""Mask the values of `no_log` options in results. Both pyplay's modules and `ansible.module_utils` use this."""
 
 from _collections_abc import Mapping, Sequence, Set  # `os` has loaded it; `collections.abc` would load much more
 
 HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
-"""Replaces a value that is a secret as a whole."""
+"""Replaces a value that is exactly a secret."""
 MASK = "********"
 """Replaces a secret inside a longer text."""
 
 
 def texts_in(value: object) -> list:
-    """Return every text and number in a value, as text. Booleans, dates and empty texts are not secrets."""
+    """Return all the strings and numbers nested in `value`, as strings. Booleans, dates and "" are left out."""
     if isinstance(value, (str, bytes)):
         return [_text(value)] if value else []
     if isinstance(value, Mapping):
@@ -22,12 +22,15 @@ def texts_in(value: object) -> list:
 
 
 def longest_first(secrets: object) -> list:
-    """Return secrets as `hide` takes them: a short one must not break up a longer one that contains it."""
+    """Sort secrets for `hide`, longest first.
+
+    Otherwise, masking a short secret could break up a longer one that contains it, and leave the rest readable.
+    """
     return sorted({_text(secret) for secret in secrets if secret}, key=len, reverse=True)
 
 
 def hide(value: object, secrets: list, keys: bool = False) -> object:
-    """Return a copy of `value` in which none of `secrets` can be read; in keys of mappings only with `keys`."""
+    """Return a copy of `value` with `secrets` masked. The keys of mappings are masked only if `keys` is true."""
     if isinstance(value, (str, bytes)):
         text = _text(value)
         if text in secrets:

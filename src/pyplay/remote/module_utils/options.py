@@ -1,18 +1,23 @@
-"""Checking a module's arguments against its OPTIONS table: pure functions, used on hosts and by the controller.
+"""Validate a module's arguments against its OPTIONS table. This runs both on hosts and on the controller.
 
-A table is literal data. The keys of a table (the module's, or that of a sub-option dictionary):
+A table is literal data with these keys:
 
-- `options`: {name: option}. An option has `type` (default str), `required`, `default` (the environment variable `env`
-  wins over it), `choices`, `aliases`, `elements` (type of a list's items), nested `options` ({name: option}; rules
-  go next to them), `no_log` (a secret: its value is hidden wherever the result shows it), `hidden` (only left out of
-  the shown arguments, since it may be long), `doc`. The type is one of `CONVERTERS`.
+- `options`: {name: option}; see below.
 - `mutually_exclusive`, `required_together`, `required_one_of`: lists of lists of names.
-- `required_if`: [name, value, names] or [name, value, names, True] (one of them is enough).
+- `required_if`: a list of [name, value, names]. With True as a fourth item, one of the names is enough.
 - `required_by`: {name: [names]}.
-- `file_options`: true adds `FILE_OPTIONS` (owner, group, mode …).
+- `file_options`: true adds the common `FILE_OPTIONS`, such as owner, group and mode.
 
-An option whose value is null counts as not given, unless it is `nullable`: then null is a real value. With
-`blank_unset`, "" also counts as not given, because playbooks pass it to mean that.
+An option has these keys:
+
+- `type`: one of `CONVERTERS`; `str` by default. For a list, `elements` is the type of its items.
+- `required`, `default`, `choices`, `aliases`, `doc`.
+- `env`: an environment variable that takes precedence over `default`.
+- `options`: the sub-options of a dictionary. Rules such as `required_if` can be put next to this key.
+- `no_log`: the value is a secret, and is masked wherever it appears in the result.
+- `hidden`: the value is left out of the arguments shown in the result, because it may be long.
+- `nullable`: null is a real value. By default, an option that is null counts as not given.
+- `blank_unset`: "" also counts as not given, because playbooks pass it with that meaning.
 """
 
 import os
@@ -20,7 +25,7 @@ import os
 from pyplay.remote.module_utils import no_log, rules
 
 UNKNOWN = "Unsupported parameters"
-"""How the message about an unknown option begins."""
+"""The start of the message about an unknown option."""
 
 FILE_OPTIONS = {
     "owner": {"type": "str", "doc": "The file's owner, by name or id."},
@@ -41,7 +46,7 @@ FILE_OPTIONS = {
 
 
 class Fault:
-    """One error in the arguments. `option` is its dotted name ("" for the call as a whole)."""
+    """One error in the arguments. `option` is the dotted name of the option, or "" if no single option is to blame."""
 
     __slots__ = ("code", "help", "message", "option")
 
@@ -64,7 +69,7 @@ class ConversionError(ValueError):
 
 
 def to_bool(value: object) -> bool:
-    """Read a truth value: booleans, 0/1, and the words yes/no, on/off, true/false, y/n, t/f in any case."""
+    """Convert a boolean, 0, 1, or one of the words yes/no, on/off, true/false, y/n and t/f in any case."""
     if isinstance(value, bool):
         return value
     text = str(value).strip().lower() if isinstance(value, (str, int, float)) else None
@@ -81,29 +86,29 @@ def _is_number(text: str) -> bool:
 
 
 def to_int(value: object) -> int:
-    """Read a whole number from a number or its text; 3.0 is whole, 3.5 and true are not."""
+    """Convert a number or a string to an integer. 3.0 is accepted, but 3.5 and true are not."""
     if isinstance(value, bool):
         raise ConversionError("%r is not an integer" % (value,))
     if isinstance(value, int):
         return value
     try:
         if isinstance(value, str):
-            return int(value) if _is_number(value.strip()) else _whole(float(value), value)
+            return int(value) if _is_number(value.strip()) else _exact_int(float(value), value)
         if isinstance(value, float):
-            return _whole(value, value)
+            return _exact_int(value, value)
     except (ValueError, OverflowError):
         pass
     raise ConversionError("%r is not an integer" % (value,))
 
 
-def _whole(number: float, value: object) -> int:
+def _exact_int(number: float, value: object) -> int:
     if number != int(number):
         raise ConversionError("%r is not an integer" % (value,))
     return int(number)
 
 
 def to_float(value: object) -> float:
-    """Read a number from a number or its text."""
+    """Convert a number or a string to a float."""
     if isinstance(value, float):
         return value
     if isinstance(value, (int, str)) and not isinstance(value, bool):
@@ -124,12 +129,12 @@ def to_text(value: object) -> str:
 
 
 def to_path(value: object) -> str:
-    """Return text with ~ and $VARIABLES replaced, as the host knows them."""
+    """Convert a value to a string, and expand `~` and `$VARIABLES` in it."""
     return os.path.expanduser(os.path.expandvars(to_text(value)))
 
 
 def to_list(value: object) -> list:
-    """Return a list: text is split at commas, a number becomes its only item."""
+    """Convert a value to a list. A string is split at commas, and a number becomes a list of one item."""
     if isinstance(value, list):
         return value
     if isinstance(value, (tuple, set, frozenset)):
@@ -138,11 +143,11 @@ def to_list(value: object) -> list:
         return value.split(",")
     if isinstance(value, (int, float)) and not isinstance(value, bool):
         return [str(value)]
-    raise ConversionError("%s is not a list" % _kind(value))
+    raise ConversionError("%s is not a list" % _describe(value))
 
 
 def to_dict(value: object) -> dict:
-    """Return a mapping: text may be JSON, or words `key=value` separated by commas or spaces."""
+    """Convert a value to a mapping. A string may be JSON, or `key=value` pairs separated by commas or spaces."""
     if isinstance(value, dict):
         return value
     if isinstance(value, str):
@@ -160,11 +165,11 @@ def to_dict(value: object) -> dict:
                     return parsed
             raise ConversionError("the string is neither JSON nor a literal mapping")
         if "=" in text:
-            return _pairs(text)
-    raise ConversionError("%s is not a mapping" % _kind(value))
+            return _parse_pairs(text)
+    raise ConversionError("%s is not a mapping" % _describe(value))
 
 
-def _pairs(text: str) -> dict:
+def _parse_pairs(text: str) -> dict:
     import re  # noqa: PLC0415  # it takes a host 4 ms to load
 
     pairs = {}
@@ -179,22 +184,22 @@ def _pairs(text: str) -> dict:
 
 
 def to_json(value: object) -> str:
-    """Return JSON text; text is taken to be JSON already."""
+    """Convert a value to JSON text. A string is assumed to be JSON already."""
     if isinstance(value, (str, bytes)):
         return to_text(value).strip()
     if isinstance(value, (dict, list, tuple)):
         import json  # noqa: PLC0415  # rarely needed on hosts
 
         return json.dumps(value)
-    raise ConversionError("%s is not JSON" % _kind(value))
+    raise ConversionError("%s is not JSON" % _describe(value))
 
 
 _UNITS = {"": 1, "K": 1 << 10, "M": 1 << 20, "G": 1 << 30, "T": 1 << 40, "P": 1 << 50, "E": 1 << 60, "Z": 1 << 70}
 _UNITS["Y"] = 1 << 80
 
 
-def _size(value: object, letter: str, word: str) -> int:
-    import re  # noqa: PLC0415  # as above
+def _parse_size(value: object, letter: str, word: str) -> int:
+    import re  # noqa: PLC0415  # it takes a host 4 ms to load
 
     match = re.match(r"\s*(\d+(?:\.\d*)?|\.\d+)\s*([A-Za-z]*)\s*$", to_text(value))
     if match:
@@ -208,15 +213,15 @@ def _size(value: object, letter: str, word: str) -> int:
 
 def to_bytes_count(value: object) -> int:
     """Read an amount of bytes: 10, 10B, 1K, 1.5 GB. Units are powers of 1024."""
-    return _size(value, "B", "byte")
+    return _parse_size(value, "B", "byte")
 
 
 def to_bits_count(value: object) -> int:
     """Read an amount of bits: 10, 10b, 1Kb, 1.5 Gb. Units are powers of 1024."""
-    return _size(value, "b", "bit")
+    return _parse_size(value, "b", "bit")
 
 
-def _same(value: object) -> object:
+def _identity(value: object) -> object:
     return value
 
 
@@ -228,7 +233,7 @@ CONVERTERS = {
     "list": to_list,
     "dict": to_dict,
     "path": to_path,
-    "raw": _same,
+    "raw": _identity,
     "jsonarg": to_json,
     "json": to_json,
     "bytes": to_bytes_count,
@@ -249,17 +254,17 @@ _TYPE_NAMES = {
     "bits": "a size in bits",
 }
 
-_TAKE_NULL = ("raw", "str", "path")
+_NULLABLE_TYPES = ("raw", "str", "path")
 """The types that accept null when it counts as a value."""
 
-_OF_ITEMS = ("options", "apply_defaults", "no_log") + rules.KEYS
+_ITEM_KEYS = ("options", "apply_defaults", "no_log") + rules.KEYS
 """The keys of a list option that apply to each of its items."""
 
 _NEVER_NULL = ("int", "float", "bool", "dict", "list")
 """The element types for which a list may not contain null."""
 
 
-def _kind(value: object) -> str:
+def _describe(value: object) -> str:
     if isinstance(value, dict):
         return "a mapping"
     if isinstance(value, (list, tuple)):
@@ -268,7 +273,7 @@ def _kind(value: object) -> str:
 
 
 def options_of(spec: dict) -> dict:
-    """Return all options of a module's table, the common file options included where it asks for them."""
+    """Return all options of a module's table, including the common file options if the table asks for them."""
     own = spec.get("options") or {}
     if not spec.get("file_options"):
         return own
@@ -278,7 +283,7 @@ def options_of(spec: dict) -> dict:
 
 
 def is_unset(value: object, option: dict) -> bool:
-    """Whether `value` says that `option` is not given."""
+    """Whether `value` counts as "not given" for `option`."""
     if value is None:
         return not option.get("nullable") and not option.get("null_counts")
     return bool(option.get("blank_unset") and value == "")
@@ -288,8 +293,8 @@ def _never(value: object) -> bool:  # noqa: ARG001  # the default for "is this s
     return False
 
 
-class _Check:
-    """One walk over arguments: collects faults and warnings, and the secrets it passes."""
+class _Validator:
+    """One validation of a set of arguments. It collects the errors, the warnings and the values of no_log options."""
 
     def __init__(self, dynamic: object, complete: bool) -> None:
         self.dynamic = dynamic
@@ -299,7 +304,10 @@ class _Check:
         self.secrets = []
 
     def table(self, spec: dict, raw_args: dict, where: str) -> dict:
-        """Check `raw_args` against one table and return its arguments: canonical names, converted, defaults filled."""
+        """Validate `raw_args` against one table. Returns them converted, with aliases resolved and defaults added.
+
+        `where` is the prefix for option names in messages, such as `login.` for sub-options.
+        """
         options = options_of(spec)
         args = self._names(options, raw_args, where)
         values = {}
@@ -337,10 +345,12 @@ class _Check:
         import difflib  # noqa: PLC0415  # only needed for errors
 
         known = sorted(name for name in options if not name.startswith("_"))
-        near = difflib.get_close_matches(str(key), known + sorted(aliases), 1, 0.6)
+        suggestions = difflib.get_close_matches(str(key), known + sorted(aliases), 1, 0.6)
         name = where + str(key)
         message = "%s: %s. Supported parameters include: %s." % (UNKNOWN, name, ", ".join(known))
-        self.faults.append(Fault("unknown-option", name, message, "did you mean %r?" % near[0] if near else ""))
+        self.faults.append(
+            Fault("unknown-option", name, message, "did you mean %r?" % suggestions[0] if suggestions else "")
+        )
 
     def _default(self, option: dict, where: str) -> object:
         env = option.get("env")
@@ -353,7 +363,7 @@ class _Check:
 
     def _value(self, option: dict, value: object, where: str) -> object:
         kind = option.get("type", "str")
-        if self.dynamic(value) or (value is None and not (option.get("null_counts") and kind not in _TAKE_NULL)):
+        if self.dynamic(value) or (value is None and not (option.get("null_counts") and kind not in _NULLABLE_TYPES)):
             return value
         if kind not in CONVERTERS:
             kinds = "type %r of option %r is not one of: %s" % (kind, where, ", ".join(sorted(CONVERTERS)))
@@ -383,7 +393,7 @@ class _Check:
         kind = option.get("elements")
         if kind is None:
             return value
-        inner = {key: option[key] for key in _OF_ITEMS if key in option}
+        inner = {key: option[key] for key in _ITEM_KEYS if key in option}
         inner["type"] = kind
         return [self._item(inner, item, "%s[%d]" % (where, index)) for index, item in enumerate(value)]
 
@@ -405,39 +415,39 @@ class _Check:
             if not self.dynamic(item):
                 import difflib  # noqa: PLC0415  # only needed for errors
 
-                near = difflib.get_close_matches(str(item), [str(choice) for choice in choices], 1, 0.6)
+                suggestions = difflib.get_close_matches(str(item), [str(choice) for choice in choices], 1, 0.6)
                 words = ", ".join(str(choice) for choice in choices)
                 message = "value of %s must be one of: %s, got: %s" % (where, words, item)
-                advice = "did you mean %r?" % near[0] if near else ""
+                advice = "did you mean %r?" % suggestions[0] if suggestions else ""
                 self.faults.append(Fault("bad-choice", where, message, advice))
 
     def _rules(self, spec: dict, options: dict, values: dict, where: str) -> None:
-        """Check the rules between options. A value that is not known yet may turn out to be omitted."""
+        """Check the rules between options. A value that is still a template might turn out to be omitted."""
 
         def add(code: str, names: list, message: str) -> None:
             self.faults.append(Fault(code, where + names[0] if names else where.rstrip("."), message))
 
-        def spell(names: list, glue: str = ", ") -> str:
-            return glue.join(where + name for name in names)
+        def join_names(names: list, separator: str = ", ") -> str:
+            return separator.join(where + name for name in names)
 
         missing = rules.required(options, values)
         if missing:
-            add("missing-option", missing, "missing required arguments: %s" % spell(missing))
+            add("missing-option", missing, "missing required arguments: %s" % join_names(missing))
         if spec.keys().isdisjoint(rules.KEYS):
             return
         certain = [name for name, value in values.items() if not self.dynamic(value)]
         for _, clashing in rules.mutually_exclusive(spec.get("mutually_exclusive"), certain):
-            add("exclusive-options", clashing, "parameters are mutually exclusive: %s" % spell(clashing, "|"))
+            add("exclusive-options", clashing, "parameters are mutually exclusive: %s" % join_names(clashing, "|"))
         for group, missing in rules.required_together(spec.get("required_together"), values, certain):
             add(
                 "missing-option",
                 missing,
-                "these options are required together: %s; missing: %s" % (spell(group), spell(missing)),
+                "these options are required together: %s; missing: %s" % (join_names(group), join_names(missing)),
             )
         for group in rules.required_one_of(spec.get("required_one_of"), values):
-            add("missing-option", group, "one of the following is required: %s" % spell(group))
+            add("missing-option", group, "one of the following is required: %s" % join_names(group))
         for name, missing in rules.required_by(spec.get("required_by"), values, certain):
-            add("missing-option", missing, "option %r requires: %s" % (where + name, spell(missing)))
+            add("missing-option", missing, "option %r requires: %s" % (where + name, join_names(missing)))
         if spec.get("required_if"):
             self._required_if(spec["required_if"], options, values, where)
 
@@ -452,7 +462,10 @@ class _Check:
 
 
 class Validated:
-    """The validation result: `args` complete and converted, `faults`, `warnings`, and the texts of no_log options."""
+    """The result of `validate`.
+
+    It holds the converted `args`, the errors (`faults`), the `warnings`, and the values of no_log options (`secrets`).
+    """
 
     __slots__ = ("args", "faults", "secrets", "warnings")
 
@@ -465,13 +478,13 @@ class Validated:
 
 
 def validate(spec: dict, raw_args: dict, dynamic: object = _never, complete: bool = True) -> Validated:
-    """Check arguments against a module's table.
+    """Validate arguments against a module's table. Internal `_ansible_*` arguments are ignored.
 
-    `raw_args` are the arguments without the internal ones (`_ansible_…`, which are left out here). `dynamic(value)`
-    marks a value that is not known yet (a template), whose type and choices are then not checked; static checks use
-    this. Without `complete` no defaults are filled in.
+    The controller also uses this before a run, when some values are still templates. It then passes `dynamic`, a
+    function that recognizes such values, whose type and choices are not checked. If `complete` is false, defaults are
+    not filled in.
     """
-    check = _Check(dynamic, complete)
+    check = _Validator(dynamic, complete)
     plain = {key: value for key, value in raw_args.items() if not str(key).startswith("_ansible_")}
     args = check.table(spec, plain, "")
     return Validated(args, check.faults, check.warnings, check.secrets)

@@ -1,8 +1,13 @@
-"""Keep a path pointing at one directory while root runs a program that works by path, such as git or useradd.
+"""Keep a path pointing at the same directory while root runs a program such as git or useradd.
 
-A user who can write to a directory on the way could swap a name at any moment. So the program gets a mount namespace
-in which each such directory is replaced by a snapshot of its entries. All paths keep their spelling.
-Nothing is done unless the module runs as root and another user can write on the way.
+Modules protect themselves by working through descriptors, but such a program works with paths. A user who can write to
+one of the directories along the path could swap in a symlink at any moment, and so redirect the program.
+
+A `Pin` resolves the path once and records what it found. `enforcer` then runs the program in its own mount namespace,
+in which each directory that other users can write to is replaced by a snapshot of its entries. The program sees the
+same paths as before.
+
+None of this happens unless the module runs as root and another user can write to a directory along the path.
 """
 
 import errno
@@ -12,7 +17,7 @@ import stat
 from pyplay.remote.module_utils import directories, files
 from pyplay.remote.module_utils.module import ModuleFailed
 
-_LINKS = 40  # as many as Linux follows in one path
+_MAX_LINKS = 40  # as many as Linux follows in one path
 _NEW_NAMESPACE = 0x20000  # CLONE_NEWNS of unshare(2)
 _READ_ONLY, _REMOUNT, _NO_LINKS, _BIND, _RECURSIVE, _SLAVE = 0x1, 0x20, 0x100, 0x1000, 0x4000, 0x80000  # mount(2)
 _KEPT_FLAGS = 0xF  # ro, nosuid, nodev and noexec have the same bits in statvfs(3) and mount(2)
@@ -31,18 +36,20 @@ def _may_swap(directory: object, entry: object) -> bool:
 
 
 class Pin:
-    """The directory at a path, or the last existing one on the way to it, resolved once and held.
+    """The directory at a path, resolved once and kept open. If it does not exist, its last existing ancestor.
 
     Attributes:
-        path: Its path without links.
-        name: A path that leads to it whatever is renamed.
-        complete: Whether it is the directory that was asked for.
-        missing: If it is not, the name in it that could not be entered.
-        shared: Whether we are root and another user can write to it.
+        path: The directory's real path, without symlinks.
+        name: A path that always leads to the directory, even if something is renamed.
+        complete: Whether this is the requested directory, and not an ancestor.
+        missing: If not `complete`, the next path component, which could not be entered.
+        shared: Whether we are root and another user can write to the directory.
         swappable: Whether we are root and another user can redirect the path.
-        blocks_links: Whether programs are kept from following links inside it. It starts out as `shared`.
-        links: For each other user whose link was followed, the path of one such link.
-        steps: For each name on the way: its directory, its path, its identity, and whether others can swap it.
+        blocks_links: Whether the program is prevented from following symlinks inside the directory. It is
+            initially equal to `shared`.
+        links: The symlinks of other users that were followed, as {uid: path of one such symlink}.
+        steps: For each path component: (its directory, its path, its identity, whether another user can swap it).
+            The identity is (device, inode) for a directory, and the target for a symlink.
     """
 
     descriptor = -1
@@ -84,26 +91,27 @@ class Pin:
                 self.missing = name
                 target = self._step(name)
                 followed += target is not None
-                if followed > _LINKS:
+                if followed > _MAX_LINKS:
                     raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
                 if target is not None:
                     parts[:0] = (["/"] if os.path.isabs(target) else []) + target.split("/")
 
     def _step(self, name: str) -> object:
         """Enter the directory `name`, or return the target of the link of that name."""
-        directory, above, path = self.path, os.fstat(self.descriptor), os.path.join(self.path, name)
-        with files.FileHandle(name, self.descriptor, path) as held:
-            status, target = held.status, None
+        directory, directory_status, path = self.path, os.fstat(self.descriptor), os.path.join(self.path, name)
+        with files.FileHandle(name, self.descriptor, path) as handle:
+            status, target = handle.status, None
             if stat.S_ISLNK(status.st_mode):
-                is_open = held.descriptor >= 0  # then owner and target are surely those of one link
-                target = os.readlink("" if is_open else name, dir_fd=held.descriptor if is_open else self.descriptor)
+                # with a descriptor, owner and target are certain to be from the same link
+                is_open = handle.descriptor >= 0
+                target = os.readlink("" if is_open else name, dir_fd=handle.descriptor if is_open else self.descriptor)
                 if status.st_uid != 0:
                     self.links[status.st_uid] = path
             else:
                 status = self._enter(name)
                 self._owners.add(status.st_uid)
         identity = (status.st_dev, status.st_ino) if target is None else target
-        self.steps.append((directory, path, identity, directory != "/" and _may_swap(above, status)))
+        self.steps.append((directory, path, identity, directory != "/" and _may_swap(directory_status, status)))
         return target
 
     def _enter(self, name: str) -> object:
@@ -129,7 +137,7 @@ class Pin:
 
 
 class ScratchDirectory(Pin):
-    """A new private directory inside a pinned one; a context manager that moves its content up at the end."""
+    """A context manager for a new private directory inside a pinned one. On exit, its content is moved up a level."""
 
     def __init__(self, outer: Pin) -> None:
         """Create and pin it. Raises OSError."""
@@ -160,7 +168,10 @@ def remove_if_empty(path: str, directory: object = None) -> None:
 
 
 def pin_or_create(path: str) -> Pin:
-    """Return the pin of `path`; if others could plant that directory, create it first. Raises ModuleFailed."""
+    """Return a Pin for `path`. Raises ModuleFailed.
+
+    If the directory is missing and another user could put a symlink in its place, it is created first.
+    """
     pin = Pin(path)
     if pin.complete or not (pin.shared or pin.swappable):
         return pin
@@ -180,28 +191,28 @@ def pin_or_create(path: str) -> Pin:
 
 
 def enforcer(pins: list) -> object:
-    """Return the `prepare` argument of `process.run` that enforces `pins`, or None if there is no need or no way.
+    """Return the `prepare` function for `process.run` that enforces `pins`; None if that is unnecessary or impossible.
 
-    Raises ModuleFailed if another user's link leads to a directory on the way. The program writes there, so that
-    directory cannot be replaced by a snapshot, and the user could still swap names in it.
+    Raises ModuleFailed if another user's symlink leads back to a directory along the path. The program must write to
+    that directory, so it cannot be replaced by a snapshot, and the user could still swap names in it.
     """
     pins = [pin for pin in pins if pin.swappable or pin.blocks_links]
-    passed = {directory for pin in pins for directory, _, _, swappable in pin.steps if swappable}
+    snapshotted = {directory for pin in pins for directory, _, _, swappable in pin.steps if swappable}
     for pin in pins:
-        if pin.links and pin.path in passed:
+        if pin.links and pin.path in snapshotted:
             text = "root does not follow the link %s: it leads back to %s. Name the real path"
             raise ModuleFailed(text % (min(pin.links.values()), pin.path), {})
     if not pins or os.uname().sysname != "Linux" or pins[0].name == pins[0].path:
         return None
     try:
-        import ctypes  # noqa: PLC0415  # most tasks need no view
+        import ctypes  # noqa: PLC0415  # most tasks need no namespace
     except ImportError:
         return None
-    return _View(pins, ctypes)
+    return _Enforcer(pins, ctypes)
 
 
-class _View:
-    """Sets up the namespace, in the program's process before it starts."""
+class _Enforcer:
+    """Sets up the mount namespace. It is called in the program's process, just before the program starts."""
 
     def __init__(self, pins: list, ctypes: object) -> None:
         self._pins, self._ctypes, self._libc = pins, ctypes, ctypes.CDLL(None, use_errno=True)
@@ -209,7 +220,7 @@ class _View:
     def __call__(self, cwd: object) -> None:
         try:
             if self._libc.unshare(_NEW_NAMESPACE) != 0:
-                return  # as in most containers; the user who attacks has no influence on this
+                return  # not permitted, as in most containers; an attacker cannot cause this
             self._mount("none", "/", _RECURSIVE | _SLAVE)
         except OSError:
             return
@@ -221,15 +232,15 @@ class _View:
             os._exit(_CANNOT_START)
 
     def _enforce(self) -> None:
-        """Go from the top down, so that each path is safe by the time it is used."""
-        written, frozen = {pin.path for pin in self._pins}, set()
+        """Snapshot and verify each path from the top down, so that every component is safe by the time it is used."""
+        pinned_paths, frozen = {pin.path for pin in self._pins}, set()
         for pin in self._pins:
             for directory, path, identity, swappable in pin.steps:
-                if swappable and directory not in written | frozen:
+                if swappable and directory not in pinned_paths | frozen:
                     frozen.add(directory)
                     self._freeze(directory)
                 if path in frozen:
-                    continue  # it was checked before it was covered
+                    continue  # it was verified before its snapshot was mounted
                 status = os.lstat(path)
                 if identity != (os.readlink(path) if stat.S_ISLNK(status.st_mode) else (status.st_dev, status.st_ino)):
                     raise OSError("%s was replaced while the task ran" % path)
@@ -238,11 +249,11 @@ class _View:
                 self._restrict(pin.path, _NO_LINKS)
 
     def _freeze(self, directory: str) -> None:
-        """Cover `directory` with a file system of our own, and mount its present entries there."""
+        """Replace `directory` by a snapshot: mount a tmpfs over it, and bind-mount its current entries into that."""
         real = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
         status = os.fstat(real)
         mode = stat.S_IMODE(status.st_mode)
-        try:  # the owner stays: git trusts a repository that seems to belong to root
+        try:  # keep the owner, because git would trust a repository that seems to belong to root
             self._mount("tmpfs", directory, 0, b"mode=%o,uid=%d" % (mode, status.st_uid))
         except OSError as error:
             if error.errno != errno.EINVAL:  # the owner is outside of our user namespace
@@ -252,9 +263,10 @@ class _View:
             try:
                 self._copy_entry(name, real, os.path.join(directory, name))
             except OSError:
-                continue  # it is gone, or closed to root; if the path needs it, its identity will not match
+                continue  # The entry is gone or inaccessible. If the path needs it, the identity check will fail.
         os.close(real)
-        if not mode & stat.S_ISVTX:  # new files would be lost, which only suits a directory like /tmp
+        # new files would be lost with the tmpfs, which is acceptable only in /tmp and the like
+        if not mode & stat.S_ISVTX:
             self._restrict(directory, _READ_ONLY)
 
     def _copy_entry(self, name: str, real: int, path: str) -> None:

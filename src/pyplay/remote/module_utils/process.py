@@ -7,8 +7,8 @@ import time
 from pyplay.remote.module_utils import spawn
 
 SYSTEM_DIRS = ("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/local/bin", "/usr/bin", "/bin")
-_AFTER_EXIT = 50  # milliseconds between exit checks while a program's output stays open
-_BETWEEN = 0.005  # seconds between exit checks after it has closed its output
+_POLL_MS = 50  # milliseconds between exit checks while a program's output stays open
+_WAIT_INTERVAL = 0.005  # seconds between exit checks after it has closed its output
 
 
 class TimedOut(OSError):
@@ -25,7 +25,7 @@ class Prompted(Exception):
 
 
 def find(name: str, extra: tuple = ()) -> object:
-    """Return the path of the program `name`, looked for in PATH, `extra` and the system's directories, or None."""
+    """Return the path of the program `name`, searching `extra`, PATH and the system directories; None if not found."""
     if os.sep in name:
         return name if os.access(name, os.X_OK) and not os.path.isdir(name) else None
     for directory in list(extra) + os.environ.get("PATH", "").split(os.pathsep) + list(SYSTEM_DIRS):
@@ -36,7 +36,7 @@ def find(name: str, extra: tuple = ()) -> object:
 
 
 def plain_environment() -> dict:
-    """Return the environment for programs whose output is read: English messages, no paging, UTF-8 where possible."""
+    """Return an environment in which programs print English messages in UTF-8, so that their output can be parsed."""
     environment = dict(os.environ)
     environment.update({"LANG": "C.UTF-8", "LC_ALL": "C.UTF-8", "LC_MESSAGES": "C.UTF-8", "LANGUAGE": "C"})
     return environment
@@ -84,18 +84,18 @@ def run(
     env = plain_environment() if plain else dict(os.environ)
     env.update(environment or {})
     words = [executable or "/bin/sh", "-c", argv] if isinstance(argv, str) else list(argv)
-    feeds = stdin is not None
+    has_input = stdin is not None
     if cwd is None and umask is None and started is None and prepare is None and not pass_fds:
-        child = spawn.start(words, words[0], env, feeds)
+        child = spawn.start(words, words[0], env, has_input)
     else:
-        first = None if umask is None and prepare is None else lambda: _before_start(umask, prepare, cwd)
-        child = spawn.start_with_subprocess(words, feeds, cwd=cwd, env=env, preexec_fn=first, pass_fds=pass_fds)
+        preexec = None if umask is None and prepare is None else lambda: _before_start(umask, prepare, cwd)
+        child = spawn.start_with_subprocess(words, has_input, cwd=cwd, env=env, preexec_fn=preexec, pass_fds=pass_fds)
     if isinstance(stdin, str):
         stdin = stdin.encode("utf-8", "surrogateescape")
     try:
         if started is not None:
             started(child.popen)
-        out, err = _talk(child, stdin, timeout, prompt if stdin is None else None, max_output)
+        out, err = _communicate(child, stdin, timeout, prompt if stdin is None else None, max_output)
     except BaseException:
         child.kill()
         child.wait()
@@ -114,31 +114,31 @@ def _before_start(umask: object, prepare: object, cwd: object) -> None:
         os.umask(umask)
 
 
-def _talk(child: object, stdin: object, timeout: object, prompt: object, max_output: object) -> tuple:
-    """Feed `stdin`, collect both outputs until the child has ended; returns them as bytes."""
+def _communicate(child: object, stdin: object, timeout: object, prompt: object, max_output: object) -> tuple:
+    """Write `stdin` to the child and read its output until it exits. Returns (stdout, stderr) as bytes."""
     parts = {child.stdout: bytearray(), child.stderr: bytearray()}
     pending = memoryview(stdin or b"")
     limit = None if timeout is None else time.monotonic() + timeout
-    poll, left = select.poll(), set(parts)
+    poll, open_fds = select.poll(), set(parts)
     for number in parts:
         poll.register(number, select.POLLIN)
     if child.stdin is not None:
         poll.register(child.stdin, select.POLLOUT)
-        left.add(child.stdin)
-    for number in left:
+        open_fds.add(child.stdin)
+    for number in open_fds:
         os.set_blocking(number, False)
     ended = False
-    while left:
-        ready = poll.poll(0 if ended else _AFTER_EXIT)
+    while open_fds:
+        ready = poll.poll(0 if ended else _POLL_MS)
         for number, _ in ready:
             if number in parts:
-                more = _take(number, parts[number])
+                more = _read_available(number, parts[number])
             else:
                 pending = _feed(number, pending)
                 more = bool(pending)
             if not more:
                 poll.unregister(number)
-                left.remove(number)
+                open_fds.remove(number)
                 if number not in parts:
                     child.close_stdin()
         if not ready:
@@ -153,7 +153,7 @@ def _talk(child: object, stdin: object, timeout: object, prompt: object, max_out
     while child.poll() is None:
         if time.monotonic() > limit:
             raise TimedOut(110, "still running after %s seconds" % timeout)
-        time.sleep(_BETWEEN)
+        time.sleep(_WAIT_INTERVAL)
     return bytes(parts[child.stdout]), bytes(parts[child.stderr])
 
 
@@ -175,7 +175,7 @@ def _feed(number: int, pending: memoryview) -> memoryview:
         return pending
 
 
-def _take(number: int, output: bytearray) -> bool:
+def _read_available(number: int, output: bytearray) -> bool:
     """Read the available data; return False at the end of the stream."""
     try:
         data = os.read(number, 65536)

@@ -1,4 +1,4 @@
-"""File names as GNU programs print them with `--quoting-style=c`."""
+"""Parse the file names that GNU programs print with `--quoting-style=c`."""
 
 import os
 

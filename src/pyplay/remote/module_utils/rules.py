@@ -1,10 +1,10 @@
-"""The rules between a module's options, for our modules (`options`) and for `ansible.module_utils` alike.
+"""The rules between a module's options, such as `required_if`. Shared by `options` and `ansible.module_utils`.
 
-Each function returns the violations of one rule. The callers word the messages and decide what counts as set: a null
-does in modules written for Ansible, and does not in ours.
+Each function returns the violations of one rule. The callers write the error messages, and decide which options count
+as set: a null value does in modules written for Ansible, but not in pyplay's own.
 
-`present` holds the names of the options that are set. `certain` leaves out those whose value is still a template,
-which may turn out to be omitted; on a host the two are the same.
+`present` holds the names of the options that are set. `certain` is the same without the options whose value is still a
+template, which might turn out to be omitted. On a host, the two are equal.
 """
 
 STRINGS_TRUE = frozenset(("y", "yes", "on", "1", "true", "t"))
@@ -15,7 +15,7 @@ KEYS = ("mutually_exclusive", "required_together", "required_one_of", "required_
 
 
 def names_of(names: object) -> object:
-    """Return one name or several as a collection without repeats, in their order."""
+    """Return `names`, which is one name or a list, as a collection without duplicates, in the original order."""
     return (names,) if isinstance(names, str) else dict.fromkeys(names)
 
 
@@ -46,7 +46,7 @@ def mutually_exclusive(groups: object, certain: object) -> object:
 
 
 def required_together(groups: object, present: object, certain: object) -> object:
-    """Yield (group, missing names) for each group that is set in part."""
+    """Yield (group, missing names) for each group in which only some options are set."""
     for group in groups or ():
         missing = _missing(group, present)
         if missing and any(name in certain for name in names_of(group)):
@@ -69,9 +69,10 @@ def required_by(requirements: object, present: object, certain: object) -> objec
 
 
 def required_if(requirements: object, values: dict) -> object:
-    """Yield (name, value, missing names, whether one would do) for each value that needs options which are not set.
+    """Yield (name, value, missing names, whether one of them is enough) for each violated requirement.
 
-    `values` holds the options that are set or have a default. A list among the needed names means any of them.
+    `values` holds the options that are set or have a default. If one of the required names is itself a list, any name
+    in that list satisfies it.
     """
     for rule in requirements or ():
         name, value, needed = rule[:3]
@@ -89,7 +90,10 @@ def outside_choices(value: object, choices: object) -> list:
 
 
 def boolean_choice(value: bool, choices: object) -> object:
-    """Return the choice that YAML has read as a boolean (`upgrade: yes`); None unless exactly one can be meant."""
+    """Return the choice that the user meant if YAML turned it into a boolean, as in `upgrade: yes`.
+
+    Returns None unless exactly one of the `choices` has the meaning of `value`.
+    """
     words = STRINGS_TRUE if value else STRINGS_FALSE
     candidates = [choice for choice in choices if isinstance(choice, str) and choice.lower() in words]
     return candidates[0] if len(candidates) == 1 else None

@@ -1,7 +1,8 @@
-"""Starting a program whose streams are pipes to us. Python 3.6 and up.
+"""Start a program with pipes for its standard streams, if possible without importing `subprocess`.
 
-`subprocess` takes a host 4 ms to load, as long as the smallest programs run. If the C library reports why a program
-could not be started (glibc since 2.24), `posix_spawn` is used for simple cases, and `subprocess` otherwise.
+Importing `subprocess` takes a host 4 ms, as long as a small program runs. Simple cases therefore use `os.posix_spawn`,
+provided that the C library reports why a program could not be started, as glibc does since 2.24. `process` is the
+interface that modules use. Python 3.6 and up.
 """
 
 import _signal
@@ -11,8 +12,11 @@ import os
 PIPE_SIGNALS = (_signal.SIGPIPE, _signal.SIGXFSZ)  # Python ignores these, but programs expect the default
 
 
-class Program:
-    """A program that was started: `stdin` (None where it reads nothing), `stdout`, `stderr` are our descriptors."""
+class SpawnedProcess:
+    """A program that was started with `posix_spawn`.
+
+    `stdin`, `stdout` and `stderr` are the descriptors of our ends of its pipes. `stdin` is None if it gets no input.
+    """
 
     def __init__(self, pid: int, stdin: object, stdout: int, stderr: int) -> None:
         """Store the pid and our ends of its pipes."""
@@ -21,17 +25,17 @@ class Program:
         self.returncode = None
 
     def poll(self) -> object:
-        """Return the exit status (minus a signal's number), None while it runs."""
+        """Return the exit status, which is -N after signal N, or None if the program is still running."""
         return self._reap(os.WNOHANG)
 
     def wait(self) -> object:
         """Wait until it has ended; returns the exit status."""
         return self._reap(0)
 
-    def _reap(self, how: int) -> object:
+    def _reap(self, options: int) -> object:
         if self.returncode is None:
             try:
-                reaped_pid, status = os.waitpid(self.pid, how)
+                reaped_pid, status = os.waitpid(self.pid, options)
             except ChildProcessError:  # it has already been reaped
                 reaped_pid, status = self.pid, 0
             if reaped_pid:
@@ -56,8 +60,8 @@ class Program:
         os.close(self.stderr)
 
 
-class Child:
-    """The same interface for a `subprocess.Popen`."""
+class PopenProcess:
+    """A `subprocess.Popen` with the interface of `SpawnedProcess`."""
 
     def __init__(self, popen: object) -> None:
         """Wrap `popen`."""
@@ -84,42 +88,42 @@ class Child:
         self.popen.stderr.close()
 
 
-def start(words: list, executable: str, env: dict, feeds: bool) -> object:
-    """Start `executable` with the arguments `words`; with `feeds`, its input is a pipe from us. Raises OSError."""
+def start(words: list, executable: str, env: dict, has_input: bool) -> object:
+    """Start `executable` with the arguments `words`. With `has_input`, its stdin is a pipe. Raises OSError."""
     if not _can_use_posix_spawn():
-        return start_with_subprocess(words, feeds, executable=executable, env=env)
+        return start_with_subprocess(words, has_input, executable=executable, env=env)
     path = _resolve(executable, env)
-    pipes = [os.pipe(), os.pipe()] + ([os.pipe()] if feeds else [])
+    pipes = [os.pipe(), os.pipe()] + ([os.pipe()] if has_input else [])
     actions = [(os.POSIX_SPAWN_DUP2, pipes[0][1], 1), (os.POSIX_SPAWN_DUP2, pipes[1][1], 2)]
-    if feeds:
+    if has_input:
         actions.insert(0, (os.POSIX_SPAWN_DUP2, pipes[2][0], 0))
     else:
         actions.insert(0, (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0))
-    actions += [(os.POSIX_SPAWN_CLOSE, number) for number in _inherited()]
-    ours, theirs = [pipes[0][0], pipes[1][0]], [pipes[0][1], pipes[1][1]]
-    if feeds:
-        ours.append(pipes[2][1])
-        theirs.append(pipes[2][0])
+    actions += [(os.POSIX_SPAWN_CLOSE, number) for number in _inheritable_descriptors()]
+    parent_ends, child_ends = [pipes[0][0], pipes[1][0]], [pipes[0][1], pipes[1][1]]
+    if has_input:
+        parent_ends.append(pipes[2][1])
+        child_ends.append(pipes[2][0])
     try:
         pid = os.posix_spawn(path, words, env, file_actions=actions, setsigdef=PIPE_SIGNALS)
     except BaseException as error:
-        for number in ours:
+        for number in parent_ends:
             os.close(number)
         if isinstance(error, OSError):
             raise OSError(error.errno, error.strerror, executable) from None
         raise
     finally:
-        for number in theirs:
+        for number in child_ends:
             os.close(number)
-    return Program(pid, ours[2] if feeds else None, ours[0], ours[1])
+    return SpawnedProcess(pid, parent_ends[2] if has_input else None, parent_ends[0], parent_ends[1])
 
 
-def start_with_subprocess(words: list, feeds: bool, **how: object) -> Child:
-    """Start a program as `subprocess.Popen` does with `how`. Raises OSError."""
-    import subprocess  # noqa: PLC0415  # see above
+def start_with_subprocess(words: list, has_input: bool, **options: object) -> PopenProcess:
+    """Start a program with `subprocess.Popen`, which receives `options`. Raises OSError."""
+    import subprocess  # noqa: PLC0415  # slow to import
 
-    stdin = subprocess.PIPE if feeds else subprocess.DEVNULL
-    return Child(subprocess.Popen(words, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **how))
+    stdin = subprocess.PIPE if has_input else subprocess.DEVNULL
+    return PopenProcess(subprocess.Popen(words, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **options))
 
 
 def _can_use_posix_spawn() -> bool:
@@ -146,7 +150,7 @@ def _resolve(name: str, env: dict) -> str:
     raise OSError(reason, os.strerror(reason), name)
 
 
-def _inherited() -> list:
+def _inheritable_descriptors() -> list:
     """Return the descriptors that a program would inherit, other than the standard streams."""
     descriptors = []
     for name in os.listdir("/proc/self/fd"):

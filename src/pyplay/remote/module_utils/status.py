@@ -29,7 +29,7 @@ PERMISSIONS = (
 
 
 def status_facts(path: str, status: object) -> dict:
-    """Return path, mode, kind, owner's numbers, size, times (seconds) and single permissions; `status` is os.stat's."""
+    """Return the result fields for an `os.stat` result: mode, file type, owner, size, times and permissions."""
     mode = status.st_mode
     facts = {
         "path": path,

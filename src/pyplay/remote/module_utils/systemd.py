@@ -1,4 +1,4 @@
-"""Units of systemd, through systemctl."""
+"""Manage systemd units through systemctl. This is the implementation of the service modules on systemd hosts."""
 
 import os
 import re
@@ -48,27 +48,30 @@ class Systemd:
             name += ".service"
         self.unit = name
 
-    def ask(self, *words):
+    def query(self, *words):
         """Run systemctl; return (status, stdout, stderr)."""
         return self.module.run_command(self.base + list(words), environment=self.environment)
 
     def act(self, verb, *names):
-        """Run systemctl to change something, unless this is check mode; fails if it does."""
+        """Run a systemctl command that changes something, and fail the module on an error.
+
+        Does nothing in check mode.
+        """
         if self.module.check_mode:
             return
-        rc, out, err = self.ask(verb, *names)
+        rc, out, err = self.query(verb, *names)
         if rc != 0:
             what = " ".join((verb,) + names)
             self.module.fail("systemctl %s failed: %s" % (what, (err or out).strip()))
 
     def show(self):
-        """Return the unit's properties; none with scope `global` where no user's manager runs.
+        """Return the unit's properties, or fail the module if systemd cannot be queried.
 
-        Fails if it cannot.
+        With the scope `global` there may be no systemd instance to ask, and the result is then {}.
         """
         if "@." in self.unit:
             return self._show_template()
-        rc, out, err = self.ask("show", self.unit)
+        rc, out, err = self.query("show", self.unit)
         if rc != 0 and self.module.args["scope"] == "global":
             return {}
         if rc != 0:
@@ -79,7 +82,7 @@ class Systemd:
 
     def _show_template(self):
         """Return the known state of a unit template, which has no properties."""
-        _, out, _ = self.ask("list-unit-files", self.unit)
+        _, out, _ = self.query("list-unit-files", self.unit)
         line = _TEMPLATE.search(out)
         return {"LoadState": "not-found"} if line is None else {"UnitFileState": line.group(2)}
 
@@ -88,12 +91,12 @@ _TEMPLATE = re.compile(r"^(\S+@\.\w+)\s+(\S+)", re.MULTILINE)
 
 
 def is_enabled(systemd):
-    """Whether the unit starts at every boot: links in /etc, or an init script that is switched on.
+    """Whether the unit starts at every boot, through links in /etc or an enabled init script.
 
-    Links in /run are gone after the next boot. A unit without its own links may refer to others (`Also=`,
-    `Alias=`), which systemctl lists below the state.
+    Links in /run do not count, because they are gone after a reboot. A unit may have no links of its own but refer to
+    other units with `Also=` or `Alias=`. systemctl then lists their links below the state.
     """
-    rc, out, _ = systemd.ask("is-enabled", "-l", systemd.unit)
+    rc, out, _ = systemd.query("is-enabled", "-l", systemd.unit)
     lines = out.splitlines()
     links = [line for line in lines if line.startswith(" ")]
     words = [line.strip() for line in lines if line.strip() and not line.startswith(" ")]
@@ -107,7 +110,7 @@ def mask(systemd, status, wanted):
     """Mask or unmask; returns whether that changes something."""
     masked = status.get("LoadState") == "masked" or status.get("UnitFileState") == "masked"
     if systemd.module.args["scope"] == "global":
-        masked = systemd.ask("is-enabled", systemd.unit)[1].strip() == "masked"
+        masked = systemd.query("is-enabled", systemd.unit)[1].strip() == "masked"
     if masked == wanted:
         return False
     systemd.act("mask" if wanted else "unmask", systemd.unit)
@@ -128,8 +131,8 @@ def is_running(status):
     return active in ("active", "reloading") or (active == "activating" and status.get("SubState") != "auto-restart")
 
 
-def bring(systemd, status, state):
-    """Bring the unit into a state; returns whether that changes something."""
+def set_state(systemd, status, state):
+    """Start, stop, reload or restart the unit as `state` requires, and return whether that changes something."""
     active = status.get("ActiveState")
     running = is_running(status)
     if state == "started":
@@ -180,6 +183,6 @@ def run(module):
     if args["state"] is not None:
         if status.get("LoadState") == "masked" and args["masked"] is not False and args["state"] != "stopped":
             module.fail("the unit %s is masked and cannot be %s" % (systemd.unit, args["state"]))
-        result["changed"] = bring(systemd, status, args["state"]) or result["changed"]
+        result["changed"] = set_state(systemd, status, args["state"]) or result["changed"]
         result["state"] = "started" if args["state"] in ("restarted", "reloaded") else args["state"]
     return result

@@ -6,18 +6,21 @@ import re
 from pyplay.remote.module_utils import quoted
 
 LIST_OPTIONS = ("--verbose", "--block-number", "--numeric-owner", "--show-transformed-names", "--quoting-style=c")
-"""Options that make `tar -t` print the format that `parse_listing` parses."""
+"""Options that make `tar -t` print the format that `parse_listing` reads."""
 
 _DIRECTORY = re.compile(r"(?:-C|--dir[a-z]*=?)(.*)", re.DOTALL)
 _IN_PLACE = re.compile(r"-[a-z]*[CPGg]|--(dir|ab|listed|inc|to-c|ba|su|recursive)")
-"""--directory, --absolute-names, --listed-incremental, --incremental, --to-command, --backup, --suffix and
---recursive-unlink, as short as tar lets them be abbreviated."""
+"""Matches the options that rule out a staging directory, in their shortest abbreviations.
+
+They are --directory, --absolute-names, --listed-incremental, --incremental, --to-command, --backup, --suffix and
+--recursive-unlink.
+"""
 
 
 def split_directory(words: list) -> tuple:
-    """Return the directory that the options send tar to ("" if none) and the other options.
+    """Return the directory that the options make tar change to, or "" if there is none, and the remaining options.
 
-    Several `-C` are left in the options: each applies to the member names after it.
+    If there are several `-C`, they all stay in the options, because each applies only to the member names after it.
     """
     directories, others = [], []
     remaining = iter(words)
@@ -35,7 +38,7 @@ def split_directory(words: list) -> tuple:
 
 
 def works_in_place(words: list) -> bool:
-    """Whether the options make tar use files that no member names, so that it cannot unpack into a stage."""
+    """Whether the options make tar touch files other than the archive's members, so that `staging` cannot be used."""
     return any(_IN_PLACE.match(word) for word in words)
 
 

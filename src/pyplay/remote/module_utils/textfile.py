@@ -15,11 +15,13 @@ def finish(
     backup: str = "backup_file",
     validation: bool = False,
 ) -> dict:
-    """Write the edited content if it differs and return the module's result.
+    """Write the edited content `after` if it differs from the `original` file, and return the module's result.
 
-    `original` is the file as it was read; `msg` says what the edit did, `result` holds further keys, `backup` is the
-    key for the copy of the old file, and `validation` adds the validator's outcome. The module has `path`, `backup`,
-    `validate` and the common file options. Raises ModuleFailed.
+    `msg` describes the edit, and `result` holds further keys for the result. `backup` is the result key for the path of
+    the backup. With `validation`, the output of the validation program is added to the result.
+
+    The module must have the options `path`, `backup` and `validate`, and the common file options.
+    Raises ModuleFailed.
     """
     args = module.args
     path, before = args["path"], original.data

@@ -1,4 +1,4 @@
-"""Operate on directory trees through descriptors, so that a link cannot redirect them."""
+"""Work on directory trees through descriptors, so that another user's symlink cannot redirect the operations."""
 
 import errno
 import os
@@ -12,47 +12,48 @@ _ENTER = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 
 
 def remove(path: str, directory: object = None) -> None:
-    """Remove `path` recursively, without following links. Raises OSError.
+    """Remove `path` recursively, without following symlinks. Raises OSError.
 
-    A relative path counts from the descriptor `directory`, if given.
+    A relative path is resolved against the descriptor `directory`, if that is given.
     """
-    above, name = os.path.split(path.rstrip("/"))
-    place = files.open_directory(above, directory)
+    parent, name = os.path.split(path.rstrip("/"))
+    directory_fd = files.open_directory(parent, directory)
     try:
-        _remove(name, place)
+        _remove(name, directory_fd)
     finally:
-        os.close(place)
+        os.close(directory_fd)
 
 
-def _remove(name: str, place: int) -> None:
-    if not stat.S_ISDIR(os.lstat(name, dir_fd=place).st_mode):
-        os.unlink(name, dir_fd=place)
+def _remove(name: str, directory_fd: int) -> None:
+    if not stat.S_ISDIR(os.lstat(name, dir_fd=directory_fd).st_mode):
+        os.unlink(name, dir_fd=directory_fd)
         return
     try:
-        inner = os.open(name, _ENTER, dir_fd=place)
+        inner = os.open(name, _ENTER, dir_fd=directory_fd)
     except PermissionError:
-        os.rmdir(name, dir_fd=place)  # an empty one need not be read
+        os.rmdir(name, dir_fd=directory_fd)  # an empty directory can be removed without read permission
         return
     try:
         for entry in os.listdir(inner):
             try:
                 _remove(entry, inner)
             except FileNotFoundError:
-                continue  # another process created it first
+                continue  # another process removed it first
     finally:
         os.close(inner)
-    os.rmdir(name, dir_fd=place)
+    os.rmdir(name, dir_fd=directory_fd)
 
 
 class Tree:
-    """An open directory below which files are changed; a context manager.
+    """A context manager for an open directory below which files are changed.
 
-    Links in it are followed only if they stay inside it, or if root or this user created them. Otherwise anyone with
-    write access could redirect changes to any directory. With `strict`, links to the outside are never followed.
+    A symlink in the tree is followed only if it stays inside the tree, or if it belongs to root or the current user.
+    Otherwise anyone with write access to the tree could redirect changes to any directory. With `strict`, symlinks that
+    lead outside are never followed.
     """
 
     def __init__(self, path: str, strict: bool = False, held: object = None) -> None:
-        """Hold the directory at `path`; `held` is a descriptor of it, if there is one already. Raises OSError."""
+        """Open the directory at `path`, or duplicate its descriptor `held` if that is given. Raises OSError."""
         self.path = path
         self.strict = strict
         self.descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY) if held is None else os.dup(held)
@@ -70,19 +71,19 @@ class Tree:
             self.descriptor = -1
 
     def enter(self, path: str) -> int:
-        """Return a descriptor of the directory at `path`, relative to the tree. Raises OSError; close it."""
-        held = [os.dup(self.descriptor)]  # from the top down to where we are
+        """Open the directory at `path`, relative to the tree. The caller must close the descriptor. Raises OSError."""
+        open_directories = [os.dup(self.descriptor)]  # from the top of the tree down to the current directory
         try:
             parts, links = _parts(path), 0
             while parts:
                 part = parts.pop(0)
                 if part == "..":
-                    if len(held) == 1:
+                    if len(open_directories) == 1:
                         raise OSError(errno.EXDEV, "%s points outside it" % path)
-                    os.close(held.pop())
+                    os.close(open_directories.pop())
                     continue
                 try:
-                    held.append(os.open(part, _ENTER, dir_fd=held[-1]))
+                    open_directories.append(os.open(part, _ENTER, dir_fd=open_directories[-1]))
                     continue
                 except OSError as error:
                     if error.errno not in (errno.ELOOP, errno.ENOTDIR):
@@ -90,23 +91,26 @@ class Tree:
                 links += 1
                 if links > MAX_LINKS:
                     raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
-                text = _read_link(part, held[-1])
+                text = _read_link(part, open_directories[-1])
                 inside = self.inside(text)
                 if inside is not None:
                     parts = _parts(inside) + parts
-                    while len(held) > 1:
-                        os.close(held.pop())
-                elif not os.path.isabs(text) and self.stays(text, len(held) - 1):
+                    while len(open_directories) > 1:
+                        os.close(open_directories.pop())
+                elif not os.path.isabs(text) and self.stays(text, len(open_directories) - 1):
                     parts = _parts(text) + parts
                 else:
-                    held.append(self._outside(part, held[-1]))
-            return held.pop()
+                    open_directories.append(self._follow_outside(part, open_directories[-1]))
+            return open_directories.pop()
         finally:
-            for descriptor in held:
+            for descriptor in open_directories:
                 os.close(descriptor)
 
     def inside(self, text: str) -> object:
-        """Return an absolute path relative to the tree, or None if it is outside."""
+        """Convert the absolute path `text` to a path relative to the tree.
+
+        Returns None if it is relative or outside.
+        """
         if not os.path.isabs(text):
             return None
         top, real = os.path.realpath(self.path).rstrip("/") + "/", os.path.normpath(text)
@@ -121,23 +125,27 @@ class Tree:
                 return False
         return True
 
-    def _outside(self, name: str, place: int) -> int:
-        with files.FileHandle(name, place) as link:
+    def _follow_outside(self, name: str, directory_fd: int) -> int:
+        with files.FileHandle(name, directory_fd) as link:
             if self.strict or link.status.st_uid not in (0, os.geteuid()):
                 raise OSError(errno.EXDEV, "its link %s points outside it and belongs to another user" % name)
-            this = ("", link.descriptor) if link.descriptor >= 0 else (name, place)
-            return os.open(os.readlink(this[0], dir_fd=this[1]), os.O_RDONLY | os.O_DIRECTORY, dir_fd=place)
+            link_location = ("", link.descriptor) if link.descriptor >= 0 else (name, directory_fd)
+            return os.open(
+                os.readlink(link_location[0], dir_fd=link_location[1]),
+                os.O_RDONLY | os.O_DIRECTORY,
+                dir_fd=directory_fd,
+            )
 
 
 class Subdirectory:
-    """The descriptor of a directory below a tree, or below a descriptor; a context manager. Raises OSError."""
+    """A context manager that opens a directory below a Tree or a descriptor, and yields its descriptor."""
 
-    def __init__(self, above: object, path: str) -> None:
-        """Enter the directory at `path`."""
-        if isinstance(above, Tree):
-            self.descriptor = above.enter(path)
+    def __init__(self, parent: object, path: str) -> None:
+        """Open the directory at `path`, relative to `parent`. Raises OSError."""
+        if isinstance(parent, Tree):
+            self.descriptor = parent.enter(path)
         else:
-            self.descriptor = os.open(path, _ENTER, dir_fd=above)
+            self.descriptor = os.open(path, _ENTER, dir_fd=parent)
 
     def __enter__(self) -> int:
         return self.descriptor
@@ -146,9 +154,9 @@ class Subdirectory:
         os.close(self.descriptor)
 
 
-def _read_link(name: str, place: int) -> str:
+def _read_link(name: str, directory_fd: int) -> str:
     try:
-        return os.readlink(name, dir_fd=place)
+        return os.readlink(name, dir_fd=directory_fd)
     except OSError as error:
         if error.errno == errno.EINVAL:
             raise NotADirectoryError(errno.ENOTDIR, "%s is not a directory" % name) from None

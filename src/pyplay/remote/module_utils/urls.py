@@ -1,4 +1,4 @@
-"""Fetching from the network for modules: urllib with the options that they share."""
+"""HTTP requests for modules such as `get_url` and `uri`: urllib, with the options that these modules share."""
 
 import base64
 import gzip
@@ -49,9 +49,10 @@ class Request:
         handlers: tuple = (),
         context: object = None,
     ) -> None:
-        """Take the URL and the options of get_url and uri; `follow` is all, safe, none, urllib2 (as safe) or yes/no.
+        """Store the URL and the options, which correspond to those of `get_url` and `uri`.
 
-        `handlers` are further ones of urllib, `context` is a ready-made TLS context.
+        `follow` says which redirects to follow: all, safe, none, urllib2, yes or no. `handlers` are additional urllib
+        handlers. `context` is a TLS context to use instead of creating one from the options.
         """
         parts = urllib.parse.urlsplit(url)
         if parts.username is not None and username is None:
@@ -106,31 +107,36 @@ def request_of(args: dict, url: object = None, headers: object = None, **more: o
 
 
 class _Redirects(urllib.request.HTTPRedirectHandler):
-    """Follows where it is allowed, keeping the method of 307 and 308."""
+    """Follows the redirects that `follow` allows. 307 and 308 keep the request's method and body."""
 
     def __init__(self, follow: str) -> None:
         self.follow = follow
 
-    def redirect_request(self, request, fp, code, message, headers, url):  # urllib's
+    def redirect_request(self, request, fp, code, message, headers, url):  # urllib's signature
         method = request.get_method()
         if self.follow in ("none", "no", "false") or (
             self.follow in ("safe", "urllib2") and method not in ("GET", "HEAD") and self.follow == "safe"
         ):
             raise urllib.error.HTTPError(request.full_url, code, message, headers, fp)
-        keep = code in (307, 308)
-        if not keep and self.follow == "urllib2" and method not in ("GET", "HEAD", "POST"):
+        keeps_method = code in (307, 308)
+        if not keeps_method and self.follow == "urllib2" and method not in ("GET", "HEAD", "POST"):
             raise urllib.error.HTTPError(request.full_url, code, message, headers, fp)
-        if not keep and method != "HEAD":
+        if not keeps_method and method != "HEAD":
             method = "GET"
-        kept = {
+        new_headers = {
             name: value
             for name, value in request.headers.items()
-            if keep or name.lower() not in ("content-length", "content-type", "transfer-encoding")
+            if keeps_method or name.lower() not in ("content-length", "content-type", "transfer-encoding")
         }
-        data = request.data if keep else None
+        data = request.data if keeps_method else None
         origin = request.origin_req_host
         new = urllib.request.Request(
-            url.replace(" ", "%20"), data=data, headers=kept, origin_req_host=origin, unverifiable=True, method=method
+            url.replace(" ", "%20"),
+            data=data,
+            headers=new_headers,
+            origin_req_host=origin,
+            unverifiable=True,
+            method=method,
         )
         if urllib.parse.urlsplit(url).hostname != urllib.parse.urlsplit(request.full_url).hostname:
             new.remove_header("Authorization")
@@ -199,7 +205,7 @@ def open_url(request: Request) -> object:
         handlers.append(_unix_handler(request.unix_socket))
     headers = {"User-Agent": request.agent}
     headers.update(request.headers)
-    sent = urllib.request.Request(request.url, data=request.data, method=request.method)
+    urllib_request = urllib.request.Request(request.url, data=request.data, method=request.method)
     credentials = _credentials(request)
     if credentials:
         if request.force_basic or request.username is None:
@@ -212,12 +218,12 @@ def open_url(request: Request) -> object:
             handlers.append(urllib.request.HTTPDigestAuthHandler(manager))
     for name, value in headers.items():
         if name.lower() in request.unredirected:
-            sent.add_unredirected_header(name, str(value))
+            urllib_request.add_unredirected_header(name, str(value))
         else:
-            sent.add_header(name, str(value))
+            urllib_request.add_header(name, str(value))
     opener = urllib.request.build_opener(*handlers)
     try:
-        return opener.open(sent, timeout=request.timeout)
+        return opener.open(urllib_request, timeout=request.timeout)
     except urllib.error.HTTPError as error:
         raise RequestFailed("HTTP Error %d: %s" % (error.code, error.reason), error.code, error) from error
     except urllib.error.URLError as error:

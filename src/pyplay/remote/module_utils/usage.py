@@ -23,7 +23,7 @@ def usage(path: str) -> dict:
 
 
 def usage_in_time(path: str, timeout: float) -> object:
-    """Return the usage of a file system that may hang (a dead NFS server), None if `timeout` seconds are not enough."""
+    """Like `usage`, but return None after `timeout` seconds, for file systems that may hang, such as NFS."""
     import threading  # noqa: PLC0415  # only with network file systems and timeouts
 
     answer = []

@@ -1,4 +1,4 @@
-"""The part of AnsibleModule that is about files: owner, group, mode, flags, SELinux, digests, replacing."""
+"""The file-related methods of AnsibleModule: owner, group, mode, flags, SELinux, checksums and atomic moves."""
 
 import os
 import shutil
@@ -26,10 +26,13 @@ FILE_COMMON_ARGUMENTS = {
 
 
 class FileAttributes:
-    """File operations for modules. `params`, `check_mode` and `fail_json` come from AnsibleModule."""
+    """A mixin for AnsibleModule, which provides `params`, `check_mode` and `fail_json`."""
 
     def _apply(self, path, wanted, changed, diff, expand=True):
-        """Apply the `wanted` attributes to `path` and fill `diff`; return whether anything changed, or `changed`."""
+        """Apply the `wanted` attributes to `path`, and record the differences in `diff`.
+
+        Returns True if anything changed or `changed` was already true.
+        """
         path = to_native(path)
         if expand:
             path = os.path.expanduser(os.path.expandvars(path))
@@ -46,7 +49,10 @@ class FileAttributes:
         return bool(changes) or changed
 
     def load_file_common_arguments(self, params, path=None):
-        """Return the attributes that a task asks for, for set_fs_attributes_if_different; {} without a path."""
+        """Return the file attributes in `params`, in the form that `set_fs_attributes_if_different` takes.
+
+        Returns {} if there is no path, either in `path` or in `params`.
+        """
         if path is None:
             path = params.get("path", params.get("dest"))
             if path is None:
@@ -116,11 +122,11 @@ class FileAttributes:
     # -- reading attributes -------------------------------------------------------------------------------------
 
     def selinux_enabled(self):
-        """Whether the kernel labels files."""
+        """Whether SELinux is enabled."""
         return files.selinux_enabled()
 
     def selinux_mls_enabled(self):
-        """Whether labels have a level."""
+        """Whether SELinux contexts have a fourth part, the MLS level."""
         try:
             with open("/sys/fs/selinux/mls") as stream:
                 return stream.read(1) == "1"
@@ -128,11 +134,11 @@ class FileAttributes:
             return False
 
     def selinux_initial_context(self):
-        """Return the parts of a context, none of them known."""
+        """Return an empty SELinux context: a list with None for each part."""
         return [None] * (4 if self.selinux_mls_enabled() else 3)
 
     def selinux_default_context(self, path, mode=0):  # Ansible's signature
-        """Return the parts of the context that the policy has for a path."""
+        """Return the policy's default context for `path`, as a list of its parts."""
         return (files.default_context(to_native(path)) if files.selinux_enabled() else None) or self._no_context()
 
     def _no_context(self):
@@ -143,7 +149,10 @@ class FileAttributes:
         return (files.read_context(to_native(path)) if files.selinux_enabled() else None) or self._no_context()
 
     def is_special_selinux_path(self, path):
-        """Return (whether the path is on a file system whose files have no labels of their own, the label to use)."""
+        """Return (True, context of the mount point) if `path` is on a file system without per-file labels.
+
+        NFS is an example. Otherwise return (False, None).
+        """
         mount = self.find_mount_point(path)
         try:
             with open("/proc/mounts") as stream:
@@ -155,12 +164,12 @@ class FileAttributes:
         return False, None
 
     def user_and_group(self, path, expand=True):
-        """Return the numbers of a file's owner and group."""
+        """Return a file's uid and gid."""
         status = os.lstat(os.path.expanduser(os.path.expandvars(path)) if expand else path)
         return status.st_uid, status.st_gid
 
     def find_mount_point(self, path):
-        """Return the mount point above a path."""
+        """Return the mount point of the file system that contains `path`."""
         path = os.path.realpath(to_native(os.path.expanduser(os.path.expandvars(path))))
         while not os.path.ismount(path):
             path = os.path.dirname(path)
@@ -180,9 +189,9 @@ class FileAttributes:
     def add_path_info(self, kwargs):
         """Add the owner, mode, size and other attributes of a result's `path` or `dest`, if it exists."""
         path = kwargs.get("path", kwargs.get("dest"))
-        about = files.describe(to_native(path)) if isinstance(path, (str, bytes)) else {"state": "absent"}
-        if about["state"] != "absent":
-            kwargs.update(about)
+        attributes = files.describe(to_native(path)) if isinstance(path, (str, bytes)) else {"state": "absent"}
+        if attributes["state"] != "absent":
+            kwargs.update(attributes)
         return kwargs
 
     # -- contents -----------------------------------------------------------------------------------------------
@@ -223,7 +232,7 @@ class FileAttributes:
             stream.write(str)
 
     def backup_local(self, fn):
-        """Copy a file beside itself; returns the copy's path, or "" if there is no file."""
+        """Make a backup copy in the file's directory and return its path, or "" if the file does not exist."""
         fn = to_native(fn)
         try:
             return files.backup(fn)
@@ -240,8 +249,8 @@ class FileAttributes:
         except ModuleFailed as failed:
             raise OSError(failed.result.get("msg", "cannot copy %s to %s" % (src, dest))) from None
         wanted = self.get_file_attributes(src, include_version=False)
-        have = self.get_file_attributes(dest, include_version=False)
-        if wanted.get("attr_flags", "") != have.get("attr_flags", ""):
+        current = self.get_file_attributes(dest, include_version=False)
+        if wanted.get("attr_flags", "") != current.get("attr_flags", ""):
             self.set_attributes_if_different(dest, "=" + wanted.get("attr_flags", ""), changed=True)
 
     def atomic_move(self, src, dest, unsafe_writes=False, keep_dest_attrs=True):
@@ -269,9 +278,9 @@ class FileAttributes:
             files.replace_with_link(dest, os.symlink, os.readlink(src))
             os.unlink(src)
             return
-        held = os.open(src, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
-        with open(held, "rb", buffering=0) as source:
-            status = os.fstat(held)
+        descriptor = os.open(src, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+        with open(descriptor, "rb", buffering=0) as source:
+            status = os.fstat(descriptor)
             with files.Replacement(dest, files.WantedAttributes(unsafe=unsafe_writes), follow=False) as new:
                 files.copy_stream(source, new)
                 if keep_dest_attrs:

@@ -15,29 +15,29 @@ AUTH = {
 }
 
 
-def _with(base, spec):
+def _merge_specs(base, spec):
     merged = copy.deepcopy(base)
     merged.update(spec or {})
     return merged
 
 
 def rate_limit_argument_spec(spec=None):
-    """Return the options of rate limits, merged with `spec`."""
-    return _with(RATE, spec)
+    """Return the argument spec for rate limiting, merged with `spec`."""
+    return _merge_specs(RATE, spec)
 
 
 def retry_argument_spec(spec=None):
-    """Return the options of retries, merged with `spec`."""
-    return _with(RETRY, spec)
+    """Return the argument spec for retries, merged with `spec`."""
+    return _merge_specs(RETRY, spec)
 
 
 def basic_auth_argument_spec(spec=None):
-    """Return the options of logging in with a password, merged with `spec`."""
-    return _with(AUTH, spec)
+    """Return the argument spec for basic authentication, merged with `spec`."""
+    return _merge_specs(AUTH, spec)
 
 
 def rate_limit(rate=None, rate_limit=None):
-    """Return a decorator: at most `rate` calls in `rate_limit` seconds."""
+    """Return a decorator that allows at most `rate` calls in `rate_limit` seconds."""
     pause = float(rate_limit) / float(rate) if rate and rate_limit else 0.0
 
     def decorate(function):
@@ -61,20 +61,20 @@ def retry(retries=None, retry_pause=1):
 
     def decorate(function):
         @functools.wraps(function)
-        def again(*args, **kwargs):
+        def retrying(*args, **kwargs):
             if retries is None:
                 return function(*args, **kwargs)
             for _ in range(retries):
                 try:
-                    answer = function(*args, **kwargs)
+                    result = function(*args, **kwargs)
                 except Exception:
-                    answer = None
-                if answer:
-                    return answer
+                    result = None
+                if result:
+                    return result
                 time.sleep(retry_pause)
             raise Exception("no answer after %d tries" % retries)  # noqa: TRY002  # importers catch it
 
-        return again
+        return retrying
 
     return decorate
 
@@ -85,19 +85,22 @@ def generate_jittered_backoff(retries=10, delay_base=3, delay_threshold=60):
         yield random.randint(0, min(delay_threshold, delay_base * 2**attempt))
 
 
-def retry_never(exception_or_result):  # a condition's signature
+def retry_never(exception_or_result):  # the signature of `should_retry_error`
     """Return False: never retry."""
     return False
 
 
 def retry_with_delays_and_condition(backoff_iterator, should_retry_error=None):
-    """Return a decorator that retries after each of these delays, while `should_retry_error` is true."""
+    """Return a decorator that retries after each delay in `backoff_iterator`.
+
+    An exception is retried only if `should_retry_error(exception)` is true.
+    """
     condition = should_retry_error or retry_never
     delays = list(backoff_iterator)
 
     def decorate(function):
         @functools.wraps(function)
-        def again(*args, **kwargs):
+        def retrying(*args, **kwargs):
             for delay in delays:
                 try:
                     return function(*args, **kwargs)
@@ -107,6 +110,6 @@ def retry_with_delays_and_condition(backoff_iterator, should_retry_error=None):
                 time.sleep(delay)
             return function(*args, **kwargs)
 
-        return again
+        return retrying
 
     return decorate

@@ -1,4 +1,4 @@
-"""`AnsibleModule`: one call of a module written for Ansible, from its arguments to its result."""
+"""`AnsibleModule`, the class through which modules written for Ansible get their arguments and return a result."""
 
 import json
 import locale
@@ -65,7 +65,7 @@ from .parsing.convert_bool import BOOLEANS, BOOLEANS_FALSE, BOOLEANS_TRUE, boole
 from .six import PY2, PY3, b, binary_type, integer_types, iteritems, string_types, text_type
 
 # Other names that modules expect to import from `ansible.module_utils.basic`, directly or with `*`.
-_ALSO_HERE = (
+_REEXPORTED = (
     AnsibleFallbackNotFound,
     AnsibleValidationErrorMultiple,
     BOOLEANS,
@@ -112,7 +112,7 @@ _ALSO_HERE = (
     types,
 )
 
-TELLING = 3  # the minimum verbosity at which a failure shows its traceback
+_TRACEBACK_VERBOSITY = 3  # the minimum verbosity at which a failure shows its traceback
 HAVE_SELINUX = True
 HAS_SYSLOG = True
 has_journal = False
@@ -127,7 +127,7 @@ AVAILABLE_HASH_ALGORITHMS = {}
 imap = map
 
 
-def _hashes():
+def _find_hash_algorithms():
     """Fill AVAILABLE_HASH_ALGORITHMS with hashlib's algorithms: name → function."""
     import hashlib  # noqa: PLC0415  # few modules need it
 
@@ -139,18 +139,19 @@ def _hashes():
         AVAILABLE_HASH_ALGORITHMS[name] = getattr(hashlib, name)
 
 
-_hashes()
+_find_hash_algorithms()
 _cached_arguments = []
 
 
 def load_arguments():
-    """Return the arguments of this call; they are read once, from the file that is named or from standard input."""
+    """Return the module's arguments, from the file named on the command line or from stdin. They are read only once."""
     if not _cached_arguments:
         try:
             _cached_arguments.append(read_arguments(sys.argv[1:2]))
         except (ValueError, OSError) as error:
             text = "cannot read the module's arguments: %s" % error
-            print(json.dumps({"msg": text, "failed": True, "changed": False}))  # noqa: T201  # the contract
+            # a module's result goes to stdout
+            print(json.dumps({"msg": text, "failed": True, "changed": False}))  # noqa: T201
             sys.exit(1)
     return _cached_arguments[0]
 
@@ -175,22 +176,22 @@ def get_platform():
     return platform.system()
 
 
-def load_platform_subclass(cls, *args, **kwargs):  # an older signature has them
+def load_platform_subclass(cls, *args, **kwargs):  # kept for compatibility with older callers
     """Return an instance of the subclass of `cls` for this platform."""
     subclass = get_platform_subclass(cls)
     return object.__new__(subclass)
 
 
 def heuristic_log_sanitize(data, no_log_values=None):
-    """Return text without the passwords of URLs (`user:password@`) and without these secrets."""
+    """Return `data` with `no_log_values` masked, as well as the passwords in URLs (`user:password@host`)."""
     text = re.sub(r"(://[^/\s:@]*:)[^/\s@]+(@)", r"\g<1>%s\2" % MASK, to_text(data))
     return remove_values(text, no_log_values) if no_log_values else text
 
 
 class AnsibleModule(FileAttributes):
-    """One call of a module: `params` are its checked arguments, exit_json and fail_json end it."""
+    """One call of a module. `params` holds the validated arguments, and `exit_json` or `fail_json` ends the call."""
 
-    _CHECK_ARGUMENT_TYPES_DISPATCHER = DEFAULT_TYPE_VALIDATORS  # modules of network collections convert with it
+    _CHECK_ARGUMENT_TYPES_DISPATCHER = DEFAULT_TYPE_VALIDATORS  # network collections use this attribute
 
     def __init__(
         self,
@@ -228,7 +229,7 @@ class AnsibleModule(FileAttributes):
         os.environ.setdefault("LANG", "C")
         try:
             os.getcwd()
-        except OSError:  # it was removed under us
+        except OSError:  # the working directory has been removed
             os.chdir(os.path.expanduser("~") if os.path.isdir(os.path.expanduser("~")) else "/")
         self._load()
         signal.signal(signal.SIGTERM, _stop)
@@ -244,7 +245,7 @@ class AnsibleModule(FileAttributes):
     # -- arguments ----------------------------------------------------------------------------------------------
 
     def _load(self):
-        """Load the arguments: the internal ones become attributes, the others `params`."""
+        """Load the arguments. The internal `_ansible_*` ones become attributes, and the others go into `params`."""
         arguments = load_arguments()
         self.params = {name: value for name, value in arguments.items() if not name.startswith("_ansible_")}
         for name, (attribute, default) in PASS_VARS.items():
@@ -273,14 +274,14 @@ class AnsibleModule(FileAttributes):
         self.no_log_values.update(to_native(value) for value in result._no_log_values)
         self.aliases.update(result._aliases)
         if result.errors and not self.bypass_checks:
-            faults = list(result.errors)
+            errors = list(result.errors)
             if self._ignore_unknown_opts:
-                faults = [fault for fault in faults if not isinstance(fault, UnsupportedError)]
-            if faults:
-                self.fail_json(msg="; ".join(fault.msg for fault in faults))
+                errors = [error for error in errors if not isinstance(error, UnsupportedError)]
+            if errors:
+                self.fail_json(msg="; ".join(error.msg for error in errors))
 
     def _set_no_log_warnings(self):
-        """Warn about options that look like secrets and do not say whether they are."""
+        """Warn about options that look like secrets but do not set `no_log`, and about deprecated options in use."""
         for name, option in self.argument_spec.items():
             kind = option.get("type", "str")
             secret = PASSWORD_MATCH.search(name) and not NO_SECRETS.search(name)
@@ -323,7 +324,7 @@ class AnsibleModule(FileAttributes):
 
     @property
     def tmpdir(self):
-        """A directory of this module's own, made when first asked for and removed at its end."""
+        """A private temporary directory, which is created on first access and removed when the module exits."""
         if self._tmpdir is None or not os.path.isdir(self._tmpdir):
             base = os.path.expanduser(os.path.expandvars(self._remote_tmp)) if self._remote_tmp else None
             if base is not None and not os.path.isdir(base):
@@ -333,7 +334,7 @@ class AnsibleModule(FileAttributes):
         return self._tmpdir
 
     def get_bin_path(self, arg, required=False, opt_dirs=None):
-        """Return the path of a program, or None if the host has none of that name; fails if it is `required`."""
+        """Return the path of the program `arg`. If it is not found, fail if it is `required`, else return None."""
         try:
             return get_bin_path(arg, opt_dirs)
         except ValueError as error:
@@ -369,35 +370,35 @@ class AnsibleModule(FileAttributes):
 
     # -- messages -----------------------------------------------------------------------------------------------
 
-    def warn(self, warning, **about):
+    def warn(self, warning, **details):
         """Add a warning to the result."""
-        warn(warning, **about)
+        warn(warning, **details)
 
-    def error_as_warning(self, msg, exception, **about):  # Ansible's signature
+    def error_as_warning(self, msg, exception, **details):  # Ansible's signature
         """Add an exception to the result as a warning."""
         warn("%s: %s" % (msg, exception) if msg else str(exception))
 
-    def deprecate(self, msg, version=None, date=None, collection_name=None, **about):
+    def deprecate(self, msg, version=None, date=None, collection_name=None, **details):
         """Add a deprecation notice to the result."""
         if version is not None and date is not None:
             raise AssertionError("a deprecation takes a version or a date, not both")
-        deprecate(msg, version=version, date=date, collection_name=collection_name, **about)
+        deprecate(msg, version=version, date=date, collection_name=collection_name, **details)
 
     def debug(self, msg):
-        """Log, where debugging is on."""
+        """Log `msg` if debugging is enabled."""
         if self._debug:
             self.log("[debug] %s" % msg)
 
     def log(self, msg, log_args=None):
-        """Write to the host's log, without the secrets. Nothing is written where no_log is on."""
+        """Write to the host's syslog, with secrets masked. Does nothing if the task has `no_log`."""
         if self.no_log:
             return
         text = remove_values(to_text(msg, errors="surrogate_or_replace"), self.no_log_values)
         if log_args:
-            shown = (
+            printable = (
                 "%s=%s" % (name, remove_values(str(value), self.no_log_values)) for name, value in log_args.items()
             )
-            text = "%s (%s)" % (text, " ".join(shown))
+            text = "%s (%s)" % (text, " ".join(printable))
         if self._target_log_info:
             text = "%s %s" % (self._target_log_info, text)
         facility = getattr(syslog, "LOG_%s" % str(self._syslog_facility).replace("LOG_", "").upper(), syslog.LOG_USER)
@@ -410,7 +411,7 @@ class AnsibleModule(FileAttributes):
 
     def _log_invocation(self):
         """Log the module's invocation and arguments on the host."""
-        shown = {}
+        printable = {}
         for name, value in self.params.items():
             option = self.argument_spec.get(self.aliases.get(name, name), {})
             secret = option.get("no_log")
@@ -418,8 +419,10 @@ class AnsibleModule(FileAttributes):
                 secret = (
                     bool(PASSWORD_MATCH.search(name)) and option.get("type") != "bool" and not option.get("choices")
                 )
-            shown[name] = "NOT_LOGGING_PASSWORD" if secret else heuristic_log_sanitize(str(value), self.no_log_values)
-        words = " ".join("%s=%s" % pair for pair in shown.items())
+            printable[name] = (
+                "NOT_LOGGING_PASSWORD" if secret else heuristic_log_sanitize(str(value), self.no_log_values)
+            )
+        words = " ".join("%s=%s" % pair for pair in printable.items())
         self.log("Invoked with %s" % words if words else "Invoked")
 
     # -- exiting ------------------------------------------------------------------------------------------------
@@ -448,7 +451,7 @@ class AnsibleModule(FileAttributes):
             kwargs["exception"] = exception
         elif current is not None and current is not SystemExit:
             kwargs["exception"] = traceback.format_exc()
-        if self._verbosity < TELLING:
+        if self._verbosity < _TRACEBACK_VERBOSITY:
             kwargs.pop("exception", None)
         self.do_cleanup_files()
         self._return_formatted(kwargs)
@@ -457,31 +460,31 @@ class AnsibleModule(FileAttributes):
     def _return_formatted(self, result):
         self.add_path_info(result)
         result.setdefault("changed", False)
-        result.setdefault("invocation", {"module_args": self._shown_params()})
+        result.setdefault("invocation", {"module_args": self._public_params()})
         for warning in _as_list(result.pop("warnings", ())):
             self.warn(warning if isinstance(warning, str) else to_text(warning))
         for entry in _as_list(result.pop("deprecations", ())):
-            self._take_deprecation(entry)
+            self._add_deprecation(entry)
         if get_warning_messages():
             result["warnings"] = list(get_warning_messages())
         if get_deprecation_messages():
             result["deprecations"] = list(get_deprecation_messages())
-        kept = {name: result[name] for name in ("changed", "failed", "skipped") if name in result}
+        flags = {name: result[name] for name in ("changed", "failed", "skipped") if name in result}
         result = remove_values(result, self.no_log_values)
-        result.update(kept)
+        result.update(flags)
         sys.stdout.write("\n%s\n" % jsonify(result))
         sys.stdout.flush()
 
-    def _take_deprecation(self, entry):
+    def _add_deprecation(self, entry):
         if isinstance(entry, Mapping):
-            about = {name: entry.get(name) for name in ("version", "date", "collection_name")}
-            self.deprecate(entry["msg"], **about)
+            details = {name: entry.get(name) for name in ("version", "date", "collection_name")}
+            self.deprecate(entry["msg"], **details)
         elif isinstance(entry, (list, tuple)) and len(entry) == 2:
             self.deprecate(entry[0], version=entry[1])
         else:
             self.deprecate(to_text(entry))
 
-    def _shown_params(self):
+    def _public_params(self):
         return {name: value for name, value in self.params.items() if not name.startswith("_ansible_")}
 
     def add_cleanup_file(self, path):
@@ -497,7 +500,7 @@ class AnsibleModule(FileAttributes):
             shutil.rmtree(path, ignore_errors=True)
 
     def cleanup(self, tmpfile):
-        """Remove a file; one that cannot be removed is warned about."""
+        """Remove a file. If that fails, print a message to stderr."""
         if os.path.exists(tmpfile):
             try:
                 os.unlink(tmpfile)
@@ -537,9 +540,9 @@ class AnsibleModule(FileAttributes):
         if not isinstance(args, (list, str, bytes)):
             self.fail_json(rc=257, cmd=args, msg="run_command takes a list or a string, not %r" % type(args))
         words = _command_words(args, use_unsafe_shell, executable or self._shell, expand_user_and_vars)
-        shown = self._clean_args(args if use_unsafe_shell else words)
+        printable = self._clean_args(args if use_unsafe_shell else words)
         if not words:
-            self.fail_json(rc=257, stdout="", stderr="", cmd=shown, msg="Error executing command: it is empty")
+            self.fail_json(rc=257, stdout="", stderr="", cmd=printable, msg="Error executing command: it is empty")
         environment = self._environment(environ_update, path_prefix)
         if cwd is not None:
             cwd = os.path.abspath(os.path.expanduser(to_native(cwd)))
@@ -548,7 +551,7 @@ class AnsibleModule(FileAttributes):
                     self.fail_json(msg="cwd is not a valid directory: %s" % cwd)
                 cwd = None
         feed = to_bytes(data) + (b"" if binary_data else b"\n") if data else None
-        self.debug("Executing: " + shown)
+        self.debug("Executing: " + printable)
         try:
             rc, out, err = process.run(
                 words,
@@ -560,20 +563,20 @@ class AnsibleModule(FileAttributes):
                 plain=False,
                 pass_fds=tuple(pass_fds or ()),
                 started=before_communicate_callback,
-                prompt=_prompt(prompt_regex),
+                prompt=_compile_prompt(prompt_regex),
             )
         except OSError as error:
             if not handle_exceptions:
                 raise
-            message = "Error executing command %s: %s" % (shown, error.strerror or error)
-            return self.fail_json(rc=error.errno or 1, stdout="", stderr="", msg=message, cmd=shown)
-        except process.Prompted as asked:
+            message = "Error executing command %s: %s" % (printable, error.strerror or error)
+            return self.fail_json(rc=error.errno or 1, stdout="", stderr="", msg=message, cmd=printable)
+        except process.Prompted as prompted:
             reason = b"the program asks for input and none was given"
-            return (257,) + _texts(asked.output, reason, encoding, errors)
-        out, err = _texts(out, err, encoding, errors)
+            return (257,) + _decode_outputs(prompted.output, reason, encoding, errors)
+        out, err = _decode_outputs(out, err, encoding, errors)
         if rc != 0 and check_rc:
             message = heuristic_log_sanitize(to_text(err).rstrip(), self.no_log_values)
-            self.fail_json(cmd=shown, rc=rc, stdout=out, stderr=err, msg=message)
+            self.fail_json(cmd=printable, rc=rc, stdout=out, stderr=err, msg=message)
         return rc, out, err
 
     def _environment(self, update, path_prefix):
@@ -585,24 +588,24 @@ class AnsibleModule(FileAttributes):
         return {to_native(name): to_native(value) for name, value in environment.items()}
 
     def _clean_args(self, args):
-        """Return a command for people to read: passwords that follow --password and the like are hidden."""
+        """Return a command line for display, with the values of options such as `--password` masked."""
         if isinstance(args, (str, bytes)):
             words = shlex.split(to_native(args))
         else:
             words = [to_native(word) for word in args if word is not None]
-        shown, hide = [], False
+        printable, hide = [], False
         for word in words:
             if hide:
-                shown.append(MASK)
+                printable.append(MASK)
                 hide = False
                 continue
             match = re.match(r"(-{1,2}[-\w]*?(?:pass(?!ive)|token|secret)[-\w]*)(=?)(.*)", word)
             if match and match.group(2):
-                shown.append("%s=%s" % (match.group(1), MASK))
+                printable.append("%s=%s" % (match.group(1), MASK))
                 continue
             hide = match is not None and not match.group(3)
-            shown.append(heuristic_log_sanitize(word, self.no_log_values))
-        return " ".join(shlex.quote(word) for word in shown)
+            printable.append(heuristic_log_sanitize(word, self.no_log_values))
+        return " ".join(shlex.quote(word) for word in printable)
 
 
 def _stop(number, frame):  # the signature of a signal handler
@@ -615,13 +618,13 @@ def _as_list(value):
     return value if isinstance(value, (list, tuple)) else [value]
 
 
-def _texts(out, err, encoding, errors):
+def _decode_outputs(out, err, encoding, errors):
     if encoding is None:
         return out, err
     return to_text(out, encoding, errors), to_text(err, encoding, errors)
 
 
-def _prompt(regex):
+def _compile_prompt(regex):
     if not regex:
         return None
     try:

@@ -1,4 +1,4 @@
-"""Communicate with a connection that the controller keeps open for a module (network devices)."""
+"""Talk to a persistent connection that the controller keeps open, as modules for network devices do."""
 
 import json
 import os
@@ -10,7 +10,7 @@ from .common.text.converters import to_bytes, to_text
 
 
 class ConnectionError(Exception):  # noqa: A001  # the name that importers use
-    """The connection is missing, or answered with an error; further keys are attributes."""
+    """The connection is missing, or returned an error. Keyword arguments become attributes."""
 
     def __init__(self, message, **kwargs):
         Exception.__init__(self, message)
@@ -19,14 +19,14 @@ class ConnectionError(Exception):  # noqa: A001  # the name that importers use
 
 
 def write_to_stream(stream, obj):
-    """Write an object as JSON, its length before it."""
+    """Write `obj` as JSON, preceded by a line with its length."""
     data = json.dumps(obj).encode()
     stream.write(b"%d\n" % len(data) + data)
     stream.flush()
 
 
 def send_data(s, data):
-    """Send bytes, their length before them."""
+    """Send `data`, preceded by its length."""
     return s.sendall(struct.pack("!Q", len(data)) + to_bytes(data))
 
 

@@ -6,7 +6,7 @@ class AnsibleFallbackNotFound(Exception):
 
 
 class AnsibleValidationError(Exception):
-    """One fault in a module's arguments."""
+    """One problem with a module's arguments."""
 
     def __init__(self, message):
         Exception.__init__(self, message)
@@ -19,7 +19,7 @@ class AnsibleValidationError(Exception):
 
 
 class AnsibleValidationErrorMultiple(AnsibleValidationError):
-    """All faults of a call."""
+    """A list of validation errors."""
 
     def __init__(self, errors=None):
         Exception.__init__(self)
@@ -51,11 +51,11 @@ class AnsibleValidationErrorMultiple(AnsibleValidationError):
         return [error.msg for error in self.errors]
 
     def append(self, error):
-        """Add a fault."""
+        """Add an error."""
         self.errors.append(error)
 
     def extend(self, errors):
-        """Add faults."""
+        """Add several errors."""
         self.errors.extend(errors)
 
 
@@ -68,11 +68,11 @@ class ArgumentTypeError(AnsibleValidationError):
 
 
 class ArgumentValueError(AnsibleValidationError):
-    """A value is none of the choices."""
+    """A value is not among the option's choices."""
 
 
 class DeprecationError(AnsibleValidationError):
-    """An option is no longer there."""
+    """An option has been removed."""
 
 
 class ElementError(AnsibleValidationError):

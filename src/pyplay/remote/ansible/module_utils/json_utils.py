@@ -1,10 +1,10 @@
-"""JSON among other output."""
+"""Extract JSON from output that also contains other text."""
 
 import json  # noqa: F401  # importers expect it here
 
 
 def _filter_non_json_lines(data, objects_only=False):
-    """Return (the JSON in output, warnings): lines before it and after it are left out. Raises ValueError for none."""
+    """Return the lines of `data` that hold its JSON, and a list of warnings. Raises ValueError if there is no JSON."""
     lines = data.splitlines()
     starts = ("{",) if objects_only else ("{", "[")
     first = next((index for index, line in enumerate(lines) if line.strip().startswith(starts)), None)

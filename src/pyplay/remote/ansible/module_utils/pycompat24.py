@@ -1,4 +1,4 @@
-"""The current exception, for sources that are older than `except … as`."""
+"""`get_exception`, for modules that were written before Python had `except … as`."""
 
 import sys
 from ast import literal_eval

@@ -1,4 +1,4 @@
-"""Services: init scripts, daemons."""
+"""Helpers for modules that manage services: init scripts and daemons."""
 
 import glob
 import os
@@ -11,7 +11,7 @@ from .common.text.converters import to_text
 
 
 def sysv_is_enabled(name, runlevel=None):
-    """Whether an init script is started, in some runlevel or in this one."""
+    """Whether the init script `name` is enabled in `runlevel`, or by default in any runlevel."""
     level = runlevel or "?"
     return any(os.path.exists(path) for path in glob.glob("/etc/rc%s.d/S??%s" % (level, name))) or bool(
         glob.glob("/etc/rc.d/rc%s.d/S??%s" % (level, name))
@@ -55,27 +55,27 @@ def fork_process():
 def daemonize(module, cmd):
     """Run a command as a daemon; returns its (rc, stdout, stderr)."""
     words = shlex.split(to_text(cmd)) if isinstance(cmd, (str, bytes)) else [to_text(word) for word in cmd]
-    near, far = os.pipe()
+    read_end, write_end = os.pipe()
     pid = fork_process()
     if pid == 0:
-        os.close(near)
-        _daemon(words, far)
-    os.close(far)
+        os.close(read_end)
+        _daemon(words, write_end)
+    os.close(write_end)
     os.waitpid(pid, 0)
     data = b""
     while True:
-        select.select([near], [], [])
-        piece = os.read(near, 65536)
+        select.select([read_end], [], [])
+        piece = os.read(read_end, 65536)
         if not piece:
             break
         data += piece
-    os.close(near)
+    os.close(read_end)
     if not data:
         module.fail_json(msg="the command did not answer", cmd=" ".join(words))
     return pickle.loads(data)
 
 
-def _daemon(words, far):
+def _daemon(words, write_end):
     """Act as the daemon's parent: run the command and send back its result."""
     if os.fork():
         os._exit(0)
@@ -85,7 +85,7 @@ def _daemon(words, far):
         answer = (done.returncode, to_text(out), to_text(err))
     except OSError as error:
         answer = (error.errno or 1, "", str(error))
-    os.write(far, pickle.dumps(answer, protocol=2))
+    os.write(write_end, pickle.dumps(answer, protocol=2))
     os._exit(0)
 
 

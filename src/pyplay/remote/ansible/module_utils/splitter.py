@@ -1,4 +1,4 @@
-"""Words of `key=value` lines."""
+"""Split a line of `key=value` arguments into words."""
 
 
 def is_quoted(data):

@@ -1,4 +1,4 @@
-"""Fetching from the network: urllib with the options that modules share."""
+"""HTTP requests for modules written for Ansible, implemented with `pyplay.remote.module_utils.urls`."""
 
 import base64
 import email.message
@@ -17,13 +17,13 @@ import urllib.request as urllib_request
 from urllib.parse import unquote, urljoin, urlparse, urlunparse
 
 from pyplay.remote.module_utils import forms
-from pyplay.remote.module_utils import urls as ours
+from pyplay.remote.module_utils import urls as pyplay_urls
 
 from .basic import missing_required_lib
 from .common.text.converters import to_bytes, to_native, to_text
 
 # Other names that modules import from here.
-_ALSO_HERE = (cookiejar, socket, email.utils, http.client, unquote, urljoin, urlunparse, missing_required_lib, sys)
+_REEXPORTED = (cookiejar, socket, email.utils, http.client, unquote, urljoin, urlunparse, missing_required_lib, sys)
 
 HAS_SSL = HAS_SSLCONTEXT = HAS_URLPARSE = HAS_CRYPTOGRAPHY = True
 HAS_GSSAPI = False
@@ -41,7 +41,7 @@ class ProxyError(ConnectionError):
 
 
 class SSLValidationError(ConnectionError):
-    """The server's certificate is not to be trusted."""
+    """The server's certificate could not be verified."""
 
 
 class NoSSLError(SSLValidationError):
@@ -143,19 +143,19 @@ class Request:
         """
         options = dict(self.defaults)
         options.update({name: value for name, value in overrides.items() if value is not None})
-        sent = dict(self.headers)
-        sent.update(headers or {})
+        all_headers = dict(self.headers)
+        all_headers.update(headers or {})
         if use_gssapi:
             raise MissingModuleError(missing_required_lib("gssapi"), None, module="gssapi")
         if options["force"]:
-            sent.setdefault("cache-control", "no-cache")
+            all_headers.setdefault("cache-control", "no-cache")
         elif last_mod_time is not None:
-            sent.setdefault("If-Modified-Since", email.utils.format_datetime(last_mod_time, usegmt=True))
-        request = ours.Request(
+            all_headers.setdefault("If-Modified-Since", email.utils.format_datetime(last_mod_time, usegmt=True))
+        request = pyplay_urls.Request(
             url,
             method=method.upper(),
             data=to_bytes(data, nonstring="passthru"),
-            headers=sent,
+            headers=all_headers,
             timeout=options["timeout"],
             username=options["url_username"],
             password=options["url_password"],
@@ -175,7 +175,7 @@ class Request:
             handlers=(urllib_request.HTTPCookieProcessor(self.cookies if cookies is None else cookies),),
             context=self.context,
         )
-        return _answer(request)
+        return _send(request)
 
     def get(self, url, **kwargs):
         """Send a GET request."""
@@ -206,11 +206,11 @@ class Request:
         return self.open("DELETE", url, **kwargs)
 
 
-def _answer(request):
+def _send(request):
     """Return the response to a request, raising errors as the types that modules expect."""
     try:
-        answer = ours.open_url(request)
-    except ours.RequestFailed as failed:
+        response = pyplay_urls.open_url(request)
+    except pyplay_urls.RequestFailed as failed:
         cause = failed.__cause__
         if isinstance(cause, HTTPError):
             raise cause from None
@@ -222,26 +222,26 @@ def _answer(request):
         if isinstance(cause, ValueError):
             raise ValueError(str(cause)) from None
         raise URLError(reason if reason is not None else str(failed)) from None
-    packed = request.decompress and (answer.headers.get("Content-Encoding") or "").lower() == "gzip"
-    return _Unpacked(answer) if packed else answer
+    is_gzipped = request.decompress and (response.headers.get("Content-Encoding") or "").lower() == "gzip"
+    return _GzipResponse(response) if is_gzipped else response
 
 
-class _Unpacked:
+class _GzipResponse:
     """Wraps a response to decompress its content; everything else is delegated."""
 
-    def __init__(self, answer):
-        self._answer = answer
-        self._stream = ours.body(answer)
-        del answer.headers["Content-Encoding"]
-        del answer.headers["Content-Length"]
+    def __init__(self, response):
+        self._response = response
+        self._stream = pyplay_urls.body(response)
+        del response.headers["Content-Encoding"]
+        del response.headers["Content-Length"]
 
     def __getattr__(self, name):
-        return getattr(self._answer, name)
+        return getattr(self._response, name)
 
     def __enter__(self):
         return self
 
-    def __exit__(self, *about):
+    def __exit__(self, *exc_info):
         self.close()
 
     def __iter__(self):
@@ -257,7 +257,7 @@ class _Unpacked:
 
     def close(self):
         """Close the connection."""
-        self._answer.close()
+        self._response.close()
 
 
 def open_url(url, data=None, headers=None, method=None, **kwargs):
@@ -282,7 +282,7 @@ def basic_auth_header(username, password):
 
 
 def url_argument_spec():
-    """Return the options of modules that fetch."""
+    """Return the argument spec that modules which fetch URLs have in common."""
     return {
         "url": {"type": "str"},
         "force": {"type": "bool", "default": False},
@@ -317,10 +317,10 @@ def fetch_url(
     ciphers=None,
     use_netrc=True,
 ):
-    """Fetch with the module's URL options; return (response or None, info).
+    """Send a request with the module's URL options, and return (response or None, info).
 
-    `info`: `url`, `status` (-1 without a response), `msg`, the headers in lower case, `cookies`, `cookies_string`, and
-    for an error response its `body`.
+    `info` has the keys `url`, `status`, `msg`, `cookies` and `cookies_string`, plus the response headers in lower case.
+    `status` is -1 if there was no response. For an HTTP error, `info` also has the `body`.
     """
     params = module.params
     jar = cookies if cookies is not None else cookiejar.LWPCookieJar()
@@ -329,7 +329,7 @@ def fetch_url(
         use_proxy = params.get("use_proxy", True)
     follow = params.get("follow_redirects", "urllib2")
     try:
-        answer = open_url(
+        response = open_url(
             url,
             data=data,
             headers=headers,
@@ -373,18 +373,18 @@ def fetch_url(
     except Exception as error:
         info.update(msg="the request failed: %s" % to_native(error), exception=traceback.format_exc(), status=-1)
     else:
-        _fill(info, answer)
+        _add_headers(info, response)
         pairs = ["%s=%s" % (cookie.name, cookie.value) for cookie in jar]
         info.update(cookies={cookie.name: cookie.value for cookie in jar}, cookies_string="; ".join(pairs))
-        size = answer.headers.get("Content-Length", "unknown")
-        info.update(msg="OK (%s bytes)" % size, url=answer.geturl(), status=answer.code)
-        return answer, info
+        size = response.headers.get("Content-Length", "unknown")
+        info.update(msg="OK (%s bytes)" % size, url=response.geturl(), status=response.code)
+        return response, info
     return None, info
 
 
-def _fill(info, answer):
+def _add_headers(info, response):
     """Add a response's headers to `info`, joining repeated ones with commas."""
-    for name, value in answer.headers.items():
+    for name, value in response.headers.items():
         key = name.lower()
         info[key] = "%s, %s" % (info[key], value) if key in info and key != "url" else value
 
@@ -394,12 +394,12 @@ def _error_info(error, info):
         body = error.read() if error.fp is not None else b""
     except (AttributeError, OSError):
         body = b""
-    _fill(info, error)
+    _add_headers(info, error)
     info.update(msg=to_native(error), body=body, status=error.code)
     return info
 
 
-def _suffixed_name(url):
+def _split_file_name(url):
     parts = os.path.basename(urlparse(url).path).rsplit(".", 1)
     return parts[0], "." + parts[1] if len(parts) > 1 else ""
 
@@ -419,17 +419,18 @@ def fetch_file(
     ciphers=None,
 ):
     """Fetch into a file that is removed when the module ends; returns its path."""
-    stem, suffix = _suffixed_name(url)
-    file = tempfile.NamedTemporaryFile(dir=module.tmpdir, prefix=stem, suffix=suffix, delete=False)  # noqa: SIM115  # below
+    stem, suffix = _split_file_name(url)
+    # closed by the `with` below
+    file = tempfile.NamedTemporaryFile(dir=module.tmpdir, prefix=stem, suffix=suffix, delete=False)  # noqa: SIM115
     module.add_cleanup_file(file.name)
     with file:
-        answer, info = fetch_url(
+        response, info = fetch_url(
             module, url, data, headers, method, use_proxy, force, last_mod_time, timeout,
             unredirected_headers=unredirected_headers, decompress=decompress, ciphers=ciphers,
         )  # fmt: skip
-        if answer is None or info["status"] >= 400:
+        if response is None or info["status"] >= 400:
             module.fail_json(msg="cannot fetch %s: %s" % (url, info["msg"]))
-        for block in iter(lambda: answer.read(65536), b""):
+        for block in iter(lambda: response.read(65536), b""):
             file.write(block)
     return file.name
 
@@ -447,7 +448,7 @@ def get_response_filename(response):
 
 
 def parse_content_type(response):
-    """Return (type, main type, sub-type, character set) of an answer."""
+    """Return (content type, main type, subtype, charset) of a response."""
     message = response.headers
     kind = message.get_content_type()
     main, _, sub = kind.partition("/")
@@ -455,18 +456,18 @@ def parse_content_type(response):
 
 
 def rfc2822_date_string(timetuple, zone="-0000"):
-    """Return a time as mail and HTTP write it."""
-    return "%s %s" % (email.utils.format_datetime(_moment(timetuple)).rsplit(" ", 1)[0], zone)
+    """Format a time tuple as in mail and HTTP headers."""
+    return "%s %s" % (email.utils.format_datetime(_to_datetime(timetuple)).rsplit(" ", 1)[0], zone)
 
 
-def _moment(timetuple):
+def _to_datetime(timetuple):
     import datetime  # noqa: PLC0415  # rarely needed
 
     return datetime.datetime(*timetuple[:6])  # noqa: DTZ001  # the zone is the caller's
 
 
 def extract_pem_certs(data):
-    """Return the certificates in text, each with its first and last line."""
+    """Yield the PEM certificates in `data`, including their BEGIN and END lines."""
     pattern = r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----"
     return (match.group() for match in re.finditer(pattern, to_text(data), re.DOTALL))
 

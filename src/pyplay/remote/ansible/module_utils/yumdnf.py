@@ -53,7 +53,7 @@ class YumDnf(metaclass=ABCMeta):
         """Whether the process that locked the database is still running."""
 
     def listify_comma_sep_strings_in_list(self, some_list):
-        """Return the items of a list, those with commas split."""
+        """Split the items of a list at commas: `["a,b", "c"]` becomes `["a", "b", "c"]`."""
         return [word.strip() for item in some_list for word in str(item).split(",") if word.strip()]
 
     @abstractmethod

@@ -1,61 +1,79 @@
-"""Compare a host's state with the approved call."""
+"""The guard: during an apply, check on the host that a call would still do what the approved plan says.
+
+If it would not, the module is not run, and the call returns a *contradiction*. The guard first compares the plan with
+the *targets*, the resources that the module's survey found (`resources.survey`). If that is not conclusive, it also
+does a dry run of the module in check mode.
+
+A *moving* attribute is one whose wanted value changes by itself, such as the latest version of a package. The guard
+*pins* it, which means that it makes the module use the approved value.
+"""
 
 from pyplay.remote.module_utils.module import CONTRADICTED, RESOURCES
-from pyplay.remote.module_utils.resources.target import changes
+from pyplay.remote.module_utils.resources.target import is_change
 
 AS_APPROVED = "as approved"
-"""What a call that changed nothing reports in place of its entries, if they are the approved ones."""
+"""Returned in place of the list of entries if the call changed nothing and its entries equal the approved ones."""
 
 
 class Approval:
-    """A planned call: whether it `changed`, its `resources`, whether it is `settled`, and `allow_newer`."""
+    """What the plan approved for one call.
+
+    Attributes:
+        changed: Whether the plan expects the call to change something.
+        entries: The planned resource entries, by (kind, identity).
+        settled: Whether no earlier step of the plan can affect this call. Only then must the host's current state
+            equal the planned `before`.
+        allow_newer: Whether moving attributes may differ from their approved values.
+    """
 
     def __init__(self, terms):
         self.changed, self.settled, self.allow_newer = terms["changed"], terms["settled"], terms["allow_newer"]
         self.entries = _by_id(terms["resources"])
 
     def pins(self):
-        """Return the moving values that the call must ask for: attributes by identity."""
+        """Return the approved values of the moving attributes, as {identity: {attribute: value}}."""
         if self.allow_newer:
             return {}
-        return {entry["id"]: _moving(entry) for entry in self.entries.values() if _moving(entry)}
+        return {entry["id"]: _moving_attributes(entry) for entry in self.entries.values() if _moving_attributes(entry)}
 
     def permits(self, targets):
-        """Whether the call passes all checks that are possible without running the module."""
+        """Whether `targets` pass all the comparisons with the plan that are possible without running the module."""
         for target in targets:
             planned = self.entries.get((target.kind, target.identity))
             if planned is None:
                 continue
             if self.settled and planned["before"] != target.before:
                 return False
-            if changes(planned) and not _consistent(planned["after"], target.wanted):
+            if is_change(planned) and not _is_consistent(planned["after"], target.wanted):
                 return False
-            if not _consistent(
-                planned["after"], target.wanted, ("content",)
-            ):  # arguments do not show a template's text
+            # Always compare the content: a template may render differently although the task's arguments are the same.
+            if not _is_consistent(planned["after"], target.wanted, ("content",)):
                 return False
         return True
 
     def is_proven_by(self, targets):
-        """Whether `targets` are the planned resources, and confirm each planned value not otherwise ensured."""
+        """Whether `targets` alone show that the call will do what was planned, so that no dry run is needed.
+
+        They must be exactly the planned resources, and predict every planned attribute that is not moving or unknown.
+        """
         by_id = {(target.kind, target.identity): target for target in targets}
         if set(by_id) != set(self.entries):
             return False
         for key, planned in self.entries.items():
             after = by_id[key].predicted() or {}
             promised = set(planned["after"] or ()).difference(planned.get("moving", ()), by_id[key].unknown)
-            if not _consistent(planned["after"], after) or (changes(planned) and not promised.issubset(after)):
+            if not _is_consistent(planned["after"], after) or (is_change(planned) and not promised.issubset(after)):
                 return False
         return True
 
     def has_moved(self, entries):
-        """Whether a moving value of `entries` is not the approved one."""
+        """Whether a moving attribute in `entries` differs from its approved value, and that is not allowed."""
         return not self.allow_newer and any(
-            not _consistent(_moving(planned), entry["after"]) for planned, entry in self._pairs(entries)
+            not _is_consistent(_moving_attributes(planned), entry["after"]) for planned, entry in self._pairs(entries)
         )
 
     def agrees(self, entries, changed):
-        """Whether the `entries` and `changed` of a run in check mode are what was approved."""
+        """Whether the outcome of a dry run, its `entries` and its `changed`, matches the plan."""
         if not self.settled:
             return not self.has_moved(entries)
         pairs = self._pairs(entries)
@@ -66,7 +84,7 @@ class Approval:
         if changed != self.changed or set(_by_id(entries)) != set(self.entries):
             return False
         return all(
-            planned["change"] == entry["change"] and _consistent(planned["after"], entry["after"])
+            planned["change"] == entry["change"] and _is_consistent(planned["after"], entry["after"])
             for planned, entry in pairs
         )
 
@@ -81,43 +99,49 @@ class Approval:
         return [(self.entries[key], entry) for key, entry in _by_id(entries).items() if key in self.entries]
 
 
-def guard(real, rehearse):
-    """Return the result of the `Pass` `real` if it is as approved, else a contradiction.
+def guard(real_run, dry_run):
+    """Run the module if the host still matches the plan, and return its result. Otherwise return a contradiction.
 
-    `rehearse(pins, diff)` returns the result of another pass, in check mode.
+    `real_run` is the `examination.SurveyedRun` for the real call. `dry_run(pins, diff)` runs the module in check mode
+    and returns that result.
     """
-    terms = real.module.terms["approved"]
+    terms = real_run.module.terms["approved"]
     approval = Approval(terms)
-    result = _guarded(real, rehearse, approval)
+    result = _run_if_approved(real_run, dry_run, approval)
     if result.get("failed"):
         if CONTRADICTED not in result and approval.pins():
-            newest = rehearse(None)[RESOURCES]
-            if approval.has_moved(newest) and not any(map(changes, result[RESOURCES])):
-                return contradiction(newest)  # the approved version is gone
+            newest = dry_run(None)[RESOURCES]
+            if approval.has_moved(newest) and not any(map(is_change, result[RESOURCES])):
+                return contradiction(newest)  # the module failed because the approved version is no longer available
     elif terms.get("brief") and not result.get("changed") and approval.is_repeated_by(result[RESOURCES]):
         result[RESOURCES] = AS_APPROVED
     return result
 
 
-def _guarded(real, rehearse, approval):
-    pins, survey = approval.pins(), real.survey
-    if not approval.permits(real.targets):
-        rehearsal = rehearse(pins, diff=True)  # the user is shown what a file holds now
-        return dict(contradiction(rehearsal[RESOURCES]), diff=rehearsal.get("diff"))
-    proven = (survey.exact and approval.is_proven_by(real.targets)) if approval.settled else (survey.exact or not pins)
+def _run_if_approved(real_run, dry_run, approval):
+    pins, survey = approval.pins(), real_run.survey
+    if not approval.permits(real_run.targets):
+        dry_result = dry_run(pins, diff=True)  # the diff shows the user what a file contains now
+        return dict(contradiction(dry_result[RESOURCES]), diff=dry_result.get("diff"))
+    proven = (
+        (survey.exact and approval.is_proven_by(real_run.targets)) if approval.settled else (survey.exact or not pins)
+    )
     if not proven:
-        rehearsal = rehearse(pins)
-        if rehearsal.get("failed"):
-            return dict(rehearsal, **{"changed": False, RESOURCES: []})
-        if not approval.agrees(rehearsal[RESOURCES], bool(rehearsal.get("changed"))):
-            return contradiction(rehearsal[RESOURCES])
-        if not rehearsal.get("changed") and not survey.acts:
-            return rehearsal
-    return real.result(pins)
+        dry_result = dry_run(pins)
+        if dry_result.get("failed"):
+            return dict(dry_result, **{"changed": False, RESOURCES: []})
+        if not approval.agrees(dry_result[RESOURCES], bool(dry_result.get("changed"))):
+            return contradiction(dry_result[RESOURCES])
+        if not dry_result.get("changed") and not survey.has_side_effects:
+            return dry_result
+    return real_run.result(pins)
 
 
 def contradiction(entries):
-    """Return the result of a call that was not made, because the host has `entries` in place of the approved ones."""
+    """Return the result for a call that was not made because the host differs from the plan.
+
+    `entries` describe what was found on the host.
+    """
     return {"failed": True, "msg": "the host no longer matches the plan", CONTRADICTED: True, RESOURCES: entries}
 
 
@@ -125,11 +149,11 @@ def _by_id(entries):
     return {(entry["kind"], entry["id"]): entry for entry in entries}
 
 
-def _moving(entry):
+def _moving_attributes(entry):
     return {name: value for name, value in (entry["after"] or {}).items() if name in entry.get("moving", ())}
 
 
-def _consistent(one, other, names=None):
-    """Whether the attributes that both sides have are equal; only `names`, if given."""
+def _is_consistent(one, other, names=None):
+    """Whether two sets of attributes agree on every name that both have. With `names`, compare only those."""
     one, other = one or {}, other or {}
     return all(one[name] == other[name] for name in names or one if name in one and name in other)

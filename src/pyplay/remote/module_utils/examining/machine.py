@@ -1,4 +1,4 @@
-"""The identifiers of this machine."""
+"""Read the values that identify this machine, so that the controller can recognize it under another name."""
 
 _SOURCES = (
     ("/etc/machine-id", "/var/lib/dbus/machine-id", "/etc/hostid"),
@@ -7,7 +7,7 @@ _SOURCES = (
 
 
 def identify():
-    """Return the machine id and the public host key; an empty string for one that cannot be read."""
+    """Return [machine id, public SSH host key]. A value that cannot be read is ""."""
     return [next(filter(None, map(_first_words, paths)), "") for paths in _SOURCES]
 
 

@@ -1,22 +1,29 @@
-"""Running a call that the ledger holds already. Its resources are reported only if it changes something or fails."""
+"""Run a call whose resources are already in the ledger. It reports them only if it changes something or fails.
+
+Most such calls change nothing, so this avoids the cost of finding their resources.
+"""
 
 from pyplay.remote.module_utils.examining.machine import identify
-from pyplay.remote.module_utils.module import MACHINE, RESOURCES, attempt
+from pyplay.remote.module_utils.module import MACHINE, RESOURCES, call_catching
 
 NOT_RUN = "not run"
 
 
 def examine(run, module):
-    """Return the result of `run(module)`. With the term `rehearse`, check mode first tests whether it would change.
+    """Return the result of `run(module)`.
 
-    A call that came without a `survey` is only rehearsed. If it has more to do, the controller must send it again.
+    With the term `rehearse`, the module first runs in check mode. If that shows nothing to do, its result is returned.
+
+    The controller may leave out the term `survey` and the code that goes with it, to send less. If such a call turns
+    out to have work to do, it returns NOT_RUN, and the controller sends it again with the survey.
     """
-    result = _unchanged(run, module) if module.terms.get("rehearse") else None
+    result = _result_if_unchanged(run, module) if module.terms.get("rehearse") else None
     if result is not None:
         return dict(result, **{MACHINE: identify()}) if module.terms.get("identify") else result
     if "survey" not in module.terms:
         return {RESOURCES: NOT_RUN}
-    from pyplay.remote.module_utils.examining import examination  # noqa: PLC0415  # costs more than a small module
+    # importing it takes longer than a small module
+    from pyplay.remote.module_utils.examining import examination  # noqa: PLC0415
 
     result = examination.examine(run, module)
     if not result.get("changed") and not result.get("failed"):
@@ -24,10 +31,10 @@ def examine(run, module):
     return result
 
 
-def _unchanged(run, module):
-    """Return the result of check mode if a real run would have the same, else None."""
-    rehearsal = module.copy_with()
-    rehearsal.check_mode, rehearsal.warnings, rehearsal.deprecations = True, [], []
-    result = attempt(run, rehearsal)
-    unusual = rehearsal.warnings or rehearsal.deprecations or any(map(result.get, ("changed", "failed", "skipped")))
+def _result_if_unchanged(run, module):
+    """Run the module in check mode. Return the result if it has no change, failure or warning; otherwise None."""
+    dry_run = module.copy_with()
+    dry_run.check_mode, dry_run.warnings, dry_run.deprecations = True, [], []
+    result = call_catching(run, dry_run)
+    unusual = dry_run.warnings or dry_run.deprecations or any(map(result.get, ("changed", "failed", "skipped")))
     return None if unusual else result

@@ -1,4 +1,9 @@
-"""Examine a third-party module. It runs in a child process, first in check mode if a guard must compare."""
+"""Run a third-party module so that the call reports its resources, and makes only the changes that were approved.
+
+The Runner's child for the call (`remote.child`) calls `wrap`, which runs the module in a further child process and adds
+the resource entries to its output. During an apply, the module first runs in check mode, and runs for real only if that
+matches the plan.
+"""
 
 import _signal
 import json
@@ -7,15 +12,15 @@ import select
 import sys
 
 from pyplay.remote.module_utils.examining.approval import Approval, contradiction
-from pyplay.remote.module_utils.examining.declared import Declared
+from pyplay.remote.module_utils.examining.declared import DeclaredResources
 from pyplay.remote.module_utils.module import CONTRADICTED, HALT, RESOURCES
 
 _PIECE = 1 << 16
 _POLL_SECONDS = 0.1  # seconds between polls of a child whose output a daemon keeps open
 
 
-class Answer:
-    """A module's output and exit status. `result` is None if it returned none."""
+class ModuleOutput:
+    """A module's output, split into the JSON `result` (None if there is none) and the text before and after it."""
 
     def __init__(self, data, status=0):
         self.head, self.result, self.tail, self.status = data.decode("utf-8", "surrogateescape"), None, "", status
@@ -31,7 +36,7 @@ class Answer:
                 continue
 
     def write(self):
-        """Pass the answer on, and return the exit status."""
+        """Print the output, with any changes made to `result`, and return the exit status for the call."""
         text = self.head + ("" if self.result is None else json.dumps(self.result)) + self.tail
         sys.stdout.buffer.write(text.encode("utf-8", "surrogateescape"))
         if CONTRADICTED in (self.result or ()):
@@ -39,43 +44,46 @@ class Answer:
         return 128 + os.WTERMSIG(self.status) if os.WIFSIGNALED(self.status) else os.WEXITSTATUS(self.status)
 
 
-def wrap(call, perform):
-    """Answer a call with its resources, and return the exit status. `perform()` becomes the module and exits."""
+def wrap(call, run_module):
+    """Run the module, print its result with the resource entries added, and return the exit status.
+
+    `run_module()` runs the module in the current process and never returns.
+    """
     terms = call.header.pop("terms")
     args = json.loads(call.body[: call.header["args"]].decode("utf-8", "surrogateescape"))["ANSIBLE_MODULE_ARGS"]
     check = bool(args.get("_ansible_check_mode"))
     if check and not terms["knows_check_mode"]:
-        return _own_answer({"skipped": True, "msg": "the module does not support check mode"}).write()
+        return _output_of({"skipped": True, "msg": "the module does not support check mode"}).write()
 
-    def rehearse():
-        _turn_to_check_mode(call, args)
-        perform()
+    def dry_run():
+        _switch_to_check_mode(call, args)
+        run_module()
 
     if terms.get("approved", {}).get("settled") and terms["knows_check_mode"] and not check:
-        final = _verdict(_examined(rehearse, terms, check=True), Approval(terms["approved"]))
+        final = _judge_dry_run(_run_and_add_entries(dry_run, terms, check=True), Approval(terms["approved"]))
         if final is not None:
             return final.write()
-    return _examined(perform, terms, check).write()
+    return _run_and_add_entries(run_module, terms, check).write()
 
 
-def _verdict(rehearsal, approval):
-    """Return the answer of the call, or None if the module is to run for real."""
-    result = rehearsal.result
+def _judge_dry_run(dry_output, approval):
+    """Return the call's final output if the dry run decides it, or None if the module must now run for real."""
+    result = dry_output.result
     if result is None:
-        return rehearsal
+        return dry_output
     if result.get("failed"):
         result.update({"changed": False, RESOURCES: []})
-        return rehearsal
+        return dry_output
     if not approval.agrees(result[RESOURCES], bool(result.get("changed"))):
-        return _own_answer(contradiction(result[RESOURCES]))
-    return None if result.get("changed") or result.get("skipped") else rehearsal
+        return _output_of(contradiction(result[RESOURCES]))
+    return None if result.get("changed") or result.get("skipped") else dry_output
 
 
-def _own_answer(result):
-    return Answer(json.dumps(result).encode())
+def _output_of(result):
+    return ModuleOutput(json.dumps(result).encode())
 
 
-def _turn_to_check_mode(call, args):
+def _switch_to_check_mode(call, args):
     encoded = json.dumps({"ANSIBLE_MODULE_ARGS": dict(args, _ansible_check_mode=True)}).encode()
     header = call.header
     call.body = encoded + (header["plain_check"].encode() if header.get("plain") else call.body[header["args"] :])
@@ -85,31 +93,31 @@ def _turn_to_check_mode(call, args):
         os.mkdir(call.folder, 0o700)
 
 
-def _examined(perform, terms, check):
-    declared = Declared(terms)
-    answer = _run(perform)
-    if answer.result is not None:
-        answer.result[RESOURCES] = declared.entries(answer.result, check)
-    return answer
+def _run_and_add_entries(run_module, terms, check):
+    declared = DeclaredResources(terms)
+    output = _run(run_module)
+    if output.result is not None:
+        output.result[RESOURCES] = declared.entries(output.result, check)
+    return output
 
 
-def _run(perform):
-    near, far = os.pipe()
+def _run(run_module):
+    read_end, write_end = os.pipe()
     pid = os.fork()
     if not pid:
-        os.dup2(far, 1)
-        os.close(far)
-        os.close(near)
-        perform()
-    os.close(far)
-    stopped = []  # the child gets the signal, too; the call must last as long as it does
-    _signal.signal(_signal.SIGTERM, lambda number, _frame: stopped.append(number))
-    answer = _collect(near, pid)
+        os.dup2(write_end, 1)
+        os.close(write_end)
+        os.close(read_end)
+        run_module()
+    os.close(write_end)
+    signals = []  # the child gets SIGTERM too, and this process must wait until the child has exited
+    _signal.signal(_signal.SIGTERM, lambda number, _frame: signals.append(number))
+    output = _collect(read_end, pid)
     _signal.signal(_signal.SIGTERM, _signal.SIG_DFL)
-    os.close(near)
-    if stopped:
-        raise SystemExit(128 + stopped[0])
-    return answer
+    os.close(read_end)
+    if signals:
+        raise SystemExit(128 + signals[0])
+    return output
 
 
 def _collect(pipe, pid):
@@ -122,4 +130,4 @@ def _collect(pipe, pid):
             if not pieces[-1] and not ended:
                 ended, status = os.waitpid(pid, 0)
         if ended:
-            return Answer(b"".join(pieces), status)
+            return ModuleOutput(b"".join(pieces), status)

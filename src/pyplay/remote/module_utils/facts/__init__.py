@@ -1,1 +1,1 @@
-"""Facts about the host, one collector per file; `collect` chooses which to run."""
+"""Gather facts about the host, for the module `setup`. `collect` chooses the collectors and runs them."""

@@ -1,4 +1,4 @@
-"""Choosing and running the collectors of facts."""
+"""Choose the fact collectors that `gather_subset` asks for, and run them."""
 
 from pyplay.remote.module_utils.facts import distribution, hardware, local, network, storage, system, virtual
 from pyplay.remote.module_utils.facts.root import Root
@@ -8,7 +8,7 @@ class Request:
     """A request for facts: subsets, name patterns, the timeout for slow facts, and the local facts directory."""
 
     def __init__(self, subset: list, patterns: list, timeout: float, fact_path: str, warn: object) -> None:
-        """Store the options of setup; `warn(text)` receives problems."""
+        """Store the options of the module `setup`. `warn(text)` is called to report problems."""
         self.subset = subset
         self.patterns = patterns
         self.timeout = timeout
@@ -16,57 +16,57 @@ class Request:
         self.warn = warn
 
 
-def _plain(collect: object) -> object:
-    return lambda root, request: collect(root)  # noqa: ARG005  # most collectors need no more
+def _simple(collect: object) -> object:
+    return lambda root, request: collect(root)  # noqa: ARG005  # most collectors ignore the request
 
 
-def _linux(collect: object) -> object:
-    return lambda root, request: collect(root) if root.uname().sysname == "Linux" else {}  # noqa: ARG005  # as above
+def _linux_only(collect: object) -> object:
+    return lambda root, request: collect(root) if root.uname().sysname == "Linux" else {}  # noqa: ARG005
 
 
 def _by_kernel(collect: object, name: str) -> object:
-    """Return a collector that calls `collect` on Linux, and the kernel-specific function `name` elsewhere."""
+    """Return a collector that calls the function `name` in `freebsd` on FreeBSD, and `collect` everywhere else."""
 
-    def choose(root: Root, request: Request) -> dict:  # noqa: ARG001  # as above
+    def choose(root: Root, request: Request) -> dict:  # noqa: ARG001  # the signature of a collector
         if root.uname().sysname != "FreeBSD":
             return collect(root)
-        from pyplay.remote.module_utils.facts import freebsd  # noqa: PLC0415  # only there
+        from pyplay.remote.module_utils.facts import freebsd  # noqa: PLC0415  # needed only on FreeBSD
 
         return getattr(freebsd, name)(root)
 
     return choose
 
 
-# name, belongs to, further names it goes by in gather_subset, needs, the collector.
-# "min" is gathered unless refused; the names are those that playbooks use.
+# The columns are: the collector's name, its subset ("min" or "all"), its other names in gather_subset, the collectors
+# that it depends on, and its function. The "min" collectors run unless they are excluded.
 _TABLE = (
-    ("apparmor", "min", (), (), _plain(system.apparmor)),
-    ("caps", "min", ("system_capabilities", "system_capabilities_enforced"), (), _plain(system.capabilities)),
-    ("cmdline", "min", (), (), _linux(system.cmdline)),
-    ("date_time", "min", (), (), _plain(system.date_time)),
+    ("apparmor", "min", (), (), _simple(system.apparmor)),
+    ("caps", "min", ("system_capabilities", "system_capabilities_enforced"), (), _simple(system.capabilities)),
+    ("cmdline", "min", (), (), _linux_only(system.cmdline)),
+    ("date_time", "min", (), (), _simple(system.date_time)),
     (
         "distribution",
         "min",
         ("distribution_version", "distribution_release", "distribution_major_version", "os_family"),
         (),
-        _plain(distribution.collect),
+        _simple(distribution.collect),
     ),
-    ("dns", "min", (), (), _plain(system.dns)),
-    ("env", "min", (), (), _plain(system.environment)),
-    ("fips", "min", (), (), _plain(system.fips)),
+    ("dns", "min", (), (), _simple(system.dns)),
+    ("env", "min", (), (), _simple(system.environment)),
+    ("fips", "min", (), (), _simple(system.fips)),
     ("local", "min", (), (), lambda root, request: local.collect(root, request.fact_path, request.warn)),
-    ("lsb", "min", (), (), _plain(system.lsb)),
-    ("pkg_mgr", "min", (), ("distribution",), _plain(distribution.package_manager)),
+    ("lsb", "min", (), (), _simple(system.lsb)),
+    ("pkg_mgr", "min", (), ("distribution",), _simple(distribution.package_manager)),
     (
         "platform",
         "min",
         ("system", "kernel", "kernel_version", "machine", "python_version", "architecture", "machine_id"),
         (),
-        _plain(system.platform),
+        _simple(system.platform),
     ),
-    ("python", "min", (), (), _plain(system.python)),
-    ("selinux", "min", (), (), _plain(system.selinux)),
-    ("service_mgr", "min", (), ("platform", "distribution"), _plain(system.service_manager)),
+    ("python", "min", (), (), _simple(system.python)),
+    ("selinux", "min", (), (), _simple(system.selinux)),
+    ("service_mgr", "min", (), ("platform", "distribution"), _simple(system.service_manager)),
     (
         "ssh_pub_keys",
         "min",
@@ -78,7 +78,7 @@ _TABLE = (
             "ssh_host_key_ed25519_public",
         ),
         (),
-        _plain(system.ssh_keys),
+        _simple(system.ssh_keys),
     ),
     (
         "user",
@@ -95,14 +95,14 @@ _TABLE = (
             "effective_group_ids",
         ),
         (),
-        _plain(system.user),
+        _simple(system.user),
     ),
-    ("chroot", "all", ("is_chroot",), (), _plain(system.chroot)),
-    ("loadavg", "all", (), (), _plain(system.load_average)),
-    ("iscsi", "all", (), (), _plain(system.iscsi)),
-    ("fibre_channel_wwn", "all", (), (), _plain(system.fibre)),
-    ("nvme", "all", (), (), _plain(system.nvme)),
-    ("systemd", "all", (), (), _plain(system.systemd)),
+    ("chroot", "all", ("is_chroot",), (), _simple(system.chroot)),
+    ("loadavg", "all", (), (), _simple(system.load_average)),
+    ("iscsi", "all", (), (), _simple(system.iscsi)),
+    ("fibre_channel_wwn", "all", (), (), _simple(system.fibre)),
+    ("nvme", "all", (), (), _simple(system.nvme)),
+    ("systemd", "all", (), (), _simple(system.systemd)),
     (
         "virtual",
         "all",
@@ -124,14 +124,14 @@ _TABLE = (
         ("platform",),
         lambda root, request: _hardware(root, request),  # noqa: PLW0108  # it is defined below
     ),
-    ("facter", "all", (), (), _plain(local.facter)),
-    ("ohai", "all", (), (), _plain(local.ohai)),
+    ("facter", "all", (), (), _simple(local.facter)),
+    ("ohai", "all", (), (), _simple(local.ohai)),
 )
 
 
 def _hardware(root: Root, request: Request) -> dict:
     if root.uname().sysname == "FreeBSD":
-        from pyplay.remote.module_utils.facts import freebsd  # noqa: PLC0415  # only there
+        from pyplay.remote.module_utils.facts import freebsd  # noqa: PLC0415  # needed only on FreeBSD
 
         return freebsd.hardware(root, request.timeout)
     facts = {}
@@ -153,12 +153,12 @@ def select_collectors(subset: list) -> list:
     `!`.
     """
     names = {"all": {name for name, _, _, _, _ in _TABLE}, "min": set()}
-    for name, group, also, _, _ in _TABLE:
-        for word in (name,) + also:
+    for name, group, aliases, _, _ in _TABLE:
+        for word in (name,) + aliases:
             names.setdefault(word, set()).add(name)
         if group == "min":
             names["min"].add(name)
-    wanted, refused, named = set(names["min"]), set(), set()
+    wanted, excluded, explicit = set(names["min"]), set(), set()
     for word in subset:
         word = word.strip()  # noqa: PLW2901  # lists written with spaces
         name = word.lstrip("!")
@@ -169,10 +169,10 @@ def select_collectors(subset: list) -> list:
             raise UnknownSubsetError("%r is not a fact subset; choose from: %s" % (name, known))
         if not word.startswith("!"):
             wanted |= names[name]
-            named |= names[name] if name not in ("all", "min") else set()
+            explicit |= names[name] if name not in ("all", "min") else set()
         else:
-            refused |= names[name] - (names["min"] if name == "all" else set())
-    wanted -= refused - named
+            excluded |= names[name] - (names["min"] if name == "all" else set())
+    wanted -= excluded - explicit
     for name, _, _, needs, _ in _TABLE:
         if name in wanted:
             wanted |= set(needs)
@@ -200,11 +200,14 @@ def collect(request: Request, root: object = None) -> dict:
             facts[key if key.startswith(("facter_", "ohai_")) else "ansible_" + key] = value
     facts["gather_subset"] = subset
     facts["module_setup"] = True
-    return matching(facts, request.patterns)
+    return filter_facts(facts, request.patterns)
 
 
-def matching(facts: dict, patterns: list) -> dict:
-    """Return the facts whose name matches one of `patterns` (with or without ansible_); all without patterns."""
+def filter_facts(facts: dict, patterns: list) -> dict:
+    """Return the facts whose name matches one of the glob `patterns`, which may omit the `ansible_` prefix.
+
+    Without patterns, all facts are returned.
+    """
     patterns = [pattern for pattern in patterns if pattern]
     if not patterns or "*" in patterns:
         return facts

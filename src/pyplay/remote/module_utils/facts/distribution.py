@@ -1,8 +1,8 @@
-"""Which distribution the host runs, under the names that playbooks test for."""
+"""Facts about the host's distribution and package manager, with the same names as in Ansible."""
 
 from pyplay.remote.module_utils.facts.root import Root, assignments
 
-# os-release's ID: (distribution, os_family); a name of "" is the NAME in os-release
+# Maps the ID in os-release to (distribution, os_family).
 KNOWN = {
     "debian": ("Debian", "Debian"),
     "ubuntu": ("Ubuntu", "Debian"),
@@ -45,7 +45,7 @@ KNOWN = {
 }
 
 _DEBIANS = ("debian", "ubuntu", "linuxmint", "raspbian", "kali", "devuan", "deepin", "uos", "parrot")
-_SUSES = ("sles", "sled", "sles_sap")  # and all that begin with opensuse, sl-micro or sle-
+_SUSES = ("sles", "sled", "sles_sap")  # and all IDs that begin with opensuse, sl-micro or sle-
 
 # IDs that have their own release file: (kind of file, path)
 _FILES = {
@@ -58,8 +58,12 @@ _FILES = {
     "slackware": ("Slackware", "/etc/slackware-version"),
 }
 
-_SEARCHED = {"OracleLinux": "Oracle Linux", "Altlinux": "ALT"}
-_UNNAMED = ("lsb-release", "os-release", "system-release")  # /etc/*-release that are not the distribution's own
+_SEARCH_STRINGS = {"OracleLinux": "Oracle Linux", "Altlinux": "ALT"}
+_GENERIC_RELEASE_FILES = (
+    "lsb-release",
+    "os-release",
+    "system-release",
+)  # /etc/*-release that are not the distribution's own
 
 
 def os_release(root: Root) -> dict:
@@ -83,12 +87,15 @@ def collect(root: Root) -> dict:
         major, _, minor = root.text("/etc/debian_version", "").partition(".")
         if major.isdecimal() and minor.isdecimal():
             facts["distribution_minor_version"] = minor
-    facts.update(_file(root, release, name))
+    facts.update(_release_file_facts(root, release, name))
     return facts
 
 
 def _other_system(root: Root, kernel: object) -> dict:
-    """Return the facts of a non-Linux system. FreeBSD: a version as 14.1, a release as 14.1-RELEASE-p5."""
+    """Return the facts of a system other than Linux.
+
+    On FreeBSD, the version is like 14.1 and the release 14.1-RELEASE-p5.
+    """
     import re  # noqa: PLC0415  # it takes a host 4 ms to load
 
     name, release = kernel.sysname, kernel.release
@@ -104,8 +111,8 @@ def _other_system(root: Root, kernel: object) -> dict:
 
 
 def _without_os_release(root: Root) -> dict:
-    """Read a release file, as hosts older than os-release have it: "NAME release VERSION (CODENAME)"."""
-    import re  # noqa: PLC0415  # as above
+    """Return the equivalent of os-release for an old host, from a line like `NAME release VERSION (CODENAME)`."""
+    import re  # noqa: PLC0415  # slow to import
 
     text = root.text("/etc/redhat-release") or root.text("/etc/system-release") or ""
     match = re.match(r"(.+?) release ([\d.]+)(?: \(([^)]*)\))?", text)
@@ -147,7 +154,7 @@ def _version(root: Root, release: dict, name: str) -> str:
         numbers = major.isdecimal() and (minor.isdecimal() or not dot)
         return exact if numbers or not version else version
     if name == "CentOS":  # its os-release has the major number alone
-        import re  # noqa: PLC0415  # as above
+        import re  # noqa: PLC0415  # slow to import
 
         match = re.search(r"\d+\.\d+", root.text("/etc/centos-release", ""))
         return match.group() if match else version
@@ -175,17 +182,17 @@ def _codename(root: Root, release: dict, name: str) -> str:
         return inner
     if name in ("OracleLinux", "Amazon"):
         return "NA"  # their other release files name the parent distribution
-    import re  # noqa: PLC0415  # as above
+    import re  # noqa: PLC0415  # slow to import
 
     for file in root.names("/etc"):
-        if re.match(r"\w+[-_]release$", file) and file not in _UNNAMED:
+        if re.match(r"\w+[-_]release$", file) and file not in _GENERIC_RELEASE_FILES:
             match = re.search(r"\(([^)]+)\)", root.text("/etc/" + file, ""))
             if match:
                 return match.group(1)
     return "NA"
 
 
-def _file(root: Root, release: dict, name: str) -> dict:
+def _release_file_facts(root: Root, release: dict, name: str) -> dict:
     """Return the facts about the file that identified the distribution."""
     kind = release.get("ID", "")
     variety, path = _FILES.get(kind, ("NA", "/etc/os-release"))
@@ -202,7 +209,7 @@ def _file(root: Root, release: dict, name: str) -> dict:
     elif kind not in _FILES and root.exists("/etc/redhat-release"):
         variety, path = "RedHat", "/etc/redhat-release"
     facts = {"distribution_file_path": path, "distribution_file_variety": variety, "distribution_file_parsed": True}
-    searched = "Red Hat" if name == "RedHat" else _SEARCHED.get(name)
+    searched = "Red Hat" if name == "RedHat" else _SEARCH_STRINGS.get(name)
     if searched:
         facts["distribution_file_search_string"] = searched
     return facts if root.exists(path) else {}
@@ -243,11 +250,17 @@ _MANAGERS = (
     ("/usr/local/bin/brew", "homebrew"),
     ("/opt/homebrew/bin/brew", "homebrew"),
 )
-_OF_FAMILY = {"Suse": "zypper", "Archlinux": "pacman", "Alpine": "apk", "Gentoo": "portage", "Slackware": "slackpkg"}
+_FAMILY_MANAGERS = {
+    "Suse": "zypper",
+    "Archlinux": "pacman",
+    "Alpine": "apk",
+    "Gentoo": "portage",
+    "Slackware": "slackpkg",
+}
 
 
 def package_manager(root: Root) -> dict:
-    """Return the package manager that playbooks should use, `unknown` where none is known."""
+    """Return the fact `pkg_mgr`: the package manager that playbooks should use, or `unknown`."""
     managers = [name for path, name in _MANAGERS if root.exists(path)]
     family = collect(root)["os_family"]
     if family == "RedHat" and root.exists("/run/ostree-booted"):
@@ -262,6 +275,6 @@ def package_manager(root: Root) -> dict:
         managers[managers.index("dnf")] = dnf = "dnf5" if root.leads_to("/usr/bin/dnf") == "dnf5" else "dnf"
         if family == "RedHat":
             return {"pkg_mgr": dnf}
-    if _OF_FAMILY.get(family) in managers:
-        return {"pkg_mgr": _OF_FAMILY[family]}
+    if _FAMILY_MANAGERS.get(family) in managers:
+        return {"pkg_mgr": _FAMILY_MANAGERS[family]}
     return {"pkg_mgr": managers[0] if managers else "unknown"}

@@ -26,10 +26,10 @@ _DMI = (
 
 def collect(root: Root) -> dict:
     """Return the firmware facts; NA if a value or the program is missing, or access is denied."""
-    asks = root.program("dmidecode")
+    program = root.program("dmidecode")
     facts = {}
     for fact, word in _DMI:
-        text = root.run(["dmidecode", "-s", word]) if asks else None
+        text = root.run(["dmidecode", "-s", word]) if program else None
         lines = [line for line in (text or "").splitlines() if not line.startswith("#")]
         facts[fact] = "".join(lines).strip() or "NA"
     return facts

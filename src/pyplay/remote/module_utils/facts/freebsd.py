@@ -23,7 +23,7 @@ _SLICE = re.compile(r"((?:ada|da|vtbd|nda|nvd|mmcsd|xbd|aacd|mfid)\d+)(?:[ps]\d+
 
 
 def sysctl(root: Root, name: str) -> str:
-    """Return one of the kernel's variables, or "" if it has none of that name."""
+    """Return the value of the kernel variable `name`, or "" if there is no such variable."""
     return (root.run(["sysctl", "-n", name]) or "").strip()
 
 
@@ -112,11 +112,11 @@ def network(root: Root) -> dict:
             if address["address"] not in ("::1", "fe80::1%lo0"):
                 facts["all_ipv6_addresses"].append(address["address"])
     for family, words in (("ipv4", []), ("ipv6", ["-inet6"])):
-        facts["default_" + family] = _default(root, family, words, interfaces)
+        facts["default_" + family] = _default_route(root, family, words, interfaces)
     return facts
 
 
-def _default(root: Root, family: str, words: list, interfaces: dict) -> dict:
+def _default_route(root: Root, family: str, words: list, interfaces: dict) -> dict:
     rows = re.findall(
         r"^\s*(gateway|interface): (\S+)", root.run(["route", "-n", "get"] + words + ["default"]) or "", re.MULTILINE
     )
@@ -138,12 +138,12 @@ def _interfaces(text: str) -> dict:
         if not words:
             continue
         if not line[0].isspace():
-            interface = _begin(line, words)
+            interface = _new_interface(line, words)
             interfaces[interface["device"]] = interface
         elif words[0] == "ether":
             interface["macaddress"], interface["type"] = words[1], "ether"
         elif words[0].startswith(("options=", "nd6")):
-            interface["options"] = _inside(line)
+            interface["options"] = _flags_in(line)
         elif words[0] == "inet":
             interface["ipv4"].append(_inet(words))
         elif words[0] == "inet6":
@@ -155,8 +155,8 @@ def _interfaces(text: str) -> dict:
     return interfaces
 
 
-def _begin(line: str, words: list) -> dict:
-    flags = _inside(line)
+def _new_interface(line: str, words: list) -> dict:
+    flags = _flags_in(line)
     interface = {
         "device": words[0].rstrip(":"),
         "ipv4": [],
@@ -171,7 +171,7 @@ def _begin(line: str, words: list) -> dict:
     return interface
 
 
-def _inside(line: str) -> list:
+def _flags_in(line: str) -> list:
     match = re.search(r"<([^>]*)>", line)
     return match.group(1).split(",") if match else []
 
@@ -180,11 +180,18 @@ def _inet(words: list) -> dict:
     number = int(words[words.index("netmask") + 1], 16) if "netmask" in words else 0xFFFFFFFF
     address = struct.unpack("!I", socket.inet_aton(words[1]))[0]
 
-    def spell(value: int) -> str:
+    def format_address(value: int) -> str:
         return socket.inet_ntoa(struct.pack("!I", value))
 
-    broadcast = words[words.index("broadcast") + 1] if "broadcast" in words else spell(address | ~number & 0xFFFFFFFF)
-    return {"address": words[1], "netmask": spell(number), "network": spell(address & number), "broadcast": broadcast}
+    broadcast = (
+        words[words.index("broadcast") + 1] if "broadcast" in words else format_address(address | ~number & 0xFFFFFFFF)
+    )
+    return {
+        "address": words[1],
+        "netmask": format_address(number),
+        "network": format_address(address & number),
+        "broadcast": broadcast,
+    }
 
 
 def _inet6(words: list) -> dict:
@@ -203,4 +210,4 @@ def _media(interface: dict, words: list) -> None:
     if len(words) > 3:
         interface["media_type"] = words[3].strip("()")
     if len(words) > 4:
-        interface["media_options"] = _inside(words[4])
+        interface["media_options"] = _flags_in(words[4])

@@ -53,17 +53,17 @@ def dmi(root: Root) -> dict:
 
 
 def processor(root: Root) -> dict:
-    """Return the processors: one index, vendor and model each, and how many sockets, cores and threads there are."""
-    listed, sockets, cores, siblings = [], {}, {}, {}
+    """Return each processor's index, vendor and model, and the numbers of sockets, cores and threads."""
+    descriptions, sockets, cores, siblings = [], {}, {}, {}
     socket, count = "0", 0
     flags = None
     for line in root.lines("/proc/cpuinfo"):
         key, _, value = (part.strip() for part in line.partition(":"))
         if key == "processor":
             count += 1
-            listed.append(value)
+            descriptions.append(value)
         elif key in ("vendor_id", "model name", "Model Name", "vendor", "cpu", "Vendor", "family"):
-            listed.append(value)
+            descriptions.append(value)
         elif key == "physical id":
             socket = value
             sockets.setdefault(socket, 0)
@@ -78,7 +78,7 @@ def processor(root: Root) -> dict:
             cores[socket], sockets[socket] = int(value), 1
         elif key == "ncpus active":  # sparc64
             count = int(value)
-    facts = {"processor": listed}
+    facts = {"processor": descriptions}
     if flags is not None:
         facts["flags"] = flags
     if sockets and cores:

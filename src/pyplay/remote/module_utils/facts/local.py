@@ -1,4 +1,7 @@
-"""Facts that the host's owner keeps in a directory: INI or JSON files, or programs that print them."""
+"""Custom facts: the `*.fact` files in a host's facts.d directory, and the output of facter and ohai.
+
+A fact file contains JSON or INI, or is a program that prints one of them.
+"""
 
 import os
 
@@ -6,7 +9,10 @@ from pyplay.remote.module_utils.facts.root import Root
 
 
 def collect(root: Root, directory: str, warn: object) -> dict:
-    """Return {file's name: content} for the `*.fact` files of `directory`; `warn(text)` reports broken ones."""
+    """Return the fact `local`, which maps the name of each `*.fact` file in `directory` to its content.
+
+    `warn(text)` is called for each file that cannot be used.
+    """
     facts = {}
     if not directory:
         return {"local": facts}
@@ -57,7 +63,7 @@ def parse(text: str) -> object:
 
 def _value(parser: object, section: str, key: str) -> str:
     """Return a value with %(name)s interpolated, or as written if interpolation fails."""
-    import configparser  # noqa: PLC0415  # as above
+    import configparser  # noqa: PLC0415  # rarely needed
 
     try:
         return parser.get(section, key)
@@ -66,20 +72,20 @@ def _value(parser: object, section: str, key: str) -> str:
 
 
 def facter(root: Root) -> dict:
-    """Return Puppet's facts, where facter is installed."""
+    """Return Puppet's facts, if facter is installed."""
     text = root.run(["facter", "--json", "--puppet"]) or root.run(["facter", "--json"])
-    return _prefixed("facter_", text)
+    return _parse_with_prefix("facter_", text)
 
 
 def ohai(root: Root) -> dict:
-    """Return Chef's facts, where ohai is installed."""
-    return _prefixed("ohai_", root.run(["ohai"]))
+    """Return Chef's facts, if ohai is installed."""
+    return _parse_with_prefix("ohai_", root.run(["ohai"]))
 
 
-def _prefixed(prefix: str, text: object) -> dict:
+def _parse_with_prefix(prefix: str, text: object) -> dict:
     if not text:
         return {}
-    import json  # noqa: PLC0415  # as above
+    import json  # noqa: PLC0415  # rarely needed
 
     try:
         values = json.loads(text)

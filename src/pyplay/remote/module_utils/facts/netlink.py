@@ -1,6 +1,6 @@
-"""Links, addresses and routes as the kernel has them, asked over a netlink socket. Source: rtnetlink(7)."""
+"""Query the kernel for addresses and routes over a netlink socket. Source: rtnetlink(7)."""
 
-import _socket  # `socket` wraps it in enums and files: two milliseconds of its import
+import _socket  # importing `socket` would take two more milliseconds
 import struct
 
 GETADDR, GETROUTE = 22, 26
@@ -10,7 +10,7 @@ TABLE_LOCAL, TYPE_LOCAL = 255, 2
 
 
 def attributes(data: bytes) -> dict:
-    """Split a row of attributes: {type: payload}."""
+    """Parse a sequence of netlink attributes into {type: payload}."""
     by_type = {}
     while len(data) >= 4:
         size, kind = struct.unpack_from("=HH", data)
@@ -22,7 +22,7 @@ def attributes(data: bytes) -> dict:
 
 
 class Netlink:
-    """A socket to the kernel's routing tables; a context manager. Raises OSError if there is none."""
+    """A netlink socket for routing queries; a context manager. Raises OSError if netlink is not available."""
 
     def __init__(self) -> None:
         """Open the socket."""
@@ -68,7 +68,7 @@ class Netlink:
         return rows
 
     def local_routes(self, family: int) -> list:
-        """Return the destinations that are this host itself: (address bytes, prefix length)."""
+        """Return the routes that lead to this host itself, as (address bytes, prefix length)."""
         rows = []
         for body in self.ask(GETROUTE, struct.pack("=BBBBBBBBI", family, 0, 0, 0, TABLE_LOCAL, 0, 0, TYPE_LOCAL, 0)):
             prefix, table, kind = body[1], body[4], body[7]
@@ -80,7 +80,7 @@ class Netlink:
         return rows
 
     def route_to(self, family: int, destination: bytes) -> dict:
-        """Return how a packet to `destination` would leave: attributes of the route (4 oif, 5 gateway, 7 source)."""
+        """Return the attributes of the route to `destination`: 4 is the interface, 5 the gateway and 7 the source."""
         body = struct.pack("=BBBBBBBBI", family, len(destination) * 8, 0, 0, 0, 0, 0, 0, 0)
         body += struct.pack("=HH", 4 + len(destination), 1) + destination
         answers = self.ask(GETROUTE, body, dump=False)

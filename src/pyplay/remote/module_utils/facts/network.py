@@ -1,6 +1,6 @@
 """Network interfaces, addresses and default routes."""
 
-import _socket  # see `netlink`
+import _socket  # imports faster than `socket`
 import struct
 
 from pyplay.remote.module_utils.facts.netlink import Netlink
@@ -14,7 +14,7 @@ _OUTSIDE_6 = _socket.inet_pton(_socket.AF_INET6, "2404:6800:400a:800::1012")
 
 
 def collect(root: Root) -> dict:
-    """Return the network facts, one for each interface included."""
+    """Return the network facts, including one fact for each interface."""
     interfaces = {name: _interface(root, name) for name in _interface_names(root)}
     if root.program("ethtool"):
         from pyplay.remote.module_utils.facts import ethtool  # noqa: PLC0415  # rarely installed
@@ -24,14 +24,14 @@ def collect(root: Root) -> dict:
     facts = {"all_ipv4_addresses": [], "all_ipv6_addresses": [], "default_ipv4": {}, "default_ipv6": {}}
     facts["locally_reachable_ips"] = {"ipv4": [], "ipv6": []}
     indices = {root.text("/sys/class/net/%s/ifindex" % name): name for name in interfaces}
-    opened = root.netlink or (Netlink if root.live else None)
-    if opened:
+    open_netlink = root.netlink or (Netlink if root.live else None)
+    if open_netlink:
         try:
-            with opened() as netlink:
-                known = _addresses(netlink, interfaces, indices, facts)
-                _local(netlink, facts["locally_reachable_ips"])
-                _default(netlink, _socket.AF_INET, _OUTSIDE_4, interfaces, indices, known, facts)
-                _default(netlink, _socket.AF_INET6, _OUTSIDE_6, interfaces, indices, known, facts)
+            with open_netlink() as netlink:
+                by_address = _add_addresses(netlink, interfaces, indices, facts)
+                _add_local_addresses(netlink, facts["locally_reachable_ips"])
+                _add_default_route(netlink, _socket.AF_INET, _OUTSIDE_4, interfaces, indices, by_address, facts)
+                _add_default_route(netlink, _socket.AF_INET6, _OUTSIDE_6, interfaces, indices, by_address, facts)
         except OSError:
             pass  # a container without netlink: only /sys is available
     facts["interfaces"] = list(interfaces)
@@ -70,7 +70,7 @@ def _interface(root: Root, name: str) -> dict:
         if root.text(base + "/bridge/bridge_id"):
             interface["id"] = root.text(base + "/bridge/bridge_id")
     if root.exists(base + "/bonding"):
-        _bonding(root, base, interface)
+        _add_bonding(root, base, interface)
     if root.exists(base + "/bonding_slave"):
         for key in ("perm_hwaddr", "perm_macaddress"):
             permanent = root.text("%s/bonding_slave/%s" % (base, key))
@@ -86,7 +86,7 @@ def _interface(root: Root, name: str) -> dict:
     return interface
 
 
-def _bonding(root: Root, base: str, interface: dict) -> None:
+def _add_bonding(root: Root, base: str, interface: dict) -> None:
     def value(file: str) -> str:
         return root.text("%s/bonding/%s" % (base, file), "")
 
@@ -101,45 +101,45 @@ def _bonding(root: Root, base: str, interface: dict) -> None:
         interface["all_slaves_active"] = value("all_slaves_active") == "1"
 
 
-def _spell(data: bytes) -> str:
+def _format_address(data: bytes) -> str:
     return _socket.inet_ntop(_socket.AF_INET if len(data) == 4 else _socket.AF_INET6, data)
 
 
-def _addresses(netlink: Netlink, interfaces: dict, indices: dict, facts: dict) -> dict:
-    """Record the addresses of all interfaces.
+def _add_addresses(netlink: Netlink, interfaces: dict, indices: dict, facts: dict) -> dict:
+    """Add the addresses of all interfaces to `interfaces` and `facts`.
 
-    Returns them by address; IPv4 ones include their `alias`.
+    Returns {address: its details}. The details of an IPv4 address include its `alias`.
     """
-    known = {}
+    by_address = {}
     for index, family, prefix, flags, scope, attributes in netlink.addresses():
         name = indices.get(str(index))
         if name is None:
             continue
         if family == _socket.AF_INET:
-            entry = _ipv4(interfaces, name, prefix, flags, attributes)
-            known[entry["address"]] = entry
+            entry = _add_ipv4(interfaces, name, prefix, flags, attributes)
+            by_address[entry["address"]] = entry
             if not entry["address"].startswith("127."):
                 facts["all_ipv4_addresses"].append(entry["address"])
         elif family == _socket.AF_INET6:
-            address = _spell(attributes.get(2) or attributes[1])
+            address = _format_address(attributes.get(2) or attributes[1])
             entry = {"address": address, "prefix": str(prefix), "scope": _SCOPES.get(scope, str(scope))}
             interfaces[name].setdefault("ipv6", []).append(entry)
-            known[address] = entry
+            by_address[address] = entry
             if address != "::1":
                 facts["all_ipv6_addresses"].append(address)
-    return known
+    return by_address
 
 
-def _ipv4(interfaces: dict, name: str, prefix: int, flags: int, attributes: dict) -> dict:
+def _add_ipv4(interfaces: dict, name: str, prefix: int, flags: int, attributes: dict) -> dict:
     """Record an IPv4 address under its interface or label; eth0:1 is listed as eth0_1."""
-    address = _spell(attributes.get(2) or attributes[1])
+    address = _format_address(attributes.get(2) or attributes[1])
     mask = (0xFFFFFFFF << (32 - prefix)) & 0xFFFFFFFF
     network = struct.unpack("!I", _socket.inet_aton(address))[0] & mask
     entry = {
         "address": address,
-        "broadcast": _spell(attributes[4]) if 4 in attributes else "",
-        "netmask": _spell(struct.pack("!I", mask)),
-        "network": _spell(struct.pack("!I", network)),
+        "broadcast": _format_address(attributes[4]) if 4 in attributes else "",
+        "netmask": _format_address(struct.pack("!I", mask)),
+        "network": _format_address(struct.pack("!I", network)),
         "prefix": str(prefix),
     }
     alias = attributes[3].rstrip(b"\0").decode("ascii", "replace") if 3 in attributes else name
@@ -154,20 +154,20 @@ def _ipv4(interfaces: dict, name: str, prefix: int, flags: int, attributes: dict
     return dict(entry, alias=alias)
 
 
-def _local(netlink: Netlink, facts: dict) -> None:
+def _add_local_addresses(netlink: Netlink, facts: dict) -> None:
     for key, family, full in (("ipv4", _socket.AF_INET, 32), ("ipv6", _socket.AF_INET6, 128)):
         try:
             rows = netlink.local_routes(family)
         except OSError:
             continue
         for data, prefix in rows:
-            text = _spell(data) + ("/%d" % prefix if prefix != full else "")
+            text = _format_address(data) + ("/%d" % prefix if prefix != full else "")
             if text not in facts[key]:
                 facts[key].append(text)
 
 
-def _default(
-    netlink: Netlink, family: int, outside: bytes, interfaces: dict, indices: dict, known: dict, facts: dict
+def _add_default_route(
+    netlink: Netlink, family: int, outside: bytes, interfaces: dict, indices: dict, by_address: dict, facts: dict
 ) -> None:
     key = "default_ipv4" if family == _socket.AF_INET else "default_ipv6"
     try:
@@ -177,12 +177,12 @@ def _default(
     if 4 not in route or 7 not in route:
         return
     name = indices.get(str(struct.unpack("=I", route[4])[0]), "")
-    default = {"interface": name, "address": _spell(route[7])}
+    default = {"interface": name, "address": _format_address(route[7])}
     if 5 in route:
-        default["gateway"] = _spell(route[5])
-    if default["address"] in known:
+        default["gateway"] = _format_address(route[5])
+    if default["address"] in by_address:
         device = interfaces.get(name, {})
         default["macaddress"] = device.get("macaddress", "")
         default.update((field, device[field]) for field in ("mtu", "type") if field in device)
-        default.update(known[default["address"]])
+        default.update(by_address[default["address"]])
     facts[key] = default

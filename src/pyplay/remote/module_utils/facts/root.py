@@ -1,4 +1,7 @@
-"""Reading the host's files; a directory can replace `/`, so that recorded hosts can be examined."""
+"""`Root`, through which the fact collectors read files and run programs.
+
+Tests point it at a directory with the recorded files of another host, instead of at `/`.
+"""
 
 import os
 
@@ -21,11 +24,11 @@ class Root:
         self._kernel = kernel
 
     def uname(self) -> object:
-        """Return names of kernel, host and machine, as os.uname does."""
+        """Return the result of `os.uname`, or the recorded one."""
         return self._kernel or os.uname()
 
     def path(self, path: str) -> str:
-        """Return where the absolute `path` really is."""
+        """Return the location of the absolute `path` below this root."""
         return self.prefix + path
 
     def text(self, path: str, default: object = None) -> object:
@@ -38,7 +41,7 @@ class Root:
         try:
             while len(pieces) == 1 or pieces[-1]:
                 pieces.append(os.read(number, 1 << 16))
-                if path.startswith("/sys/"):  # an attribute, which comes whole
+                if path.startswith("/sys/"):  # a sysfs attribute is always returned by a single read
                     break
         except OSError:
             return default
@@ -47,15 +50,15 @@ class Root:
         return b"".join(pieces).decode("utf-8", "replace").strip() or default
 
     def lines(self, path: str) -> list:
-        """Return the lines of a file, none if it cannot be read."""
+        """Return the lines of a file, or [] if it cannot be read."""
         return self.text(path, "").splitlines()
 
     def exists(self, path: str) -> bool:
-        """Whether something is at `path`."""
+        """Whether `path` exists."""
         return os.path.exists(self.prefix + path)
 
     def names(self, path: str) -> list:
-        """Return the sorted names in a directory, none if it cannot be read."""
+        """Return the sorted names in a directory, or [] if it cannot be read."""
         try:
             return sorted(os.listdir(self.prefix + path))
         except OSError:
@@ -73,7 +76,10 @@ class Root:
             return ""
 
     def program(self, name: str) -> object:
-        """Return the path of a program, or None if it is missing. A recorded host has those whose output it knows."""
+        """Return the path of a program, or None if it is missing.
+
+        On a recorded host, a program exists if there is recorded output for it.
+        """
         if not self.live:
             return name if any(line.split(" ")[0] == name for line in self.commands) else None
         from pyplay.remote.module_utils import process  # noqa: PLC0415  # few facts need a program
@@ -87,7 +93,7 @@ class Root:
         program = self.program(argv[0])
         if program is None:
             return None
-        from pyplay.remote.module_utils import process  # noqa: PLC0415  # as above
+        from pyplay.remote.module_utils import process  # noqa: PLC0415  # few facts need a program
 
         try:
             rc, out, _ = process.run([program] + list(argv[1:]), timeout=10)
@@ -97,7 +103,7 @@ class Root:
 
 
 def assignments(text: str) -> dict:
-    """Read NAME=value lines as /etc/os-release has them; quotes are taken off."""
+    """Parse `NAME=value` lines, as in /etc/os-release, and remove the quotes around values."""
     values = {}
     for line in text.splitlines():
         name, equals, value = line.strip().partition("=")

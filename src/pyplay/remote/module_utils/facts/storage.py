@@ -9,8 +9,8 @@ _LINKS = (("ids", "by-id"), ("labels", "by-label"), ("uuids", "by-uuid"))
 _REMOTE = ("nfs", "cifs", "smb", "fuse", "ceph", "gluster", "9p", "afs", "beegfs", "lustre")
 
 
-def human(size: float) -> str:
-    """Return a size in bytes as 1.50 GB."""
+def format_size(size: float) -> str:
+    """Format a number of bytes, as in `1.50 GB`."""
     for unit in ("YB", "ZB", "EB", "PB", "TB", "GB", "MB", "KB"):
         limit = 1 << (10 * (1 + ("KB", "MB", "GB", "TB", "PB", "EB", "ZB", "YB").index(unit)))
         if size >= limit:
@@ -20,7 +20,7 @@ def human(size: float) -> str:
 
 def device_links(root: Root) -> dict:
     """Return each device's udev names, and the devices built on it."""
-    links = {kind: _named(root, directory) for kind, directory in _LINKS}
+    links = {kind: _udev_names(root, directory) for kind, directory in _LINKS}
     links["masters"] = {}
     for device in root.names("/sys/block"):
         for slave in root.names("/sys/block/%s/slaves" % device):
@@ -28,8 +28,8 @@ def device_links(root: Root) -> dict:
     return links
 
 
-def _named(root: Root, directory: str) -> dict:
-    """Return for every device its names in a directory of udev's."""
+def _udev_names(root: Root, directory: str) -> dict:
+    """Return {device: its names} for the symlinks in `/dev/disk/<directory>`."""
     names = {}
     for name in root.names("/dev/disk/" + directory):
         target = root.leads_to("/dev/disk/%s/%s" % (directory, name))
@@ -38,7 +38,7 @@ def _named(root: Root, directory: str) -> dict:
     return names
 
 
-def _of(links: dict, device: str) -> dict:
+def _links_of(links: dict, device: str) -> dict:
     return {kind: sorted(links[kind].get(device, [])) for kind in ("ids", "labels", "masters", "uuids")}
 
 
@@ -72,11 +72,11 @@ def _device(root: Root, name: str, base: str, links: dict, pci: dict) -> dict:
     def value(path: str, default: object = None) -> object:
         return root.text(base + path, default) if hardware or not path.startswith("/device/") else default
 
-    blocks = int(value("/size", "0"))  # of 512 bytes, whatever the disk's own are
+    blocks = int(value("/size", "0"))  # in units of 512 bytes, whatever the disk's sector size is
     sector = value("/queue/logical_block_size") or value("/queue/hw_sector_size") or "512"
     device = {
-        "virtual": 1,  # of every device, as ansible-core has it on all kernels of today
-        "links": _of(links, name),
+        "virtual": 1,  # on current kernels, ansible-core reports 1 for every device
+        "links": _links_of(links, name),
         "vendor": value("/device/vendor"),
         "model": value("/device/model"),
         "sas_address": value("/device/sas_address"),
@@ -87,7 +87,7 @@ def _device(root: Root, name: str, base: str, links: dict, pci: dict) -> dict:
         "scheduler_mode": "",
         "sectors": blocks * 512 // int(sector),
         "sectorsize": sector,
-        "size": human(blocks * 512.0),
+        "size": format_size(blocks * 512.0),
         "host": "",
         "holders": _holders(root, base),
         "partitions": {},
@@ -104,7 +104,7 @@ def _device(root: Root, name: str, base: str, links: dict, pci: dict) -> dict:
         device["wwn"] = identity[0][4:]
     elif wwn and wwn.startswith("naa."):
         device["wwn"] = "0x" + wwn[4:]
-    slots = [part[-12:] for part in root.link(base).split("/") if _is_slot(part[-12:])]
+    slots = [part[-12:] for part in root.link(base).split("/") if _is_pci_slot(part[-12:])]
     if slots:
         device["host"] = pci.get(slots[-1], "")
     for part in root.names(base):
@@ -113,8 +113,8 @@ def _device(root: Root, name: str, base: str, links: dict, pci: dict) -> dict:
     return device
 
 
-def _is_slot(text: str) -> bool:
-    """Whether a text is a place on the PCI bus, as 0000:00:1f.2."""
+def _is_pci_slot(text: str) -> bool:
+    """Whether `text` is a PCI address, such as 0000:00:1f.2."""
     return len(text) == 12 and text[4] + text[7] + text[10] == "::." and not text.strip("0123456789abcdef:.")
 
 
@@ -128,21 +128,21 @@ def _vpd_serial(root: Root, base: str) -> str:
 
 
 def _holders(root: Root, base: str) -> list:
-    """Return the names of mapped devices upon a disk or partition."""
+    """Return the names of the device-mapper devices that are built on a disk or partition."""
     names = [name for name in root.names(base + "/holders") if name.startswith("dm-")]
     return [root.text("/sys/block/%s/dm/name" % name) or name for name in names]
 
 
 def _partition(root: Root, name: str, base: str, links: dict) -> dict:
     sectors = int(root.text(base + "/size", "0"))
-    of = _of(links, name)
+    own_links = _links_of(links, name)
     return {
-        "links": of,
+        "links": own_links,
         "start": root.text(base + "/start", "0"),
         "sectors": sectors,
         "sectorsize": 512,  # the kernel's unit for partition sizes
-        "size": human(sectors * 512.0),
-        "uuid": of["uuids"][0] if of["uuids"] else None,
+        "size": format_size(sectors * 512.0),
+        "uuid": own_links["uuids"][0] if own_links["uuids"] else None,
         "holders": _holders(root, base),
     }
 
@@ -151,14 +151,14 @@ def lvm(root: Root) -> dict:
     """Return volume groups, logical and physical volumes; N/A without the tools or the privileges."""
     if (root.live and os.geteuid() != 0) or not root.program("vgs"):
         return {"lvm": "N/A"}
-    how = ["--noheadings", "--nosuffix", "--units", "g", "--separator", ","]
+    options = ["--noheadings", "--nosuffix", "--units", "g", "--separator", ","]
     groups, volumes, physical = {}, {}, {}
-    for row in _rows(root.run(["vgs"] + how)):
+    for row in _rows(root.run(["vgs"] + options)):
         groups[row[0]] = {"size_g": row[-2], "free_g": row[-1], "num_lvs": row[2], "num_pvs": row[1], "lvs": {}}
-    for row in _rows(root.run(["lvs"] + how)):
+    for row in _rows(root.run(["lvs"] + options)):
         volumes[row[0]] = {"size_g": row[3], "vg": row[1]}
         groups[row[1]]["lvs"][row[0]] = {"size_g": row[3]}
-    for row in _rows(root.run(["pvs"] + how)):
+    for row in _rows(root.run(["pvs"] + options)):
         physical[row[0]] = {"size_g": row[4], "free_g": row[5], "vg": row[1]}
     return {"lvm": {"lvs": volumes, "vgs": groups, "pvs": physical}}
 
@@ -187,7 +187,7 @@ def read_mounts(root: Root) -> list:
 
 
 def bind_mounts(root: Root) -> set:
-    """Return the mount points that show a part of a file system (its root is not /)."""
+    """Return the mount points that show only a subdirectory of their file system."""
     points = set()
     for line in root.lines("/proc/self/mountinfo"):
         words = line.split(" ")
@@ -197,17 +197,17 @@ def bind_mounts(root: Root) -> set:
 
 
 def mounts(root: Root, timeout: float) -> dict:
-    """Return the mounted file systems that have a device or a server behind them.
+    """Return the mounted file systems that are backed by a device or a server.
 
-    A network file system may never answer: it is given `timeout` seconds.
+    A network file system may hang, so querying its size is limited to `timeout` seconds.
     """
-    named = _named(root, "by-uuid")
+    by_uuid = _udev_names(root, "by-uuid")
     binds = bind_mounts(root)
     by_point = {}  # by mount point: of stacked mounts, only the last one is visible
     for device, path, kind, options, dump, passno in read_mounts(root):
         if (not device.startswith(("/", "\\")) and ":/" not in device) or kind == "none":
             continue
-        uuids = named.get(os.path.basename(os.path.realpath(root.path(device))), ["N/A"])
+        uuids = by_uuid.get(os.path.basename(os.path.realpath(root.path(device))), ["N/A"])
         entry = {
             "mount": path,
             "device": device,
@@ -220,13 +220,13 @@ def mounts(root: Root, timeout: float) -> dict:
         if not root.live:
             pass
         elif kind.startswith(_REMOTE):
-            entry.update(_patient(path, timeout))
+            entry.update(_network_usage(path, timeout))
         else:
             entry.update(usage(path))
         by_point[path] = entry
     return {"mounts": list(by_point.values())}
 
 
-def _patient(path: str, timeout: float) -> dict:
+def _network_usage(path: str, timeout: float) -> dict:
     answer = usage_in_time(path, timeout)
     return {"note": "Timed out while reading the size of the file system"} if answer is None else answer

@@ -11,7 +11,7 @@ from pyplay.remote.module_utils.facts.root import Root, assignments
 
 
 def platform(root: Root) -> dict:  # every collector takes the root
-    """Return names of machine, kernel and host."""
+    """Return the facts about the kernel, the architecture and the host's names."""
     name = root.uname()
     fqdn = _full_name()
     bits = struct.calcsize("P") * 8
@@ -40,14 +40,14 @@ def platform(root: Root) -> dict:  # every collector takes the root
 
 def _full_name() -> str:
     """Like `socket.getfqdn`: return the first dotted name that the host name resolves to, or the host name."""
-    import _socket  # noqa: PLC0415  # see `netlink`
+    import _socket  # noqa: PLC0415  # imports faster than `socket`
 
     name = _socket.gethostname()
     try:
-        canonical, others, _ = _socket.gethostbyaddr(os.fsencode(name))  # text would have Python load all of IDNA
+        canonical, others, _ = _socket.gethostbyaddr(os.fsencode(name))  # passing a str would load the IDNA codec
     except OSError:
         return name
-    return next((each for each in [canonical] + others if "." in each), canonical)
+    return next((candidate for candidate in [canonical] + others if "." in candidate), canonical)
 
 
 def user(root: Root) -> dict:  # noqa: ARG001
@@ -116,16 +116,18 @@ def cmdline(root: Root) -> dict:
         import re  # noqa: PLC0415  # it takes a host 4 ms to load
 
         words = re.findall(r'(?:[^\s"]|"[^"]*")+', text)
-    last, every = {}, {}
+    last, all_values = {}, {}
     for word in words:
         name, equals, value = word.partition("=")
         value = value.strip('"') if equals else True
         last[name] = value
-        if name in every and equals:
-            every[name] = (every[name] if isinstance(every[name], list) else [every[name]]) + [value]
+        if name in all_values and equals:
+            all_values[name] = (all_values[name] if isinstance(all_values[name], list) else [all_values[name]]) + [
+                value
+            ]
         else:
-            every[name] = value
-    return {"cmdline": last, "proc_cmdline": every}
+            all_values[name] = value
+    return {"cmdline": last, "proc_cmdline": all_values}
 
 
 def python(root: Root) -> dict:  # noqa: ARG001
@@ -193,7 +195,7 @@ def service_manager(root: Root) -> dict:
         first = ""
     first = {"procd": "openwrt_init", "runit-init": "runit", "svscan": "svc", "openrc-init": "openrc"}.get(first, first)
     if first.endswith("sh"):
-        first = ""  # a container's shell, or the script that it begins with
+        first = ""  # in a container, process 1 is often a shell or an entry-point script
     if first and first != "init":
         return {"service_mgr": first}
     if root.exists("/run/systemd/system") or root.exists("/dev/.systemd"):
@@ -212,7 +214,7 @@ def service_manager(root: Root) -> dict:
 
 
 def systemd(root: Root) -> dict:
-    """Return systemd's version and features, where it runs."""
+    """Return systemd's version and features, if systemd is running."""
     if not root.exists("/run/systemd/system"):
         return {}
     lines = (root.run(["systemctl", "--version"]) or "").splitlines()
@@ -222,7 +224,7 @@ def systemd(root: Root) -> dict:
 
 
 def _first_number(text: str) -> int:
-    """Return the first number in a text, in which there must be one."""
+    """Return the first number in `text`, which must contain one."""
     return int("".join(letter if letter.isdecimal() else " " for letter in text).split(None, 1)[0])
 
 
@@ -244,7 +246,7 @@ def selinux(root: Root) -> dict:
 
 
 def apparmor(root: Root) -> dict:
-    """Whether AppArmor is on."""
+    """Return the status of AppArmor."""
     return {"apparmor": {"status": "enabled" if root.exists("/sys/kernel/security/apparmor") else "disabled"}}
 
 
@@ -263,7 +265,7 @@ def capabilities(root: Root) -> dict:
 
 
 def fips(root: Root) -> dict:
-    """Whether the kernel runs in FIPS mode."""
+    """Return the fact that says whether the kernel runs in FIPS mode."""
     return {"fips": root.text("/proc/sys/crypto/fips_enabled") == "1"}
 
 
@@ -297,10 +299,10 @@ def load_average(root: Root) -> dict:
 
 
 def chroot(root: Root) -> dict:
-    """Whether the process sees another root than process 1 does."""
+    """Return the fact `is_chroot`: whether this process has a different root directory than process 1."""
     if os.environ.get("debian_chroot"):  # noqa: SIM112  # its real name
         return {"is_chroot": True}
-    mine = os.stat("/")
+    own_root = os.stat("/")
     try:
         first = os.stat("/proc/1/root/.")
     except OSError:
@@ -309,8 +311,8 @@ def chroot(root: Root) -> dict:
             words = line.split()
             if len(words) > 2 and words[1] == "/":
                 usual = {"btrfs": 256, "xfs": 128}.get(words[2], 2)
-        return {"is_chroot": mine.st_ino != usual}
-    return {"is_chroot": (mine.st_ino, mine.st_dev) != (first.st_ino, first.st_dev)}
+        return {"is_chroot": own_root.st_ino != usual}
+    return {"is_chroot": (own_root.st_ino, own_root.st_dev) != (first.st_ino, first.st_dev)}
 
 
 def ssh_keys(root: Root) -> dict:
@@ -341,5 +343,5 @@ def fibre(root: Root) -> dict:
 
 
 def nvme(root: Root) -> dict:
-    """Return the name of the host in NVMe over fabrics."""
+    """Return the host's NVMe Qualified Name."""
     return {"hostnqn": next((line for line in root.lines("/etc/nvme/hostnqn") if line.startswith("nqn.")), "")}

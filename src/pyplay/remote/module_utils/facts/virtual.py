@@ -64,10 +64,10 @@ class Detection:
 def collect(root: Root) -> dict:
     """Return the virtualization facts."""
     evidence = Detection()
-    _container(root, evidence)
-    _xen(root, evidence)
-    _machine(root, evidence)
-    _hypervisor(root, evidence)
+    _detect_container(root, evidence)
+    _detect_xen(root, evidence)
+    _detect_virtual_machine(root, evidence)
+    _detect_hypervisor(root, evidence)
     return {
         "virtualization_type": evidence.kind or "NA",
         "virtualization_role": evidence.role or "NA",
@@ -76,7 +76,7 @@ def collect(root: Root) -> dict:
     }
 
 
-def _container(root: Root, evidence: Detection) -> None:
+def _detect_container(root: Root, evidence: Detection) -> None:
     if root.exists("/.dockerenv") or root.exists("/.dockerinit"):
         evidence.add_guest("docker", "container")
     groups = root.text("/proc/1/cgroup", "")
@@ -102,12 +102,12 @@ def _container(root: Root, evidence: Detection) -> None:
 
 
 def _is_docker_scope(name: str) -> bool:
-    """Whether a group is a container of docker under systemd: docker-HEX.scope."""
+    """Whether a cgroup name has the form `docker-HEX.scope`, as for Docker containers under systemd."""
     number = name.partition(".scope")[0][len("docker-") :]
     return name.startswith("docker-") and ".scope" in name and bool(number) and not number.strip("0123456789abcdef")
 
 
-def _xen(root: Root, evidence: Detection) -> None:
+def _detect_xen(root: Root, evidence: Detection) -> None:
     if not root.exists("/proc/xen"):
         return
     if "control_d" in root.text("/proc/xen/capabilities", ""):
@@ -116,7 +116,7 @@ def _xen(root: Root, evidence: Detection) -> None:
         evidence.add_guest("xen")
 
 
-def _machine(root: Root, evidence: Detection) -> None:
+def _detect_virtual_machine(root: Root, evidence: Detection) -> None:
     def dmi(name: str) -> str:
         return root.text("/sys/devices/virtual/dmi/id/" + name, "")
 
@@ -151,7 +151,7 @@ def _machine(root: Root, evidence: Detection) -> None:
             evidence.add_guest("linux_vserver")
 
 
-def _hypervisor(root: Root, evidence: Detection) -> None:
+def _detect_hypervisor(root: Root, evidence: Detection) -> None:
     names = {line.split(" ")[0] for line in root.lines("/proc/modules")}
     if "kvm" in names or root.exists("/dev/kvm"):
         evidence.add_host("kvm")

@@ -1,7 +1,7 @@
-"""Query and drive APT through its programs: dpkg-query, apt-cache, apt-get.
+"""Query and control APT by running dpkg-query, apt-cache and apt-get.
 
-The programs are used and not python3-apt: they work under every interpreter, and asking dpkg what is installed takes a
-twentieth of the time that opening python3-apt's cache takes.
+This avoids python3-apt for two reasons. The programs work under every Python interpreter, and asking dpkg what is
+installed is twenty times faster than opening python3-apt's cache.
 """
 
 import fnmatch
@@ -24,7 +24,7 @@ ENVIRONMENT = {
 
 
 class Spec:
-    """A package as a task names it: name[:arch], maybe a version (with globs) or a lower bound."""
+    """A package as a task specifies it: `name[:arch]`, optionally with a version pattern or a minimum version."""
 
     __slots__ = ("name", "text", "version", "version_at_least")
 
@@ -47,7 +47,7 @@ class Spec:
         return bool(re.search(r"[*?\[]", self.name))
 
     def accepts(self, version: str) -> bool:
-        """Whether an installed or available version is one that is asked for."""
+        """Whether `version` satisfies this specification."""
         if self.version is None:
             return True
         if self.version_at_least:
@@ -61,14 +61,17 @@ def compare(one: str, operator: str, other: str) -> bool:
 
 
 def _native_names(names: list) -> dict:
-    """Return {name:arch: name} for the `names` that spell out the host's own architecture, or `all`."""
+    """Return {name:arch: name} for those `names` whose architecture is the host's own or `all`."""
     qualified = [name.partition(":") for name in names if ":" in name]
     native = process.run(["dpkg", "--print-architecture"])[1].strip() if qualified else ""
     return {"%s:%s" % (name, arch): name for name, _, arch in qualified if arch in (native, "all")}
 
 
 def installed(names: list) -> dict:
-    """Return {name and name:arch: (version, status)} of the packages that dpkg knows among `names` (globs allowed)."""
+    """Return (version, status) of each package in `names` that dpkg knows, keyed by both `name` and `name:arch`.
+
+    `names` may contain globs.
+    """
     form = "${Package}\\t${Architecture}\\t${Version}\\t${db:Status-Status}\\n"
     for_all = {name: bare + ":all" for name, bare in _native_names(names).items()}  # apt counts `all` as native
     _, out, _ = process.run(["dpkg-query", "-W", "-f", form, "--"] + list(names) + list(for_all.values()))
@@ -86,7 +89,7 @@ def _with_aliases(by_name: dict, aliases: dict) -> dict:
 
 
 def provided(names: list) -> set:
-    """Return the `names` (virtual packages) that an installed package provides."""
+    """Return those `names` that an installed package provides as a virtual package."""
     _, out, _ = process.run(["dpkg-query", "-W", "-f", "${db:Status-Status}\\t${Provides}\\n"])
     virtual = set()
     for line in out.splitlines():
@@ -108,7 +111,7 @@ class Available:
 
 
 def available(names: list, release: object = None) -> dict:
-    """Return {name: Available} for the real packages among `names`; `release` is preferred as by apt-get -t."""
+    """Return {name: Available} for the real packages among `names`. `release` has the effect of `apt-get -t`."""
     options = ["-o", "APT::Default-Release=%s" % release] if release else []
     _, out, _ = process.run(["apt-cache"] + options + ["policy"] + list(names))
     by_name = {}
@@ -134,7 +137,7 @@ def virtual(name: str) -> bool:
 
 
 def all_names() -> list:
-    """Return the names of all packages that the lists know."""
+    """Return the names of all packages in the package lists."""
     return process.run(["apt-cache", "pkgnames"])[1].split()
 
 
@@ -163,9 +166,12 @@ def cache_time() -> int:
     return 0
 
 
-def run_when_unlocked(argv: list, patience: float) -> tuple:
-    """Run an APT program, again while another one holds the lock, for up to `patience` seconds."""
-    limit = time.monotonic() + patience
+def run_when_unlocked(argv: list, timeout: float) -> tuple:
+    """Run an APT program and return (rc, stdout, stderr).
+
+    While the lock is taken, retry for up to `timeout` seconds.
+    """
+    limit = time.monotonic() + timeout
     while True:
         rc, out, err = process.run(argv, environment=ENVIRONMENT)
         if rc == 0 or not _LOCKED.search(err) or time.monotonic() > limit:
@@ -175,9 +181,9 @@ def run_when_unlocked(argv: list, patience: float) -> tuple:
 
 def summary(out: str) -> str:
     """Return the part of apt-get's output that lists its planned actions, for the diff."""
-    kept = []
+    lines = []
     for line in out.partition("Reading state information...\n")[2].splitlines():
-        kept.append(line)
+        lines.append(line)
         if re.match(r"\d+ upgraded", line):
             break
-    return "\n".join(kept)
+    return "\n".join(lines)

@@ -1,7 +1,7 @@
-"""Driving dnf, of version 4 and 5, through its program.
+"""The implementation of the modules `dnf` and `dnf5`, which runs the dnf program.
 
-The program is used and not its Python bindings: it works under every interpreter, and rpm is queried directly where
-possible, which takes a hundredth of the time that loading the repositories takes.
+This avoids dnf's Python bindings, so that it works under every Python interpreter. Where possible it queries rpm
+directly, which is a hundred times faster than loading the repositories.
 """
 
 import os
@@ -12,7 +12,7 @@ _SECTION = re.compile(r"^(Installing|Upgrading|Removing|Downgrading|Reinstalling
 _LOCKED = re.compile(r"exit_on_lock|is holding the lock|existing lock|[Tt]ransaction lock|Waiting for process with pid")
 _ROW = "%{name}|%{epoch}|%{version}|%{release}|%{arch}|%{repoid}"
 _UNKNOWN = "No package %s available."
-_REFUSED = re.compile(
+_NO_MATCH = re.compile(
     r"^(?:No match for argument: (.+?)|No packages to .* for argument: (.+?)|Unable to find a match: (.+?))\s*$"
 )
 
@@ -37,7 +37,7 @@ class Transaction:
 
 
 def read_table(text: str) -> Transaction:
-    """Read the table that dnf prints before it does anything; long names wrap lines there."""
+    """Parse the table of packages that dnf prints before a transaction. A row with a long name spans several lines."""
     transaction, section, words = Transaction(), "", []
     for line in text.splitlines():
         head = _SECTION.match(line)
@@ -48,7 +48,7 @@ def read_table(text: str) -> Transaction:
         elif section and line.startswith(" "):
             parts = line.split()
             if parts[0] == "replacing":
-                transaction.removed.append(_nevra(*parts[1:4]) if len(parts) > 3 else _dotted(*parts[1:3]))
+                transaction.removed.append(_nevra(*parts[1:4]) if len(parts) > 3 else _nevra_from_dnf4(*parts[1:3]))
                 continue
             words += parts
             if len(words) >= 5:
@@ -57,7 +57,7 @@ def read_table(text: str) -> Transaction:
     return transaction
 
 
-def _dotted(name: str, version: str) -> str:
+def _nevra_from_dnf4(name: str, version: str) -> str:
     """Convert dnf 4's `name.arch version` to our package format."""
     base, _, arch = name.rpartition(".")
     return _nevra(base, arch, version)
@@ -81,7 +81,7 @@ def _add(transaction: Transaction, section: str, words: list) -> None:
 
 
 class Dnf:
-    """The program with the task's options. `five`: it is dnf5."""
+    """Runs dnf with the task's options. `five` is true for dnf5."""
 
     def __init__(self, module: object, program: str, five: bool, clock: object = time) -> None:
         """Store the dnf module and the program's path."""
@@ -131,7 +131,7 @@ class Dnf:
             settings.append("sslverify=0")
         return settings
 
-    def solving(self, removes: bool) -> list:
+    def solver_options(self, removes: bool) -> list:
         """Return the arguments that control dependency solving."""
         args, words = self.args, []
         if args["allowerasing"] and not removes:
@@ -150,7 +150,7 @@ class Dnf:
         return words
 
     def call(self, words: list) -> tuple:
-        """Run dnf and return (rc, stdout, stderr); waits up to lock_timeout while another one runs."""
+        """Run dnf and return (rc, stdout, stderr). While another dnf holds the lock, retry for up to `lock_timeout`."""
         limit = self.clock.monotonic() + self.args["lock_timeout"]
         while True:
             rc, out, err = self.module.run_command([self.program] + self.options() + words)
@@ -163,7 +163,7 @@ class Dnf:
         return self.module.run_command(["rpm"] + self.root + words)[:2]
 
     def installed(self, name: str) -> list:
-        """Return the installed packages (name-version-release.arch) that a name, glob, path or capability means."""
+        """Return the installed packages, as name-version-release.arch, that match a name, glob, path or capability."""
         form = ["--qf", "%{NEVRA}\\n"]
         if re.search(r"[*?\[]", name):
             return self.rpm(["-qa", name] + form)[1].split()
@@ -175,7 +175,7 @@ class Dnf:
                 return out.split()
         return []
 
-    def everything(self) -> set:
+    def all_installed(self) -> set:
         """Return all installed packages, except the GPG keys that rpm lists with them."""
         names = self.rpm(["-qa", "--qf", "%{NEVRA}\\n"])[1].split()
         return {name for name in names if not name.startswith("gpg-pubkey-")}
@@ -186,20 +186,20 @@ class Dnf:
         return read_table(out), rc, out, err
 
 
-def refused(out: str, err: str) -> list:
-    """Return the arguments that dnf found no package for, as sentences."""
-    refusals = []
+def no_match_messages(out: str, err: str) -> list:
+    """Return a message for each argument for which dnf found no package."""
+    messages = []
     for line in (out + err).splitlines():
         text = line.replace("Error: ", "").strip()
-        match = _REFUSED.match(text)
+        match = _NO_MATCH.match(text)
         if match:
             name = match.group(1) or match.group(2) or match.group(3)
             sentence = _UNKNOWN % name
-            if sentence not in refusals and not (match.group(3) and refusals):
-                refusals.append(sentence)
+            if sentence not in messages and not (match.group(3) and messages):
+                messages.append(sentence)
         elif text.startswith("All matches were filtered out"):
-            refusals.append(text)
-    return refusals
+            messages.append(text)
+    return messages
 
 
 def old_versions(dnf: Dnf, transaction: Transaction) -> list:
@@ -226,36 +226,36 @@ class Outcome:
         return self.notes + ["%s: %s" % (verb, name) for verb, names in done for name in sorted(set(names))]
 
 
-def act(dnf: Dnf, words: list, outcome: Outcome, removes: bool = False) -> None:
-    """Run one command of dnf, or in check mode simulate it; adds to `outcome`. Raises ModuleFailed."""
+def run_transaction(dnf: Dnf, words: list, outcome: Outcome, removes: bool = False) -> None:
+    """Run one dnf command, or simulate it in check mode, and add its changes to `outcome`. Raises ModuleFailed."""
     module = dnf.module
-    asked = words[1:] if words[0] == "install" else []
-    words = words[:1] + dnf.solving(removes) + words[1:]
+    requested = words[1:] if words[0] == "install" else []
+    words = words[:1] + dnf.solver_options(removes) + words[1:]
     downloads = module.args["download_only"] and not removes
-    before = set() if module.check_mode or downloads else dnf.everything()
+    before = set() if module.check_mode or downloads else dnf.all_installed()
     rc, out, err = dnf.call(["--assumeno" if module.check_mode else "-y"] + words)
     transaction = read_table(out)
-    unknown = refused(out, err)
+    unknown = no_match_messages(out, err)
     if rc != 0 and "There are no enabled repositories" in err:
-        unknown += [_UNKNOWN % name for name in asked]
+        unknown += [_UNKNOWN % name for name in requested]
     outcome.notes += unknown
     if rc != 0 and not (module.check_mode and transaction):
         if unknown and not removes:
             text = "there are no such packages: %s" % " ".join(unknown)
             module.fail(text, lacks=("package", unknown[0]), failures=unknown, rc=1, results=[])
-        broken(module, rc, out, err)
+        fail_with_error(module, rc, out, err)
     if downloads:
         outcome.downloaded += transaction.installed
     elif module.check_mode:
         outcome.installed += transaction.installed
         outcome.removed += transaction.removed + old_versions(dnf, transaction)
     else:
-        after = dnf.everything()
+        after = dnf.all_installed()
         outcome.installed += after - before
         outcome.removed += before - after
 
 
-def broken(module: object, rc: int, out: str, err: str) -> None:
+def fail_with_error(module: object, rc: int, out: str, err: str) -> None:
     """Raise ModuleFailed with dnf's error."""
     if "enabled checking of packages via GPG keys" in out + err:
         text = "the packages are unsigned, or signed with an unknown key (disable_gpg_check installs them anyway)"
@@ -265,7 +265,7 @@ def broken(module: object, rc: int, out: str, err: str) -> None:
     module.fail("\n".join(lines[start:]).strip() or out.strip(), rc=rc, results=[], stdout=out, stderr=err)
 
 
-def present(dnf: Dnf, names: list, outcome: Outcome) -> None:
+def ensure_present(dnf: Dnf, names: list, outcome: Outcome) -> None:
     """Install packages, or with state latest, update them."""
     args = dnf.args
     latest = args["state"] == "latest"
@@ -276,23 +276,23 @@ def present(dnf: Dnf, names: list, outcome: Outcome) -> None:
         elif name.startswith("@") or "://" in name:
             install.append(name)
         elif name.endswith(".rpm"):
-            _file(dnf, name, install, outcome)
+            _queue_file(dnf, name, install, outcome)
         elif dnf.installed(name):
             if latest:
                 upgrade.append(name)
         elif args["update_only"]:
             outcome.notes.append("Packages providing %s not installed due to update_only specified" % name)
-        elif not _goes_back(dnf, name):
+        elif not _is_forbidden_downgrade(dnf, name):
             install.append(name)
     if install:
-        act(dnf, ["install"] + install, outcome)
+        run_transaction(dnf, ["install"] + install, outcome)
     if upgrade:
         flags = ["--" + kind for kind in ("bugfix", "security") if args[kind]]
-        act(dnf, ["upgrade"] + flags + [name for name in upgrade if name != "*"], outcome)
+        run_transaction(dnf, ["upgrade"] + flags + [name for name in upgrade if name != "*"], outcome)
 
 
-def _file(dnf: Dnf, path: str, install: list, outcome: Outcome) -> None:
-    """Queue a package file, unless it or a newer version is installed."""
+def _queue_file(dnf: Dnf, path: str, install: list, outcome: Outcome) -> None:
+    """Add a package file to `install`, unless exactly that package is already installed."""
     rc, out, err = dnf.module.run_command(["rpm", "-qp", "--nosignature", "--qf", "%{NEVRA} %{NAME}", path])
     if rc != 0:
         text = "cannot read the package %s: %s" % (path, err.strip())
@@ -304,28 +304,28 @@ def _file(dnf: Dnf, path: str, install: list, outcome: Outcome) -> None:
         install.append(path)
 
 
-def _goes_back(dnf: Dnf, name: str) -> bool:
-    """Whether the named version would replace a newer one, which requires allow_downgrade."""
+def _is_forbidden_downgrade(dnf: Dnf, name: str) -> bool:
+    """Whether installing `name` would replace a newer version although `allow_downgrade` is not set."""
     match = re.match(r"(.+?)-\d[^\s<>=]*$", name)
     if dnf.args["allow_downgrade"] or match is None or not dnf.installed(match.group(1)):
         return False
     return match.group(1) in dnf.plan(["install", name])[0].downgraded
 
 
-def absent(dnf: Dnf, names: list, outcome: Outcome) -> None:
+def ensure_absent(dnf: Dnf, names: list, outcome: Outcome) -> None:
     """Remove packages."""
-    there = []
+    installed_names = []
     for name in names:
         if name.startswith("@") or dnf.installed(name):
-            there.append(name)
+            installed_names.append(name)
         else:
             outcome.notes.append("No match for argument: %s" % name)
-    if there:
-        act(dnf, ["remove"] + there, outcome, removes=True)
+    if installed_names:
+        run_transaction(dnf, ["remove"] + installed_names, outcome, removes=True)
 
 
-def listing(dnf: Dnf, what: str) -> list:
-    """Return the packages or repositories for the option list. Raises ModuleFailed."""
+def list_packages(dnf: Dnf, what: str) -> list:
+    """Return the packages or repositories that the option `list` asks for. Raises ModuleFailed."""
     if what in ("repos", "repositories"):
         _, out, _ = dnf.call(["-q", "repolist", "--enabled"])
         names = [line.split()[0] for line in out.splitlines()[1:] if line.strip()]
@@ -340,7 +340,7 @@ def listing(dnf: Dnf, what: str) -> list:
         flag = {"available": ["--available"], "updates": ["--upgrades"], "upgrades": ["--upgrades"]}.get(what, [what])
         rc, out, err = dnf.call(["-q", "repoquery"] + flag + ["--qf", form])
         if rc != 0:
-            broken(dnf.module, rc, out, err)
+            fail_with_error(dnf.module, rc, out, err)
         rows += out.splitlines()
     entries = []
     for row in rows:
@@ -359,7 +359,7 @@ def run(module: object, dnf: Dnf) -> dict:
     if args["installroot"] != "/" and not os.path.isdir(args["installroot"]):
         module.fail("installroot %s is not a directory" % args["installroot"], rc=1, results=[])
     if args["list"] is not None:
-        return {"changed": False, "msg": "", "results": listing(dnf, args["list"])}
+        return {"changed": False, "msg": "", "results": list_packages(dnf, args["list"])}
     names = [
         part.strip() for name in args["name"] for part in ([name] if re.search(r"[<>=(]", name) else name.split(","))
     ]
@@ -371,15 +371,15 @@ def run(module: object, dnf: Dnf) -> dict:
     if args["update_cache"] and not names and not args["autoremove"]:
         rc, out, err = dnf.call(["makecache"])
         if rc != 0:
-            broken(module, rc, out, err)
+            fail_with_error(module, rc, out, err)
         return {"changed": False, "msg": "Cache updated", "rc": 0, "results": []}
     outcome = Outcome()
     if state == "absent":
-        absent(dnf, names, outcome)
+        ensure_absent(dnf, names, outcome)
         if args["autoremove"] and not names:
-            act(dnf, ["autoremove"], outcome, removes=True)
+            run_transaction(dnf, ["autoremove"], outcome, removes=True)
     elif names:
-        present(dnf, names, outcome)
+        ensure_present(dnf, names, outcome)
     results = outcome.results()
     changed = len(results) > len(outcome.notes)
     msg = "" if changed else "Nothing to do"

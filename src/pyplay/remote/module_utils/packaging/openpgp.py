@@ -1,4 +1,4 @@
-"""Reading which keys an OpenPGP file holds, without gpg. Source: RFC 4880 §4, §5.5, §6, §12.2; RFC 9580 §5.5.4."""
+"""List the keys in an OpenPGP file without gpg. Source: RFC 4880 §4, §5.5, §6, §12.2; RFC 9580 §5.5.4."""
 
 import base64
 import hashlib
@@ -30,7 +30,7 @@ class Key:
 
 
 def is_armored(data: bytes) -> bool:
-    """Whether the keys come as text."""
+    """Whether `data` is in the ASCII-armored format."""
     return b"-----BEGIN PGP PUBLIC KEY BLOCK-----" in data
 
 

@@ -28,7 +28,7 @@ def _apt_origins(module: object, names: list) -> dict:
     if not names or module.find_program("apt-cache") is None:
         return {}
     _, releases, _ = module.run_command(["apt-cache", "policy"])
-    makers = dict(re.findall(r"^ *-?\d+ (.*)\n +release (?:.*,)?o=([^,\n]*)", releases, re.MULTILINE))
+    release_origins = dict(re.findall(r"^ *-?\d+ (.*)\n +release (?:.*,)?o=([^,\n]*)", releases, re.MULTILINE))
     origins, name, installed = {}, "", False
     _, policy, _ = module.run_command(["apt-cache", "policy"] + names)
     for line in policy.splitlines():
@@ -37,7 +37,7 @@ def _apt_origins(module: object, names: list) -> dict:
         elif not line.startswith(" " * 8):
             installed = line.startswith(" *** ")
         elif installed:
-            origins.setdefault(name, makers.get(line.strip().partition(" ")[2], ""))
+            origins.setdefault(name, release_origins.get(line.strip().partition(" ")[2], ""))
     return origins
 
 
@@ -127,7 +127,8 @@ def pkg_info(module: object) -> list:
     return packages
 
 
-# in the order in which `auto` tries them; the program that shows whether the manager is installed
+# For each package manager: a program that shows that it is installed, and the function that lists its packages. `auto`
+# tries them in this order.
 MANAGERS = {
     "apt": ("dpkg-query", apt),
     "rpm": ("rpm", rpm),
@@ -142,7 +143,7 @@ _ALIASES = {"yum": "rpm", "dnf": "rpm", "dnf5": "rpm", "zypper": "rpm", "pkgng":
 
 
 def find(name: str) -> object:
-    """Return the name under which `MANAGERS` has a package manager, None for one of another system."""
+    """Return the key in `MANAGERS` for a package manager's name or alias; None if it is unknown or for another OS."""
     name = _ALIASES.get(name, name)
     if name in ("pkg", "pkg5"):
         system = os.uname().sysname

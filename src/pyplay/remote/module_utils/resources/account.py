@@ -1,4 +1,4 @@
-"""The kinds `user` and `group`, known by their names."""
+"""Surveys for the resource kinds `user` and `group`. The identity is the user's or group's name."""
 
 import os
 
@@ -26,7 +26,7 @@ def observe_group(name, local=False):
 
 
 def observe_user(name, local=False):
-    """Return the attributes of a user, or None if there is none. They are named as the options of the module are."""
+    """Return a user's attributes, named like the options of the module `user`; None if there is no such user."""
     entry = accounts.find_user(name, local)
     if entry is None:
         return None
@@ -43,8 +43,8 @@ def observe_user(name, local=False):
     return attributes
 
 
-def _group(name, local, wanted, **how):
-    target = Target("group", name, lambda: observe_group(name, local), wanted, writes=_GROUP_FILES, **how)
+def _group_target(name, local, wanted, **options):
+    target = Target("group", name, lambda: observe_group(name, local), wanted, writes=_GROUP_FILES, **options)
     target.unknown.append("gid")
     return target
 
@@ -59,17 +59,20 @@ def _default_home(name):
 
 
 class Group(Survey):
-    """The module group."""
+    """The survey for the module `group`."""
 
     def targets(self):
         """Return the group."""
-        group = _group(self.args["name"], self.args["local"], with_values(self.args, "gid") if self.present else None)
-        group.opaque = group.before is not None and group.wanted not in ({}, group.before)  # its files lose their group
+        group = _group_target(
+            self.args["name"], self.args["local"], with_values(self.args, "gid") if self.present else None
+        )
+        # files keep the old gid, and so lose their group
+        group.opaque = group.before is not None and group.wanted not in ({}, group.before)
         return [group]
 
 
 class User(Survey):
-    """The module user."""
+    """The survey for the module `user`."""
 
     def targets(self):
         """Return the user, and the group, the home and the key that are created or removed with it."""
@@ -78,18 +81,18 @@ class User(Survey):
         user = Target("user", name, lambda: observe_user(name, args["local"]), None, writes=_USER_FILES)
         if not self.present:
             user.opaque = user.before is not None  # its files are left with a numeric owner
-            return [user] + (self._leaving(user.before) if user.before else [])
+            return [user] + (self._removed_with_user(user.before) if user.before else [])
         user.wanted = self._wanted(user.before is None)
         self._want_groups(user)
-        along = []
+        implied = []
         if user.before is None:
             user.unknown = ["uid"]
             if args["home"] is None:
-                user.foreseen["home"] = _default_home(name)
+                user.derived["home"] = _default_home(name)
             if args["group"] is None and observe_group(name, args["local"]) is None:
-                along.append(_group(name, args["local"], {}, implied=True))
+                implied.append(_group_target(name, args["local"], {}, implied=True))
                 user.need("group", name, exists=False)
-        return along + [user] + self._home(user)
+        return implied + [user] + self._home_targets(user)
 
     def _wanted(self, new):
         args = self.args
@@ -114,45 +117,45 @@ class User(Survey):
             return entry.gr_name if entry else text
 
         if args["group"] is not None:
-            (user.foreseen if args["group"].isdigit() else user.wanted)["group"] = needed(args["group"])
+            (user.derived if args["group"].isdigit() else user.wanted)["group"] = needed(args["group"])
         if args["groups"] is not None:
             groups = {needed(text.strip()) for text in args["groups"] if text.strip()}
             groups.update(before.get("groups", ()) if args["append"] else ())
             groups.discard(user.predicted().get("group") or before.get("group", args["name"]))
             derived = args["append"] or any(text.strip().isdigit() for text in args["groups"])
-            (user.foreseen if derived else user.wanted)["groups"] = sorted(groups)
+            (user.derived if derived else user.wanted)["groups"] = sorted(groups)
 
-    def _home(self, user):
+    def _home_targets(self, user):
         args, paths, old = self.args, self.paths, (user.before or {}).get("home")
         home = paths.real(args["home"] or old or _default_home(args["name"]))
         user.reads.append(home)
         if old and any(user.predicted().get(key, user.before[key]) != user.before[key] for key in ("uid", "group")):
-            user.opaque = True  # any of its files may have another owner then
+            user.opaque = True  # a new uid or group affects any file that the user owns
         if old and args["move_home"]:
             user.writes += [tree(paths.real(old)), tree(home)]
-        made = []
+        created = []
         if args["create_home"] and paths.type(home) is None:
-            made = with_parents(paths, self._path(home, {"type": "directory"}))
-            made[-1].need("user", args["name"], user.before is not None)
+            created = with_parents(paths, self._implied_path(home, {"type": "directory"}))
+            created[-1].need("user", args["name"], user.before is not None)
         if args["generate_ssh_key"]:
             key = paths.real(os.path.join(home, args["ssh_key_file"] or ".ssh/id_" + args["ssh_key_type"]))
             user.reads.append(key)
             if paths.type(key) is None:
-                more = with_parents(paths, self._path(key, {"type": "file"}))
-                made += [each for each in more if each.identity not in {other.identity for other in made}]
-                made.append(self._path(key + ".pub", {"type": "file"}))
-        return made
+                more = with_parents(paths, self._implied_path(key, {"type": "file"}))
+                created += [target for target in more if target.identity not in {other.identity for other in created}]
+                created.append(self._implied_path(key + ".pub", {"type": "file"}))
+        return created
 
-    def _leaving(self, before):
-        args, along = self.args, []
+    def _removed_with_user(self, before):
+        args, implied = self.args, []
         group = accounts.find_group(args["name"], args["local"])
         if before["group"] == args["name"] and group is not None and not group.gr_mem:
-            along.append(_group(args["name"], args["local"], None, implied=True))
+            implied.append(_group_target(args["name"], args["local"], None, implied=True))
         if args["remove"] and os.path.isdir(before["home"]):
-            along.append(self._path(self.paths.real(before["home"]), None))
-        return along
+            implied.append(self._implied_path(self.paths.real(before["home"]), None))
+        return implied
 
-    def _path(self, real, wanted):
+    def _implied_path(self, real, wanted):
         target = path_target(self.paths, real, wanted, implied=True)
         target.writes = [tree(real)]
         return target

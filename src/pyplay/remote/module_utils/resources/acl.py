@@ -1,4 +1,7 @@
-"""The kind `acl`: one entry of an access control list. The identity is `PATH#[default:]TYPE:NAME`."""
+"""The survey for the resource kind `acl`, which is one entry of an access control list.
+
+The identity is `PATH#[default:]TYPE:NAME`, such as `/srv/data#user:deploy`.
+"""
 
 import os
 
@@ -11,7 +14,7 @@ from pyplay.remote.module_utils.resources.target import Target
 
 
 class AclEntry(Survey):
-    """The module acl. Entries of NFSv4 are not resources."""
+    """The survey for the module `acl`. NFSv4 entries are not treated as resources."""
 
     exact = False
 

@@ -1,4 +1,4 @@
-"""The kind `checkout`: a working copy, known by its real path."""
+"""Surveys for the resource kind `checkout`, a git or Subversion working copy. The identity is its real path."""
 
 import os
 
@@ -10,12 +10,15 @@ from pyplay.remote.module_utils.resources.target import Target
 
 
 class Checkout(Survey):
-    """The base for version control systems."""
+    """The base class of the surveys for version control modules."""
 
     def checkout(self, observe, version):
-        """Return the parent directories to create, then the working copy. `version` names its version attribute."""
+        """Return targets for the missing parent directories, followed by the working copy.
 
-        def look():
+        `observe` returns the working copy's attributes. `version` is the name of the attribute that holds its version.
+        """
+
+        def observe_if_possible():
             try:
                 return observe()
             except ModuleFailed:  # the program is not installed yet
@@ -23,29 +26,34 @@ class Checkout(Survey):
 
         real = self.paths.real(self.args["dest"])
         reads = [tree(real)] + self.paths.links + local_paths(self.args["repo"])
-        target = Target("checkout", real, look, {}, reads, [tree(real)])
+        target = Target("checkout", real, observe_if_possible, {}, reads, [tree(real)])
         target.unknown.append(version)
         return with_parents(self.paths, target)
 
     def want(self, target, name, value, fixed):
-        """Set the expected version of the working copy. An existing one keeps its version unless `update` is set."""
+        """Set the version attribute `name` that the working copy will have.
+
+        Unless it is `fixed`, it is marked as moving.
+
+        An existing working copy keeps its version if the option `update` is false.
+        """
         if target.before is not None and not self.args["update"]:
             return
         if fixed:
             target.wanted[name] = value
         else:
-            target.move(name, value, local=bool(local_paths(self.args["repo"])))
+            target.set_moving(name, value, local=bool(local_paths(self.args["repo"])))
         if target.before and target.before["modified"]:
-            target.foreseen["modified"] = False
+            target.derived["modified"] = False
 
 
 class Git(Checkout):
-    """The module git. Only a full commit id is a fixed version; branches and tags can move."""
+    """The survey for the module `git`. Only a full commit id is a fixed version, since branches and tags can move."""
 
-    acts = True  # it sets the remote's address without calling that a change
+    has_side_effects = True  # the module updates the remote's URL without reporting a change
 
     def targets(self):
-        """Return the working copy; nothing if the module only asks for a commit."""
+        """Return the working copy, or [] if the module only looks up a commit and does not clone."""
         args = self.args
         targets = self.checkout(self._observe, "commit") if args["dest"] else []
         if not targets or (targets[-1].before is None and not args["clone"]):
@@ -66,7 +74,7 @@ class Git(Checkout):
         return {"repo": without_login(url), "commit": repository.head(), "modified": repository.has_local_changes()}
 
     def revise(self, targets, result):
-        """Add the commit. Check mode does not look at submodules."""
+        """Add the commit. With `track_submodules` the prediction is unsure, because check mode ignores submodules."""
         for target in targets[-1:]:
             self.want(target, "commit", result["after"], fixed=result["after"] == self.args["version"].lower())
         if self.args["track_submodules"]:
@@ -79,7 +87,7 @@ class Git(Checkout):
 
 
 class Subversion(Checkout):
-    """The module subversion. An export manages no resource."""
+    """The survey for the module `subversion`. An export manages no resource."""
 
     def targets(self):
         """Return the working copy."""
@@ -94,7 +102,7 @@ class Subversion(Checkout):
         return {"repo": without_login(url), "revision": revision, "modified": svn.has_local_changes()}
 
     def revise(self, targets, result):
-        """Add the revision, and a switch to another address, which check mode does not see."""
+        """Add the revision. If the working copy will be switched to another URL, the prediction is unsure."""
         if not targets or not self.module.check_mode or (targets[-1].before and not self.args["update"]):
             return
         target, line = targets[-1], result.get("after") or self.code["Svn"](self.module).remote_revision()

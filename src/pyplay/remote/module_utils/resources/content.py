@@ -1,4 +1,4 @@
-"""Modules that manage the whole content of a file."""
+"""Surveys for the modules that manage the whole content of a file: copy, template, assemble and get_url."""
 
 import os
 
@@ -18,7 +18,10 @@ _NOT_MODIFIED = 304
 
 
 def file_target(survey, real):
-    """Return a regular file with the attributes that the arguments ask for, in a directory that must exist."""
+    """Return the target for a regular file, with the attributes that the arguments ask for.
+
+    Its directory must exist.
+    """
     target = path_target(survey.paths, real, {"type": "file"})
     want_attributes(target, survey.args)
     need_path(target, os.path.dirname(real))
@@ -26,7 +29,7 @@ def file_target(survey, real):
 
 
 class Copy(PathSurvey):
-    """The module copy, which template uses, too."""
+    """The survey for the module `copy`, which `template` also uses."""
 
     def targets(self):
         """Return the file or the tree, and the directories that are made for it."""
@@ -42,7 +45,7 @@ class Copy(PathSurvey):
                 dest = os.path.join(dest, name)
             real = paths.real(dest, follow=args["follow"] and paths.type(paths.real(dest)) is not None)
         if paths.predicted and not os.path.lexists(real) and not makes_parents:
-            args["dest"] = dest  # the module cannot see that it will be a directory
+            args["dest"] = dest  # the module cannot know that an earlier task will create the directory
         target = path_target(paths, real, {})
         if args["force"] or target.before is None:
             self._want(target, source)
@@ -61,7 +64,7 @@ class Copy(PathSurvey):
         if source is None:
             target.wanted["content"] = args["checksum"] or digest(args["content"])
         elif os.path.isfile(source):
-            target.foreseen["content"] = files.checksum(source)
+            target.derived["content"] = files.checksum(source)
         elif not self.paths.type(source):  # it may turn out to be a directory
             del target.wanted["type"]
             target.writes = [tree(target.identity)]
@@ -69,7 +72,7 @@ class Copy(PathSurvey):
             target.reads.append(source)
             target.unknown.append("content")
         if not args["force"]:  # an earlier task may create the file, which is then left unchanged
-            target.foreseen, target.wanted = target.predicted(), {}
+            target.derived, target.wanted = target.predicted(), {}
 
     def _tree(self, source):
         self.exact = False
@@ -82,7 +85,7 @@ class Copy(PathSurvey):
 
 
 class Assemble(PathSurvey):
-    """The module assemble."""
+    """The survey for the module `assemble`."""
 
     exact = False
 
@@ -95,20 +98,20 @@ class Assemble(PathSurvey):
 
     def revise(self, targets, result):
         """Add the content."""
-        targets[0].foreseen["content"] = result["checksum"]
+        targets[0].derived["content"] = result["checksum"]
 
 
 class Download(PathSurvey):
-    """The module get_url. Without a checksum, the content is moving."""
+    """The survey for the module `get_url`. Without a checksum, the content is moving: the server may change it."""
 
     pinned = False
 
     def targets(self):
         """Return the file. If `dest` is a directory, the name comes from the URL until the server supplies one."""
         dest = self.args["dest"]
-        self.into = self.paths.is_directory(dest)
-        if self.into:
-            self.exact, self.known = False, os.listdir(dest) if os.path.isdir(dest) else []
+        self.dest_is_directory = self.paths.is_directory(dest)
+        if self.dest_is_directory:
+            self.exact, self.existing_names = False, os.listdir(dest) if os.path.isdir(dest) else []
             dest = os.path.join(dest, self.code["file_name"](self.args["url"], None))
         self.fixed = bool(self.args["checksum"]) and "://" not in self.args["checksum"]
         self.exact = self.exact and (self.fixed or not self.args["checksum"])
@@ -118,16 +121,16 @@ class Download(PathSurvey):
         target = file_target(self, self.paths.real(path))
         target.reads += local_paths(self.args["url"])
         target.unknown.append("content")
-        if self.into and not os.path.isdir(self.args["dest"]):  # the name is only a guess
+        if self.dest_is_directory and not os.path.isdir(self.args["dest"]):  # the name is only a guess
             target.reads.append(os.path.dirname(target.identity))
         return target
 
     def revise(self, targets, result):
         """Add the name and the content that the server gave."""
         dest = result["dest"]
-        if self.into and dest != self.args["dest"] and self.paths.real(dest) != targets[0].identity:
+        if self.dest_is_directory and dest != self.args["dest"] and self.paths.real(dest) != targets[0].identity:
             targets[0] = self._file(dest)
-            if os.path.basename(dest) not in self.known:
+            if os.path.basename(dest) not in self.existing_names:
                 targets[0].before = None
         if self.pinned:  # the server is not contacted if the file has the approved content
             result.setdefault("status_code", _NOT_MODIFIED)
@@ -136,10 +139,10 @@ class Download(PathSurvey):
         if content and self.fixed:
             target.wanted["content"] = content
         elif content:
-            target.move("content", content, local=bool(local_paths(self.args["url"])))
+            target.set_moving("content", content, local=bool(local_paths(self.args["url"])))
 
-    def lacking(self, targets, result):
-        """Add the content, if only the directory was missing."""
+    def revise_for_missing(self, targets, result):
+        """Add the content if it was downloaded, which is the case if only the destination directory was missing."""
         if result.get("checksum_src"):
             self.revise(targets, result)
 

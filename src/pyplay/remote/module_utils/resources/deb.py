@@ -1,4 +1,7 @@
-"""The kinds `package` and `selection` on Debian. The identity is `NAME:ARCHITECTURE`; `all` counts as native."""
+"""Surveys for the resource kinds `package` and `selection` on Debian systems.
+
+The identity is `NAME:ARCHITECTURE`. A package for the architecture `all` is listed under the host's own.
+"""
 
 import fnmatch
 import os
@@ -14,7 +17,8 @@ from pyplay.remote.module_utils.resources.target import Target
 STATUS = "/var/lib/dpkg/status"
 SOURCES = ["/etc/apt/", apt.LISTS + "/", STATUS]
 _PREFERENCES = "/etc/apt/preferences"
-# apt_preferences(5): the first match counts, and 1000 would downgrade
+# Allows one version of a package and forbids all others. The first matching entry wins, and a priority of 1000 would
+# allow downgrades. Source: apt_preferences(5).
 _PIN = "Package: {0}\nPin: version {1}\nPin-Priority: 999\n\nPackage: {0}\nPin: version *\nPin-Priority: -1\n\n"
 _STEP = re.compile(r"^(?:Inst (\S+) (?:\[\S+\] )?\((\S+)|(?:Remv|Purg) (\S+))", re.MULTILINE)
 _FIELD = re.compile(r"^(Package|Status|Architecture|Version|Provides): (.*)", re.MULTILINE)
@@ -27,8 +31,8 @@ class Database:
         self.data = b"\n" + files.read_bytes(STATUS) + b"\n\n"
         self.native = next(self._stanzas("dpkg\n"))["Architecture"]
 
-    def _stanzas(self, beginning):
-        head = b"\nPackage: " + beginning.encode()
+    def _stanzas(self, prefix):
+        head = b"\nPackage: " + prefix.encode()
         start = self.data.find(head)
         while start >= 0:
             end = self.data.find(b"\n\n", start)
@@ -40,15 +44,19 @@ class Database:
         name, _, architecture = name.partition(":")
         return "%s:%s" % (name, self.native if architecture in ("", "all", "any", "native") else architecture)
 
-    def known(self, beginning=""):
-        """Return the fields of the packages whose names start with `beginning`, by identity."""
-        stanzas = self._stanzas(beginning)
-        return {self.identity("%s:%s" % (each["Package"], each.get("Architecture", ""))): each for each in stanzas}
+    def known(self, prefix=""):
+        """Return the fields of the packages whose names start with `prefix`, by identity."""
+        stanzas = self._stanzas(prefix)
+        return {
+            self.identity("%s:%s" % (fields["Package"], fields.get("Architecture", ""))): fields for fields in stanzas
+        }
 
-    def installed(self, beginning=""):
-        """Return the attributes of the installed packages whose names start with `beginning`, by identity."""
-        known = self.known(beginning).items()
-        return {name: {"version": each["Version"]} for name, each in known if each["Status"].endswith(" installed")}
+    def installed(self, prefix=""):
+        """Return the attributes of the installed packages whose names start with `prefix`, by identity."""
+        known = self.known(prefix).items()
+        return {
+            name: {"version": fields["Version"]} for name, fields in known if fields["Status"].endswith(" installed")
+        }
 
     def package(self, identity):
         """Return the attributes of a package, or None if it is not installed."""
@@ -61,13 +69,13 @@ class Database:
 
     def providers(self, name):
         """Return the packages that provide a virtual one."""
-        return [key for key, each in self.known().items() if name in re.split(r"[ ,]", each.get("Provides", ""))]
+        return [key for key, fields in self.known().items() if name in re.split(r"[ ,]", fields.get("Provides", ""))]
 
 
 class Packages(Survey):
-    """The module apt."""
+    """The survey for the module `apt`."""
 
-    acts = True
+    has_side_effects = True
 
     def __init__(self, module, code, paths):
         super().__init__(module, code, paths)
@@ -79,34 +87,34 @@ class Packages(Survey):
         self.settings, self.pinned = SettingsFiles(), {}
 
     def targets(self):
-        """Return the packages that are named, and the package lists if they are managed too."""
+        """Return the packages that the task names, and a read of the package lists if the call depends on them."""
         args, self.database = self.args, Database()
-        named = {identity: spec for spec in self.specs for identity in self._matches(spec)}
-        targets = [self._named(identity, spec) for identity, spec in named.items()]
-        solves = self.open_ended or args["deb"] or args["autoremove"] or any(spec.globbed for spec in self.specs)
-        self.exact = not solves and not any(target.reads for target in targets)
-        if solves or args["update_cache"] or args["cache_valid_time"] or not targets:
+        named = {identity: spec for spec in self.specs for identity in self._matching_identities(spec)}
+        targets = [self._named_target(identity, spec) for identity, spec in named.items()]
+        needs_solver = self.open_ended or args["deb"] or args["autoremove"] or any(spec.globbed for spec in self.specs)
+        self.exact = not needs_solver and not any(target.reads for target in targets)
+        if needs_solver or args["update_cache"] or args["cache_valid_time"] or not targets:
             reads = SOURCES + ([self.paths.real(args["deb"])] if args["deb"] and "://" not in args["deb"] else [])
-            targets.append(Target.read("path", apt.LISTS, reads=reads if solves else ()))
+            targets.append(Target.read("path", apt.LISTS, reads=reads if needs_solver else ()))
         return targets
 
-    def _matches(self, spec):
+    def _matching_identities(self, spec):
         identity = self.database.identity(spec.name)
         return sorted(fnmatch.filter(self.database.installed(), identity)) if spec.globbed else [identity]
 
-    def _named(self, identity, spec):
+    def _named_target(self, identity, spec):
         target = self._package(identity, {} if self.present else None)
         target.observe = lambda: Database().package(identity)
         if self.present and spec.version and not spec.version_at_least and not re.search(r"[*?\[]", spec.version):
             target.wanted["version"] = spec.version
-        met = target.before is not None and spec.accepts(target.before["version"])
-        if (met and not self.latest) if self.present else (target.before is None and not self.args["purge"]):
+        satisfied = target.before is not None and spec.accepts(target.before["version"])
+        if (satisfied and not self.latest) if self.present else (target.before is None and not self.args["purge"]):
             target.reads = []
         return target
 
     def _package(self, identity, after, implied=False):
-        how = {"reads": SOURCES, "writes": [STATUS], "opaque": True, "implied": implied}
-        target = Target.between("package", identity, self.database.package(identity), after, **how)
+        options = {"reads": SOURCES, "writes": [STATUS], "opaque": True, "implied": implied}
+        target = Target.between("package", identity, self.database.package(identity), after, **options)
         target.unknown.append("version")
         return target
 
@@ -114,55 +122,55 @@ class Packages(Survey):
         """Add the versions, and the packages that are installed or removed as a side effect."""
         check = self.module.check_mode
         now = Database() if result["changed"] and not check else self.database
-        altered = self._simulated(result.get("stdout", "")) if check else self._altered(now)
+        altered = self._parse_simulation(result.get("stdout", "")) if check else self._changed_packages(now)
         named = {target.identity: target for target in targets if not target.read_only}
-        gone = [name for name in named if name in self.pinned and not altered.get(name, now.package(name))]
-        if gone:  # the module skips a package without a candidate
-            result.update(failed=True, msg="the approved version of %s is not available" % ", ".join(gone))
-        asked = self._asked(named, altered, now)
+        unavailable = [name for name in named if name in self.pinned and not altered.get(name, now.package(name))]
+        if unavailable:  # the module skips a package without a candidate
+            result.update(failed=True, msg="the approved version of %s is not available" % ", ".join(unavailable))
+        requested = self._requested_packages(named, altered, now)
         packages = []
-        for identity in asked + sorted(set(altered).difference(asked)):
+        for identity in requested + sorted(set(altered).difference(requested)):
             after = altered[identity] if identity in altered else now.package(identity)
-            target = self._package(identity, after, implied=identity not in asked)
+            target = self._package(identity, after, implied=identity not in requested)
             if identity in named:
                 target.reads = named[identity].reads
             if after and identity in named and named[identity].wanted:
-                target.wanted, target.foreseen = named[identity].wanted, {}
+                target.wanted, target.derived = named[identity].wanted, {}
             elif after and (self.latest or identity in altered):
-                target.move("version", after["version"], local=not self.latest)
+                target.set_moving("version", after["version"], local=not self.latest)
             packages.append(target)
         targets[: len(named)] = packages
         self._note_refresh(targets, result)
 
-    def _asked(self, named, altered, now):
-        """Return the real packages behind the names, patterns and the file of the call."""
-        asked = []
+    def _requested_packages(self, named, altered, now):
+        """Return the packages that the task asks for, with virtual names, globs and a .deb file resolved."""
+        requested = []
         for identity in named:
             real = not self.present or identity in altered or now.package(identity)
-            asked += [identity] if real else filter(now.package, now.providers(identity.partition(":")[0]))
+            requested += [identity] if real else filter(now.package, now.providers(identity.partition(":")[0]))
         for spec in self.specs:
-            asked += sorted(fnmatch.filter(altered, now.identity(spec.name))) if spec.globbed else []
+            requested += sorted(fnmatch.filter(altered, now.identity(spec.name))) if spec.globbed else []
         if "package" in self.module.notes:
-            asked.append(now.identity(self.module.notes["package"]))
-        return list(dict.fromkeys(asked))
+            requested.append(now.identity(self.module.notes["package"]))
+        return list(dict.fromkeys(requested))
 
-    def _simulated(self, out):
+    def _parse_simulation(self, out):
         steps = _STEP.findall(out)
         return {self.database.identity(new or old): {"version": to} if new else None for new, to, old in steps}
 
-    def _altered(self, now):
+    def _changed_packages(self, now):
         before, after = ({}, {}) if now is self.database else (self.database.installed(), now.installed())
         return {name: after.get(name) for name in set(before).union(after) if before.get(name) != after.get(name)}
 
     def _note_refresh(self, targets, result):
-        """Mark values as unknown if they depend on package lists that the call refreshes first."""
+        """In check mode, mark the prediction as unsure if it depends on package lists that the call refreshes first."""
         if not self.module.check_mode or not self.module.notes.get("refreshes"):
             return
         targets[-1].writes = [apt.LISTS + "/"]
         if self.present and not self.exact:
             result[UNSURE] = True
 
-    def lacking(self, targets, result):
+    def revise_for_missing(self, targets, result):
         """Assume that an unknown package will appear when the call refreshes the package lists."""
         if result[LACKS][0] == "package":
             self._note_refresh(targets, result)
@@ -171,8 +179,10 @@ class Packages(Survey):
         """Allow only the approved versions. Unlike `NAME=VERSION`, this keeps dependencies marked as automatic."""
         self.pinned = values
         versions = dict(self.database.installed() if self.upgrades else {}, **values)
-        own = ":" + self.database.native
-        text = "".join(_PIN.format(name.replace(own, ""), each["version"]) for name, each in versions.items())
+        native_suffix = ":" + self.database.native
+        text = "".join(
+            _PIN.format(name.replace(native_suffix, ""), attributes["version"]) for name, attributes in versions.items()
+        )
         preferences = self.settings.write(text, _PREFERENCES)
         config = self.settings.write('Dir::Etc::Preferences "%s";\n' % preferences, os.environ.get("APT_CONFIG"))
         self.settings.export("APT_CONFIG", config)
@@ -183,7 +193,7 @@ class Packages(Survey):
 
 
 class Selection(Survey):
-    """The module dpkg_selections."""
+    """The survey for the module `dpkg_selections`."""
 
     def targets(self):
         """Return the selection of the package."""

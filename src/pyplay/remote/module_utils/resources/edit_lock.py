@@ -1,18 +1,19 @@
-"""The lock that makes one user's recorded edits in a directory run one at a time.
+"""The lock that makes a user's calls edit the files in one directory one at a time. `part.PartSurvey` takes it.
 
-Anyone who can open a file can lock it. So the lock is not on the directory, but on a private file named after it.
+Any user who can open a file can also lock it, and so could block these edits. The lock is therefore not on the
+directory itself, but on a private file whose name is made from the directory's device and inode numbers.
 """
 
 import fcntl
 import os
 import time
 
-_PATIENCE = 10  # seconds; the holder may have been stopped
-_PLACES = ("/run", "/run/user/{uid}", "/tmp")  # another user's file there is not used
+_TIMEOUT = 10  # seconds; the process that holds the lock may have been suspended
+_LOCK_DIRECTORIES = ("/run", "/run/user/{uid}", "/tmp")  # tried in order, skipping a lock file of another user
 
 
 class EditLock:
-    """Waits for the lock of `directory`. If it cannot be had, the edit goes on without it."""
+    """Waits for the lock of `directory` and takes it. If that fails or times out, the edit proceeds without a lock."""
 
     def __init__(self, directory):
         self._path, self._descriptor = None, None
@@ -23,20 +24,20 @@ class EditLock:
             self._close()
 
     def _wait(self, name):
-        end = time.monotonic() + _PATIENCE
+        end = time.monotonic() + _TIMEOUT
         while time.monotonic() < end and self._open(name):
             try:
                 fcntl.flock(self._descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
-                if os.fstat(self._descriptor).st_nlink:  # else its last holder has just removed it
+                if os.fstat(self._descriptor).st_nlink:  # otherwise the previous holder has just removed the file
                     return
             except BlockingIOError:
                 time.sleep(0.01)
             self._close()
 
     def _open(self, name):
-        """Open the lock file in the first place where it is ours alone. Return whether there is one."""
-        for place in _PLACES:
-            self._path = os.path.join(place.format(uid=os.geteuid()), name)
+        """Open the lock file in the first directory where only this user can access it. Returns whether that worked."""
+        for directory in _LOCK_DIRECTORIES:
+            self._path = os.path.join(directory.format(uid=os.geteuid()), name)
             try:
                 self._descriptor = os.open(self._path, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK, 0o600)
             except OSError:
@@ -53,7 +54,7 @@ class EditLock:
         self._descriptor = None
 
     def release(self):
-        """Let the next call edit, and leave no file behind."""
+        """Release the lock and remove the lock file."""
         if self._descriptor is not None:
             try:
                 os.unlink(self._path)

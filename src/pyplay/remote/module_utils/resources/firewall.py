@@ -1,4 +1,7 @@
-"""The kind `iptables`: a chain, its policy or a rule. The identity is `VERSION TABLE CHAIN [policy | RULE]`."""
+"""The survey for the resource kind `iptables`, which is a chain, a chain's policy or a rule.
+
+The identity is `VERSION TABLE CHAIN`, followed by `policy` or by the rule's arguments.
+"""
 
 from pyplay.remote.module_utils.resources.survey import Survey
 from pyplay.remote.module_utils.resources.target import Target
@@ -7,33 +10,33 @@ _PROGRAMS = {"ipv4": "iptables", "ipv6": "ip6tables"}
 
 
 class Rules(Survey):
-    """The module iptables. A flush manages no resource."""
+    """The survey for the module `iptables`. A flush manages no resource."""
 
     def targets(self):
         """Return the resources for each version of IP."""
         versions = sorted(_PROGRAMS) if self.args["ip_version"] == "both" else [self.args["ip_version"]]
-        return [] if self.args["flush"] else [target for version in versions for target in self._of(version)]
+        return [] if self.args["flush"] else [target for version in versions for target in self._targets_for(version)]
 
-    def _of(self, version):
+    def _targets_for(self, version):
         args, wanted = self.args, {} if self.present else None
         chain = " ".join((version, args["table"], args["chain"]))
 
-        def ask(question, *words):
+        def query(method, *words):
             if self.module.find_program(_PROGRAMS[version]) is None:
                 return None
-            return getattr(self.code["Tables"](self.module.copy_with(numeric=True), _PROGRAMS[version]), question)(
-                *words
-            )
+            return getattr(self.code["Tables"](self.module.copy_with(numeric=True), _PROGRAMS[version]), method)(*words)
 
         if args["policy"]:
             return [
-                Target("iptables", chain + " policy", lambda: {"policy": ask("policy")}, {"policy": args["policy"]})
+                Target("iptables", chain + " policy", lambda: {"policy": query("policy")}, {"policy": args["policy"]})
             ]
         words = self.code["rule_arguments"](dict(args, wait=None), version)
-        own = Target("iptables", chain, lambda: {} if ask("has_chain") else None, wanted)
+        chain_target = Target("iptables", chain, lambda: {} if query("has_chain") else None, wanted)
         if not words:
-            return [own if args["chain_management"] else Target.read("iptables", chain)]
-        asked = self.code["rule_arguments"](args, version)
-        rule = Target("iptables", " ".join([chain] + words), lambda: {} if ask("has_rule", asked) else None, wanted)
-        rule.need("iptables", chain, own.before is not None)
-        return [own, rule] if args["chain_management"] and self.present else [rule]
+            return [chain_target if args["chain_management"] else Target.read("iptables", chain)]
+        rule_arguments = self.code["rule_arguments"](args, version)
+        rule = Target(
+            "iptables", " ".join([chain] + words), lambda: {} if query("has_rule", rule_arguments) else None, wanted
+        )
+        rule.need("iptables", chain, chain_target.before is not None)
+        return [chain_target, rule] if args["chain_management"] and self.present else [rule]

@@ -1,4 +1,7 @@
-"""The kind `mount`. The identity is `FSTAB#POINT`; swap, which has no mount point, is known by its source."""
+"""The survey for the resource kind `mount`.
+
+The identity is `FSTAB#POINT`, such as `/etc/fstab#/srv`. Swap has no mount point, so its source is used instead.
+"""
 
 import os
 import re
@@ -26,26 +29,26 @@ def _select(point, lines):
     return None
 
 
-def _whole(line, mounted):
+def _mount_attributes(line, mounted):
     return dict(line or {}, in_fstab=line is not None, mounted=mounted) if line is not None or mounted else None
 
 
 def observe(identity):
-    """Return the attributes of a mount, or None if it is neither in the table nor mounted."""
+    """Return the attributes of a mount, or None if it is neither in its fstab file nor mounted."""
     point = part.split(identity)[1]
     lines = os.fsdecode(files.read_bytes("/proc/self/mountinfo")).splitlines()
-    return _whole(part.observe_with(_select, identity), any(_fields(line)[4] == point for line in lines))
+    return _mount_attributes(part.observe_with(_select, identity), any(_fields(line)[4] == point for line in lines))
 
 
 class Mount(part.PartSurvey):
-    """The module mount. Its options may hold passwords, so the line is reported as a digest."""
+    """The survey for the module `mount`. Mount options may contain passwords, so the line is reported as a digest."""
 
     kind = "mount"
     select = staticmethod(_select)
     exact = False
 
     def targets(self):
-        """Return the mount, and the directory that is made or removed for it. A remount has none."""
+        """Return the mount, and the directory that is created or removed for it. A remount manages no resource."""
         args, paths, state = self.args, self.paths, self.args["state"]
         if state == "remounted":
             return []
@@ -64,10 +67,12 @@ class Mount(part.PartSurvey):
         return ([] if self.present else [path_target(paths, point, None, implied=True)]) + targets
 
     def revise(self, targets, _result):
-        """Add the line of the table, and whether it will be mounted."""
+        """Add the fstab line that the mount will have, and whether it will be mounted."""
         for mount in targets[-1:]:
             text, line = self.module.notes.get("content"), part.observe_with(_select, mount.identity)
             if text is not None:
                 line = part.describe(_select, part.split(mount.identity)[1], text.encode("utf-8", "surrogateescape"))
-            after = _whole(line, _MOUNTED.get(self.args["state"], bool(mount.before and mount.before["mounted"])))
-            mount.wanted, mount.foreseen = None if after is None else {}, after or {}
+            after = _mount_attributes(
+                line, _MOUNTED.get(self.args["state"], bool(mount.before and mount.before["mounted"]))
+            )
+            mount.wanted, mount.derived = None if after is None else {}, after or {}

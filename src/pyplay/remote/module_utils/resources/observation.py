@@ -1,4 +1,4 @@
-"""Observing resources using only kind and identity, without the arguments that made them."""
+"""Read the current state of resources given only their kind and identity, for example to detect drift."""
 
 import os
 
@@ -9,15 +9,16 @@ from pyplay.remote.module_utils.resources.target import Target
 
 
 class Observation(Survey):
-    """Reports each resource that the terms list as `observe`, if it can be observed."""
+    """A survey that reports the resources listed in the call's term `observe`, skipping any that it cannot read."""
 
     def targets(self):
-        """Return the resources as reads."""
-        asked = self.module.terms["observe"]
-        observers, targets = self._observers({kind for kind, _ in asked}), []
-        for kind, identity in asked:
+        """Return a read-only target for each resource."""
+        requested = self.module.terms["observe"]
+        observers, targets = self._observers({kind for kind, _ in requested}), []
+        for kind, identity in requested:
             try:
-                if kind in observers and not (kind == "package" and "#" in identity):  # dpkg knows no installroot
+                # a `#` means an installroot, which dpkg lacks
+                if kind in observers and not (kind == "package" and "#" in identity):
                     targets.append(Target.read(kind, identity, observers[kind](identity)))
             except (UnobservableError, ModuleFailed, OSError):
                 continue

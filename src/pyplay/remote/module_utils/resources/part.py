@@ -1,4 +1,14 @@
-"""Parts of text files. The identity is `PATH#SELECTOR`; other kinds that live in a file build on this."""
+"""Surveys for the resource kind `part`: a line or block within a text file.
+
+The identity is `PATH#SELECTOR`. The *selector* says how to find the part in the file:
+
+- `regexp:PATTERN` or `text:STRING`: the lines that match the pattern or contain the string.
+- `line:DIGEST`: the line with this digest. `line:DIGEST*3` means three consecutive lines.
+- `block:BEGIN ... END`: the block between these two marker lines.
+- `edit:DIGEST`: a change that cannot be found again afterwards, as made by the module `replace`.
+
+Other kinds that live in a file, such as cron jobs and mounts, build on `PartSurvey` with their own selectors.
+"""
 
 import os
 
@@ -15,11 +25,11 @@ from pyplay.remote.module_utils.resources.path import (
 from pyplay.remote.module_utils.resources.survey import UnobservableError, digest, short_digest, with_values
 from pyplay.remote.module_utils.resources.target import Target
 
-_BETWEEN = " ... "
+_MARKER_SEPARATOR = " ... "
 
 
 def identity_of(path, selector):
-    """Return the identity of a part. A `#` in the path is escaped with two slashes, which no real path contains."""
+    """Return the identity `path#selector`. A `#` in the path is escaped as `//23`, which no real path contains."""
     return "%s#%s" % (path.replace("#", "//23"), selector)
 
 
@@ -35,14 +45,17 @@ def content_of(lines):
 
 
 def describe(select, selector, data):
-    """Return the attributes of the part of `data` that `select(selector, lines)` finds."""
+    """Return the attributes of a part in the file content `data`, or None if `select` does not find it."""
     lines = data.decode("utf-8", "surrogateescape").split("\n")
     attributes = select(selector, lines if lines[-1] else lines[:-1])
     return None if attributes is None else dict(attributes, file_content=files.digest_of(data))
 
 
 def observe_with(select, identity, digests=None):
-    """Return a part's attributes, or None if it is missing; add its file's digest to `digests`. Raises OSError."""
+    """Return the attributes of a part, found with the function `select`, or None if it is missing. Raises OSError.
+
+    If `digests` is a list, the digest of the whole file is appended to it.
+    """
     path, selector = split(identity)
     try:
         data = files.read_bytes(path)
@@ -70,7 +83,7 @@ def select_text(selector, lines):
         runs = ("\n".join(bare[at : at + int(count or 1)]) for at in range(len(bare)))
         return content_of([run for run in runs if short_digest(run) == wanted][:1])
     if form == "block":
-        begin, _, end = value.partition(_BETWEEN)
+        begin, _, end = value.partition(_MARKER_SEPARATOR)
         text = "\n%s\n" % "\n".join(bare)
         first, last = sorted(text.rfind("\n%s\n" % marker) for marker in (begin, end))
         return None if first < 0 else content_of([text[first:last]])
@@ -78,31 +91,41 @@ def select_text(selector, lines):
 
 
 def observe(identity):
-    """Return the attributes of a line or a block. Raises UnobservableError for an edit, which leaves no mark."""
+    """Return the attributes of a line or a block. Raises UnobservableError for an `edit:` selector."""
     if split(identity)[1].startswith("edit:"):
         raise UnobservableError
     return observe_with(select_text, identity)
 
 
 class PartSurvey(PathSurvey):
-    """The base for modules that edit one file. They note its new content as `content`."""
+    """The base class of surveys for modules that edit part of one file.
+
+    The module must put the file's new content into `module.notes["content"]`. `select(selector, lines)` returns the
+    attributes of a part, or None if the lines do not contain it.
+    """
 
     kind = "part"
     select = staticmethod(select_text)
     _lock = None
 
     def lock(self, directory):
-        """Wait for other calls that edit a file in `directory`: hosts that share a delegate would lose lines."""
+        """Wait for other calls that are editing a file in `directory`, and keep them out until `unlock`.
+
+        Without this, several hosts that delegate to the same machine could overwrite each other's edits.
+        """
         if not self.module.check_mode and self._lock is None:
             self._lock = EditLock(directory)
 
     def unlock(self):
-        """Let the next call edit."""
+        """Release the lock on the directory."""
         if self._lock is not None:
             self._lock.release()
 
     def part(self, real, selector, shown=None):
-        """Return a part of the file at a real path; `shown` stands for that path in the identity."""
+        """Return the target for a part of the file at the path `real`.
+
+        If `shown` is given, the identity uses that path.
+        """
         self.lock(os.path.dirname(real))
         identity, wanted = identity_of(real, selector), {} if self.present else None
         reads = [real] + self.paths.links
@@ -129,7 +152,7 @@ class PartSurvey(PathSurvey):
         return [file] + parts
 
     def revise(self, targets, result):
-        """Add what the parts and the file will hold."""
+        """In check mode, add the attributes that the parts will have, computed from the file's new content."""
         data = self.module.notes.get("content")
         if data is None or not result.get("changed") or not self.module.check_mode:
             return
@@ -138,7 +161,7 @@ class PartSurvey(PathSurvey):
             if target.kind == self.kind:
                 after = describe(self.select, split(target.identity)[1], data)
                 target.wanted = None if after is None else target.wanted or {}
-                target.foreseen = {name: after[name] for name in after or () if name not in target.wanted}
+                target.derived = {name: after[name] for name in after or () if name not in target.wanted}
 
 
 def _select_edit(_selector, lines):
@@ -146,7 +169,7 @@ def _select_edit(_selector, lines):
 
 
 class TextSurvey(PartSurvey):
-    """The base for lineinfile, blockinfile and replace."""
+    """The base class of the surveys for `lineinfile`, `blockinfile` and `replace`."""
 
     def selector(self):
         """Return the selector that locates the part in the file, or None for an edit that cannot be located."""
@@ -164,10 +187,13 @@ class TextSurvey(PartSurvey):
 
 
 class Line(TextSurvey):
-    """The module lineinfile. A line is known by its pattern if that finds it again, else by its digest."""
+    """The survey for the module `lineinfile`.
+
+    A line is identified by the task's pattern if the new line matches that pattern, and otherwise by its digest.
+    """
 
     def selector(self):
-        """Return the pattern, the text to search, or the digest."""
+        """Return a `regexp:`, `text:` or `line:` selector, or None with `backrefs`."""
         args, matcher = self.args, self.code["Matcher"](self.args)
         if args["backrefs"] and self.present:
             return None
@@ -180,15 +206,15 @@ class Line(TextSurvey):
 
 
 class Block(TextSurvey):
-    """The module blockinfile."""
+    """The survey for the module `blockinfile`."""
 
     def selector(self):
-        """Return the two markers."""
+        """Return the `block:` selector with the two markers."""
         args = self.args
         self.present = self.present and bool(args["block"])
         markers = [args["marker"].replace("{mark}", args[mark]) for mark in ("marker_begin", "marker_end")]
-        return None if _BETWEEN in markers[0] else "block:" + _BETWEEN.join(markers)
+        return None if _MARKER_SEPARATOR in markers[0] else "block:" + _MARKER_SEPARATOR.join(markers)
 
 
 class Replace(TextSurvey):
-    """The module replace."""
+    """The survey for the module `replace`."""

@@ -1,4 +1,7 @@
-"""The kind `path`: a file, a directory or a link."""
+"""The resource kind `path`, which is a file, directory or symlink, and the survey for the module `file`.
+
+The identity is the *real* path: absolute, and with the symlinks in its directories resolved (`real_paths`).
+"""
 
 import os
 
@@ -25,25 +28,31 @@ def observe(real, content=True):
     return dict(attributes, mode=modes.format_mode(status.st_mode))
 
 
-def path_target(paths, real, wanted, content=True, **how):
-    """Return the resource of a real path. Its `content` is left out where the module does not manage it."""
-    target = Target("path", real, lambda: observe(real, content), wanted, [real] + paths.links, [real], **how)
+def path_target(paths, real, wanted, content=True, **options):
+    """Return the target for the path `real`. Pass `content=False` if the module does not manage the file's content."""
+    target = Target("path", real, lambda: observe(real, content), wanted, [real] + paths.links, [real], **options)
     if target.before is None:  # creating anything below it also creates it
         target.reads[0] = tree(real)
-    elif target.before["owner"].isdigit() or target.before["group"].isdigit():  # a new account may get the number
+    # a new account may be given this unused id
+    elif target.before["owner"].isdigit() or target.before["group"].isdigit():
         target.reads.append("/etc/group")
     return target
 
 
 def need_path(target, real):
-    """Record that `target` needs something at a real path."""
+    """Record that `target` requires the path `real` to exist."""
     target.need("path", real, os.path.lexists(real))
 
 
 def with_parents(paths, target, real=None, args=None):
-    """Return the missing parent directories, with the attributes in `args`, followed by `target`."""
+    """Return targets for the missing parent directories, followed by `target`.
+
+    The parents get the owner, group and mode in `args`.
+    """
     real = real or target.identity
-    parents = [path_target(paths, each, {"type": "directory"}, implied=True) for each in paths.missing_above(real)]
+    parents = [
+        path_target(paths, directory, {"type": "directory"}, implied=True) for directory in paths.missing_above(real)
+    ]
     for parent in parents:
         need_path(parent, os.path.dirname(parent.identity))
         want_attributes(parent, args or {})
@@ -67,7 +76,7 @@ def want_attributes(target, args):
     for option, name_of in (("owner", files.user_name), ("group", files.group_name)):
         value = args.get(option)
         if value and value.isdigit():
-            target.foreseen[option] = name_of(int(value))
+            target.derived[option] = name_of(int(value))
             target.reads.append("/etc/passwd" if option == "owner" else "/etc/group")
         elif value:
             target.wanted[option] = value
@@ -76,17 +85,17 @@ def want_attributes(target, args):
     if mode is None or kind == "link":
         return
     directory = kind == "directory"
-    least = modes.parse_mode(mode, 0, directory)
-    if least == modes.parse_mode(mode, 0o7777, directory):
-        target.wanted["mode"] = modes.format_mode(least)
+    mode_from_zero = modes.parse_mode(mode, 0, directory)
+    if mode_from_zero == modes.parse_mode(mode, 0o7777, directory):
+        target.wanted["mode"] = modes.format_mode(mode_from_zero)
     elif "mode" in before:
-        target.foreseen["mode"] = modes.format_mode(modes.parse_mode(mode, int(before["mode"], 8), directory))
+        target.derived["mode"] = modes.format_mode(modes.parse_mode(mode, int(before["mode"], 8), directory))
     else:
         target.unknown.append("mode")
 
 
 class PathSurvey(Survey):
-    """The base for modules with the common file options."""
+    """The base class of surveys for modules that have the common file options."""
 
     def __init__(self, module, code, paths):
         super().__init__(module, code, paths)
@@ -94,7 +103,7 @@ class PathSurvey(Survey):
 
 
 class File(PathSurvey):
-    """The module file."""
+    """The survey for the module `file`."""
 
     def targets(self):
         """Return the path, and the directories that are made for it."""
@@ -119,7 +128,7 @@ class File(PathSurvey):
             target.reads.append(paths.real(args["src"]))
             target.writes += target.reads[-1:] if with_values(args, *ATTRIBUTES) else []
         if state in ("hard", "touch") and paths.type(real) is None:
-            target.foreseen["type"] = "file"
+            target.derived["type"] = "file"
         if state == "touch" and args["modification_time"] in (None, "now"):
             target.unknown.append("modification_time")
         want_attributes(target, args)
@@ -130,14 +139,14 @@ class File(PathSurvey):
         args, paths = self.args, self.paths
         link = path_target(paths, real, {"type": "link", "target": args["src"]} if args["src"] else {})
         need_path(link, os.path.dirname(real))
-        behind = paths.real(os.path.join(os.path.dirname(real), args["src"] or real))
+        link_target = paths.real(os.path.join(os.path.dirname(real), args["src"] or real))
         if args["src"] and not args["force"]:
-            need_path(link, behind)
-            args["force"] = self.module.check_mode and link.before is None and bool(paths.predicted.get(behind))
+            need_path(link, link_target)
+            args["force"] = self.module.check_mode and link.before is None and bool(paths.predicted.get(link_target))
         if not args["follow"]:
             want_attributes(link, args)
-        elif with_values(args, *ATTRIBUTES) and paths.type(behind):
-            target = path_target(paths, behind, {}, content=False)
+        elif with_values(args, *ATTRIBUTES) and paths.type(link_target):
+            target = path_target(paths, link_target, {}, content=False)
             want_attributes(target, args)
             return [link, target]
         return [link]

@@ -1,4 +1,7 @@
-"""The kind `python_package`. The identity is `ENVIRONMENT#NAME`: the environment's prefix and the normalised name."""
+"""The survey for the resource kind `python_package`.
+
+The identity is `ENVIRONMENT#NAME`: the prefix of the Python environment, and the package's normalized name.
+"""
 
 import os
 import re
@@ -14,14 +17,17 @@ _NAME = re.compile(r"([A-Za-z0-9][\w.-]*)\s*(?:$|[\[<>=!~;@])")
 
 
 class Packages(Survey):
-    """The module pip. Versions and dependencies come from `pip install --dry-run`, which pip has since 22.2."""
+    """The survey for the module `pip`.
+
+    Versions and dependencies are predicted with `pip install --dry-run`, which pip has had since version 22.2.
+    """
 
     exact = False
 
     def __init__(self, module, code, paths):
         super().__init__(module, code, paths)
         self.settings = SettingsFiles()
-        self.acts = bool(self.args["requirements"]) or any(
+        self.has_side_effects = bool(self.args["requirements"]) or any(
             "/" in name or name == "." for name in self.args["name"] or ()
         )
 
@@ -32,15 +38,17 @@ class Packages(Survey):
         listings = self.module.notes.get("listings") or [{}]
         before, after = listings[0], listings[-1]
         if self.module.check_mode and (result.get("changed") or result.get("failed")):
-            after = self._foreseen(before, named, result)
-        along = sorted(name for name in set(before).union(after) - set(named) if before.get(name) != after.get(name))
+            after = self._predict_versions(before, named, result)
+        dependencies = sorted(
+            name for name in set(before).union(after) - set(named) if before.get(name) != after.get(name)
+        )
         environment = self._environment()
-        targets += [self._package(environment, name, before, after, name not in named) for name in named + along]
+        targets += [self._package(environment, name, before, after, name not in named) for name in named + dependencies]
         if self.args["requirements"]:
             path = self.paths.real(os.path.join(self.args["chdir"] or "", self.args["requirements"]))
             targets.append(Target.read("path", path, reads=[tree(os.path.dirname(path)), tree(environment)]))
 
-    lacking = revise
+    revise_for_missing = revise
 
     def _environment(self):
         if self.args["virtualenv"]:
@@ -49,8 +57,8 @@ class Packages(Survey):
         program = program if os.path.isabs(program) else self.module.find_program(program) or sys.executable
         return os.path.dirname(self.paths.real(os.path.dirname(program)))
 
-    def _foreseen(self, before, named, result):
-        """Return the versions after the call by name, "" for one that is not known."""
+    def _predict_versions(self, before, named, result):
+        """Return {name: version} as it will be after the call. A version that cannot be predicted is ""."""
         if not self.present:
             return {name: version for name, version in before.items() if name not in named}
         installed = self._dry_run() if before else None
@@ -68,7 +76,7 @@ class Packages(Survey):
             name for name in self.args["name"] or () if os.path.isdir(os.path.join(self.args["chdir"] or "/", name))
         ]
         if projects or self.args["editable"] or any(word.startswith(("-q", "--quiet")) for word in argv):
-            return None  # it would write into the project, or say nothing
+            return None  # a dry run would write into the project's directory, or print nothing
         rc, out, _ = self.module.run_command(argv, cwd=self.args["chdir"])
         pairs = [
             word.rpartition("-") for word in " ".join(re.findall(r"^Would install (.*)", out, re.MULTILINE)).split()
@@ -80,11 +88,11 @@ class Packages(Survey):
             {"version": side[name]} if side.get(name) else {} if name in side else None for side in (before, after)
         )
         reads = [tree(environment + "/lib"), environment + "/bin/activate"]
-        how = {"reads": reads, "opaque": True, "implied": implied}
-        target = Target.between("python_package", identity_of(environment, name), old, new, **how)
+        options = {"reads": reads, "opaque": True, "implied": implied}
+        target = Target.between("python_package", identity_of(environment, name), old, new, **options)
         target.unknown.append("version")
         if new and (new != old or self.args["state"] == "latest"):
-            target.move("version", new["version"], local=self.args["state"] != "latest")
+            target.set_moving("version", new["version"], local=self.args["state"] != "latest")
         return target
 
     def pin(self, values):

@@ -1,4 +1,4 @@
-"""Modules that only look at paths."""
+"""Surveys for modules that only read paths. A plan uses them to see whether an earlier task affects the result."""
 
 import os
 
@@ -8,7 +8,7 @@ from pyplay.remote.module_utils.resources.target import Target
 
 
 class Reading(Survey):
-    """The base for modules that do not need their paths to exist."""
+    """The base class of surveys for modules that work whether or not their paths exist."""
 
     def __init__(self, module, code, paths):
         super().__init__(module, code, paths)
@@ -16,7 +16,7 @@ class Reading(Survey):
 
 
 class File(Reading):
-    """The modules stat and slurp."""
+    """The survey for the modules `stat` and `slurp`."""
 
     def targets(self):
         """Return the path that is read."""
@@ -25,7 +25,7 @@ class File(Reading):
 
 
 class Trees(Reading):
-    """The module find."""
+    """The survey for the module `find`."""
 
     def targets(self):
         """Return the directories that are searched."""
@@ -34,7 +34,7 @@ class Trees(Reading):
 
 
 class Conditions(Reading):
-    """The options `creates` and `removes` of commands."""
+    """The survey for the options `creates` and `removes` of the command modules."""
 
     def targets(self):
         """Return the paths that decide whether the command runs."""
@@ -50,7 +50,7 @@ class Conditions(Reading):
         reads = [real if top == real else tree(top)] + self.paths.links
         return Target.read("path", real, {"exists": bool(glob.glob(pattern))}, reads=reads)
 
-    def lacking(self, targets, _result):
+    def revise_for_missing(self, targets, _result):
         """Record that the result also depends on the working directory."""
         for target in targets:
             target.reads.append(self.paths.real(self.args["chdir"]))

@@ -1,12 +1,16 @@
-"""Resolve canonical paths as if the predicted changes had been made."""
+"""Resolve paths as they will be once the earlier steps of a plan have been applied.
+
+A *real* path is absolute and has its symlinks resolved, so that each file has one name. While a plan is made, earlier
+tasks have not actually run. The controller therefore sends the predicted state of the paths that they will change.
+"""
 
 import os
 import stat
 
-from pyplay.remote.module_utils.module import ModuleFailed, lacking
+from pyplay.remote.module_utils.module import ModuleFailed, with_lacks
 
 _TYPES = {stat.S_IFREG: "file", stat.S_IFDIR: "directory", stat.S_IFLNK: "link"}
-_MOST_LINKS = 40  # as Linux: path_resolution(7)
+_MAX_LINKS = 40  # as Linux: path_resolution(7)
 
 
 class UnknownHomeError(ModuleFailed):
@@ -19,14 +23,15 @@ def type_of(status):
 
 
 def tree(path):
-    """Return the notation for a whole directory tree in `reads` and `writes`."""
+    """Return `path` with a trailing slash, which in a target's `reads` and `writes` means the whole directory tree."""
     return path.rstrip("/") + "/"
 
 
 class Paths:
-    """Resolves paths. `predicted` maps real paths to attributes, or to None if they will be removed.
+    """Resolves paths. `predicted` maps real paths to their future attributes, or to None if they will be removed.
 
-    `links` are the links followed so far: changing one of them changes how a path resolves.
+    `links` collects the symlinks followed so far. A target depends on them, since changing one changes what it refers
+    to.
     """
 
     def __init__(self, predicted):
@@ -34,7 +39,7 @@ class Paths:
         self.links = []
 
     def type(self, real):
-        """Return the type of what will be at a real path, None for nothing."""
+        """Return the type that the path `real` will have, as in `type_of`, or None if it will not exist."""
         attributes = self.predicted.get(real, {})
         if attributes is None or "type" in attributes:
             return attributes and attributes["type"]
@@ -47,27 +52,27 @@ class Paths:
         """Return `path` with its parent resolved; with `follow`, a final link is resolved too."""
         path = self._from_home(path) if path.startswith("~") else path
         waiting = (path if path.startswith("/") else os.getcwd() + "/" + path).split("/")[::-1]
-        real, left = "", _MOST_LINKS
+        real, links_left = "", _MAX_LINKS
         while waiting:
             name = waiting.pop()
             if name in ("", ".", ".."):
                 real = real.rpartition("/")[0] if name == ".." else real
                 continue
             inner = real + "/" + name
-            if (waiting or follow) and left and self.type(inner) == "link":
+            if (waiting or follow) and links_left and self.type(inner) == "link":
                 target = self._follow(inner)
                 waiting += target.split("/")[::-1]
-                real, left = "" if target.startswith("/") else real, left - 1
+                real, links_left = "" if target.startswith("/") else real, links_left - 1
             else:
                 real = inner
         return real or "/"
 
     def _from_home(self, path):
-        """Expand `~NAME` for a user that is yet to be created. Raises UnknownHomeError."""
+        """Expand `~NAME`, even for a user that an earlier task will create. Raises UnknownHomeError."""
         word, slash, rest = path.partition("/")
         home = (self.predicted.get(word) or {}).get("home") or os.path.expanduser(word)
         if home == word and not os.path.lexists(word):
-            raise UnknownHomeError("the user %s does not exist" % word[1:], lacking(("user", word[1:]), {}))
+            raise UnknownHomeError("the user %s does not exist" % word[1:], with_lacks(("user", word[1:]), {}))
         return home + slash + rest
 
     def _follow(self, link):

@@ -1,4 +1,7 @@
-"""Sources of packages and their keys: the kinds `apt_repository`, `apt_key`, `yum_repository` and `rpm_key`."""
+"""Surveys for package repositories and their signing keys.
+
+They cover the resource kinds `apt_repository`, `apt_key`, `yum_repository` and `rpm_key`.
+"""
 
 import os
 
@@ -8,35 +11,35 @@ from pyplay.remote.module_utils.resources.path import path_target, want_attribut
 from pyplay.remote.module_utils.resources.survey import Survey, digest, local_paths, without_login
 from pyplay.remote.module_utils.resources.target import Target
 
-_SHORT_ID = 8  # digits; every spelling of a key's id ends with them
+_SHORT_ID = 8  # hex digits; the short id, the long id and the fingerprint of a key all end with these
 
 
 class AptSource(Survey):
-    """The module apt_repository. A source is identified by its line, whichever file contains it."""
+    """The survey for the module `apt_repository`. A source is identified by its line, whichever file contains it."""
 
     def targets(self):
         """Return the source."""
         line, normal = self.args["repo"].strip(), self.code["normalize_line"]
         if line.startswith("ppa:"):
-            line = self.code["ppa_line"](self.module.copy_with(state="absent"))  # which fetches no key
+            line = self.code["ppa_line"](self.module.copy_with(state="absent"))  # `absent` avoids fetching the key
 
-        def places():
+        def files_with_line():
             sources = self.code["read_source_files"]().items()
             return [path for path, file in sources if normal(line) in map(normal, file.text().splitlines())]
 
-        writes = places() or [self.code["file_name"](line, self.args["filename"])]
+        writes = files_with_line() or [self.code["file_name"](line, self.args["filename"])]
         reads = ["/etc/apt/sources.list", self.code["DIRECTORY"] + "/"]
         identity, wanted = without_login(normal(line)), {} if self.present else None
-        return [Target("apt_repository", identity, lambda: {} if places() else None, wanted, reads, writes)]
+        return [Target("apt_repository", identity, lambda: {} if files_with_line() else None, wanted, reads, writes)]
 
 
 class Deb822(Survey):
-    """The module deb822_repository, which manages whole files."""
+    """The survey for the module `deb822_repository`, which manages whole files."""
 
     exact = False
 
     def targets(self):
-        """Return the files that the key may have, and the file of the source."""
+        """Return the `.sources` file and its missing parents. For a removal, also return the possible key files."""
         name, paths = self.code["slug"](self.args["name"]), self.paths
         keys = [paths.real(os.path.join(self.code["KEYRINGS"], name + ending)) for ending in (".asc", ".gpg")]
         real = paths.real(os.path.join(self.code["SOURCES"], name + ".sources"))
@@ -52,17 +55,17 @@ class Deb822(Survey):
         """Add the text of the source, and the key that is fetched."""
         if not self.present:
             return
-        targets[-1].foreseen["content"] = digest(result["repo"])
+        targets[-1].derived["content"] = digest(result["repo"])
         for key in self.keys:
             if result["key_filename"] and key.identity == self.paths.real(result["key_filename"]):
                 key.wanted = {"type": "file", "mode": "0644"}
                 local = bool(local_paths(self.args["signed_by"]))
-                key.move("content", files.digest_of(self.module.notes["key"]), local)
+                key.set_moving("content", files.digest_of(self.module.notes["key"]), local)
                 targets.insert(0, key)
 
 
 class AptKey(Survey):
-    """The module apt_key."""
+    """The survey for the module `apt_key`."""
 
     exact = False
 
@@ -77,7 +80,7 @@ class AptKey(Survey):
 
 
 class RpmKey(Survey):
-    """The module rpm_key."""
+    """The survey for the module `rpm_key`."""
 
     exact = False
 
@@ -88,7 +91,7 @@ class RpmKey(Survey):
 
 
 class YumRepository(part.PartSurvey):
-    """The module yum_repository: a section of a file."""
+    """The survey for the module `yum_repository`: a section of a file."""
 
     kind = "yum_repository"
 

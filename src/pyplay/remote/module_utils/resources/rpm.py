@@ -1,4 +1,7 @@
-"""The kind `package` where dnf manages it. The identity is `NAME:ARCHITECTURE`, after `ROOT#` with an installroot."""
+"""The survey for the resource kind `package` on hosts with dnf.
+
+The identity is `NAME:ARCHITECTURE`, or `ROOT#NAME:ARCHITECTURE` if the task has an `installroot`.
+"""
 
 import os
 import re
@@ -12,18 +15,18 @@ _NEVRA = re.compile(r"(.+)-([^-]+-[^-]+)\.(\w+)$")
 
 
 class Packages(Survey):
-    """The modules dnf and dnf5. `noarch` counts as the host's own architecture."""
+    """The survey for the modules `dnf` and `dnf5`. `noarch` counts as the host's own architecture."""
 
     exact = False
 
     def targets(self):
-        """Record the requested packages; the rest comes from the module's result."""
+        """Store what the task asks for, and return []. `revise` adds the targets, using the module's result."""
         args = self.args
         self.names = [
             part.strip() for name in args["name"] for part in name.split(",") if part.strip() not in ("", "*")
         ]
         self.present, self.latest = args["state"] not in ("absent", "removed"), args["state"] == "latest"
-        self.acts = args["update_cache"] or args["download_only"]
+        self.has_side_effects = args["update_cache"] or args["download_only"]
         self.root = "" if args["installroot"] == "/" else self.paths.real(args["installroot"]) + "#"
         return []
 
@@ -42,40 +45,50 @@ class Packages(Survey):
         new, old = (
             self._packages(text for word, _, text in lines if word == verb) for verb in ("Installed", "Removed")
         )
-        manager, there, asked = dnf.Dnf(self.module, "", five=False), {}, set()
+        manager, already_installed, requested = dnf.Dnf(self.module, "", five=False), {}, set()
         for name in self.names:
             installed = self._packages(manager.installed(name))
-            there.update(installed)
-            altered = [key for key in {**old, **new} if re.match(self._spellings(key), os.path.basename(name))]
+            already_installed.update(installed)
+            altered = [key for key in {**old, **new} if re.match(self._name_pattern(key), os.path.basename(name))]
             plain = re.match(r"[\w+.-]+$", name) and (result.get("failed") or not self.present)
-            asked.update(installed or altered or ([self._identity(name)] if plain else []))
-        for identity in sorted(asked.union(new, old)):
+            requested.update(installed or altered or ([self._identity(name)] if plain else []))
+        for identity in sorted(requested.union(new, old)):
             if identity in new or identity in old:
                 sides = old.get(identity), new.get(identity)
             else:
-                sides = there.get(identity), there.get(identity, {} if self.present else None)
-            targets.append(self._package(identity, *sides, implied=identity not in asked))
+                sides = already_installed.get(identity), already_installed.get(identity, {} if self.present else None)
+            targets.append(self._package(identity, *sides, implied=identity not in requested))
 
-    lacking = revise
+    revise_for_missing = revise
 
     def _name(self, identity):
         return identity[len(self.root) :].rpartition(":")[0]
 
-    def _spellings(self, identity):
+    def _name_pattern(self, identity):
         return re.escape(self._name(identity)) + r"($|-\d|[ .<>=])"
 
     def _package(self, identity, before, after, implied):
-        solves = self.latest or before != after
-        how = {"reads": _SOURCES if solves else (), "writes": _SOURCES[-1:], "opaque": True, "implied": implied}
-        target = Target.between("package", identity, before, after, **how)
+        needs_solver = self.latest or before != after
+        options = {
+            "reads": _SOURCES if needs_solver else (),
+            "writes": _SOURCES[-1:],
+            "opaque": True,
+            "implied": implied,
+        }
+        target = Target.between("package", identity, before, after, **options)
         target.unknown.append("version")
-        if after and solves:
-            target.move("version", after["version"], local=not self.latest)
+        if after and needs_solver:
+            target.set_moving("version", after["version"], local=not self.latest)
         return target
 
     def pin(self, values):
-        """Ask for the approved versions of the packages that are named plainly, or of all for `*`."""
-        pinned = {self._name(key): "%s-%s" % (self._name(key), each["version"]) for key, each in values.items()}
+        """Replace plain package names in the arguments with the approved versions.
+
+        `*` is replaced with the list of all approved packages.
+        """
+        pinned = {
+            self._name(key): "%s-%s" % (self._name(key), attributes["version"]) for key, attributes in values.items()
+        }
         if self.args["name"] == ["*"]:
             self.args.update(name=sorted(pinned.values()), state="present")
         elif set(self.names) <= set(pinned) or not (self.latest or self.args["update_only"]):

@@ -1,4 +1,7 @@
-"""The kinds `cron` and `at_job`. A cron entry is `TABLE#job:NAME` or `TABLE#env:NAME`; TABLE is a file or a user."""
+"""Surveys for the resource kinds `cron` and `at_job`.
+
+The identity of a cron entry is `TABLE#job:NAME` or `TABLE#env:NAME`, where TABLE is a file's path or a user's name.
+"""
 
 import os
 
@@ -29,7 +32,7 @@ def observe(module, identity):
 
 
 class Cron(part.PartSurvey):
-    """The module cron."""
+    """The survey for the module `cron`."""
 
     kind = "cron"
     select = staticmethod(_select)
@@ -52,13 +55,13 @@ class Cron(part.PartSurvey):
         return [target]
 
     def revise(self, targets, result):
-        """Add what a file will hold."""
+        """If the entry is in a `cron_file`, add the attributes that it will have."""
         if self.args["cron_file"]:
             super().revise(targets, result)
 
 
 class At(Survey):
-    """The module at. Without `unique`, each call adds a job and manages no resource."""
+    """The survey for the module `at`. Without `unique`, each call adds a job and manages no resource."""
 
     exact = False
 
@@ -70,4 +73,4 @@ class At(Survey):
             identity = script[0] if script else short_digest(args["command"].strip())
             targets.append(Target.inferred("at_job", identity, self.present, result, reads=script))
 
-    lacking = revise
+    revise_for_missing = revise

@@ -1,4 +1,8 @@
-"""The kind `service`. Under systemd the identity is the unit's own name, after `USER/` or `global/` if so scoped."""
+"""Surveys for the resource kind `service`.
+
+Under systemd, the identity is the unit's canonical name, such as `ssh.service`. It is prefixed with `USER/` for the
+scope `user`, and with `global/` for the scope `global`.
+"""
 
 import os
 
@@ -27,7 +31,7 @@ def _attributes(manager, status):
 
 
 def observe(module, identity):
-    """Return the attributes of a unit of the system. Raises UnobservableError for other services."""
+    """Return the attributes of a system-wide systemd unit. Raises UnobservableError for any other service."""
     if "/" in identity or not _has_systemd():
         raise UnobservableError
     manager = systemd.Systemd(module.copy_with(name=identity, **_DEFAULTS))
@@ -35,9 +39,12 @@ def observe(module, identity):
 
 
 class Service(Survey):
-    """The modules service, systemd and systemd_service. A restart or a reload alone manages nothing."""
+    """The survey for the modules `service`, `systemd` and `systemd_service`.
 
-    acts = True
+    A task that only restarts or reloads manages no resource.
+    """
+
+    has_side_effects = True
 
     def targets(self):
         """Return the service."""
@@ -54,7 +61,7 @@ class Service(Survey):
         return [target]
 
     def service(self, wanted):
-        """Return the service as its manager sees it."""
+        """Return the target for the service, using systemd or the init script as the module will."""
         if "scope" in self.args or _has_systemd():
             return self._unit(wanted)
         return self.script(self.code["initscripts"].choose, wanted)
@@ -73,7 +80,7 @@ class Service(Survey):
         folder = "system" if scope == "system" else "user"
         tops = ["/etc", "/run", "/lib", "/usr/lib"] + ([] if scope == "system" else [os.path.expanduser("~/.config")])
         target.reads = ["%s/systemd/%s/%s" % (top, folder, unit) for top in tops]
-        links = "/etc/systemd/%s/multi-user.target.wants/" % folder  # as a whole: one unit may enable another
+        links = "/etc/systemd/%s/multi-user.target.wants/" % folder  # the whole directory: one unit may enable another
         target.writes = [links] + (target.reads[:1] if "masked" in wanted else [])
         target.reads.append(links)
         return target
@@ -81,7 +88,7 @@ class Service(Survey):
     def script(self, choose, wanted):
         """Return the service of the init script that `choose(module)` finds."""
 
-        def look():
+        def observe_script():
             try:
                 script = choose(self.module)
             except ModuleFailed:
@@ -89,16 +96,18 @@ class Service(Survey):
             return {"state": "started" if script.running() else "stopped", "enabled": script.enabled()}
 
         name = self.args["name"]
-        return Target("service", name + (".service" if _has_systemd() else ""), look, wanted, ["/etc/init.d/" + name])
+        return Target(
+            "service", name + (".service" if _has_systemd() else ""), observe_script, wanted, ["/etc/init.d/" + name]
+        )
 
-    def lacking(self, _targets, result):
-        """Record that a restart or a reload happens in any case, once the service exists."""
+    def revise_for_missing(self, _targets, result):
+        """If the unit does not exist yet, report a change for a restart or reload, since that always happens."""
         result["changed"] = result[LACKS][0] == "unit" and self.args["state"] in ("restarted", "reloaded")
 
 
 class Script(Service):
-    """The module sysvinit."""
+    """The survey for the module `sysvinit`."""
 
     def service(self, wanted):
-        """Return the service as its script sees it."""
+        """Return the target for the service, always using its init script."""
         return self.script(self.code["Script"], wanted)

@@ -1,4 +1,4 @@
-"""Single settings of a system: the kinds `hostname`, `debconf`, `seboolean` and `selinux`."""
+"""Surveys for single system settings: the resource kinds `hostname`, `debconf`, `seboolean` and `selinux`."""
 
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources.survey import Survey, digest, with_values
@@ -6,20 +6,20 @@ from pyplay.remote.module_utils.resources.target import Target
 
 
 class Hostname(Survey):
-    """The module hostname. A machine has one such resource, whatever its name is."""
+    """The survey for the module `hostname`. Each machine has one such resource, with the identity `system`."""
 
     def targets(self):
-        """Return the persistent name and the `live` one."""
-        way, name = self.code["choose_backend"](self.module), self.args["name"]
+        """Return the host name, with the attributes `name` (persistent) and `live` (the kernel's current one)."""
+        backend, name = self.code["choose_backend"](self.module), self.args["name"]
 
-        def look():
-            return {"name": way.read(), "live": way.current()}
+        def observe():
+            return {"name": backend.read(), "live": backend.current()}
 
-        return [Target("hostname", "system", look, {"name": name, "live": name}, [way.path], [way.path])]
+        return [Target("hostname", "system", observe, {"name": name, "live": name}, [backend.path], [backend.path])]
 
 
 class Debconf(Survey):
-    """The module debconf. A password is reported as a digest."""
+    """The survey for the module `debconf`. A password is reported as a digest."""
 
     def targets(self):
         """Return the answer to the question."""
@@ -41,7 +41,7 @@ class Debconf(Survey):
 
 
 class Boolean(Survey):
-    """The module seboolean."""
+    """The survey for the module `seboolean`."""
 
     def targets(self):
         """Return the boolean: its `state` now, and the `persistent` one if that is asked for."""
@@ -50,14 +50,14 @@ class Boolean(Survey):
         return [target]
 
     def _observe(self):
-        kept = self.code["persistent_value"](self.module) if self.args["persistent"] else None
+        persistent = self.code["persistent_value"](self.module) if self.args["persistent"] else None
         return with_values(
-            {"state": self.code["current_value"](self.module), "persistent": kept}, "state", "persistent"
+            {"state": self.code["current_value"](self.module), "persistent": persistent}, "state", "persistent"
         )
 
 
 class Selinux(Survey):
-    """The module selinux."""
+    """The survey for the module `selinux`."""
 
     exact = False
 
@@ -65,10 +65,12 @@ class Selinux(Survey):
         """Return the settings in the file."""
         real = self.paths.real(self.args["configfile"])
 
-        def look():
+        def observe():
             text, setting = files.Original(real).text(), self.code["read_setting"]
             return {"state": setting(text, "SELINUX"), "policy": setting(text, "SELINUXTYPE")}
 
         return [
-            Target("selinux", real, look, with_values(self.args, "state", "policy"), [real] + self.paths.links, [real])
+            Target(
+                "selinux", real, observe, with_values(self.args, "state", "policy"), [real] + self.paths.links, [real]
+            )
         ]

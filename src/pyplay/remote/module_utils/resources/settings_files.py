@@ -1,4 +1,4 @@
-"""Temporary settings that pin a package manager to the approved versions."""
+"""Temporary configuration files with which a survey makes apt or pip install exactly the approved versions."""
 
 import os
 

@@ -1,4 +1,7 @@
-"""The kinds `authorized_key` (`FILE#FINGERPRINT`) and `known_host` (`FILE#HOST TYPE`)."""
+"""Surveys for the resource kinds `authorized_key` and `known_host`.
+
+Their identities are `FILE#FINGERPRINT` and `FILE#HOST TYPE`, where TYPE is the key type.
+"""
 
 import base64
 import hashlib
@@ -30,22 +33,27 @@ def select_key(fingerprint, lines):
 
 
 class AuthorizedKeys(part.PartSurvey):
-    """The module authorized_key. A user's usual file is spelled with `~`: the user may not exist yet."""
+    """The survey for the module `authorized_key`.
+
+    In identities, the default file is written `~USER/.ssh/authorized_keys`, because the user may not exist yet.
+    """
 
     kind = "authorized_key"
     select = staticmethod(select_key)
     exact = False
 
     def targets(self):
-        """Return the keys, those that `exclusive` removes, and the file and its directory where they change."""
+        """Return the task's keys, those that `exclusive` removes, and the file and directory if they may change."""
         args, entry = self.args, accounts.find_user(self.args["user"])
-        usual = os.path.join(entry.pw_dir if entry else "/home/" + args["user"], ".ssh/authorized_keys")
-        real = self.paths.real(args["path"] or usual, args["follow"])
-        shown = "~%s/.ssh/authorized_keys" % args["user"] if real == self.paths.real(usual, args["follow"]) else real
-        asked = sorted({_fingerprint(key.line()) for key in self.code["requested_keys"](self.module)})
-        keys = [self.part(real, fingerprint, shown) for fingerprint in asked]
+        default_path = os.path.join(entry.pw_dir if entry else "/home/" + args["user"], ".ssh/authorized_keys")
+        real = self.paths.real(args["path"] or default_path, args["follow"])
+        shown = (
+            "~%s/.ssh/authorized_keys" % args["user"] if real == self.paths.real(default_path, args["follow"]) else real
+        )
+        requested = sorted({_fingerprint(key.line()) for key in self.code["requested_keys"](self.module)})
+        keys = [self.part(real, fingerprint, shown) for fingerprint in requested]
         if args["exclusive"] and self.present:
-            for other in sorted(set(map(_fingerprint, files.Original(real).text().splitlines())) - {None, *asked}):
+            for other in sorted(set(map(_fingerprint, files.Original(real).text().splitlines())) - {None, *requested}):
                 keys.append(self.part(real, other, shown))
                 keys[-1].wanted, keys[-1].implied = None, True
         for key in keys:
@@ -62,7 +70,7 @@ class AuthorizedKeys(part.PartSurvey):
 
 
 class KnownHost(part.PartSurvey):
-    """The module known_hosts."""
+    """The survey for the module `known_hosts`."""
 
     kind = "known_host"
     exact = False
@@ -85,8 +93,11 @@ class KnownHost(part.PartSurvey):
         return self.with_file([target], creates=self.present, makes_parents=True)
 
     def revise(self, targets, result):
-        """Add what the file will hold, unless a random salt goes into it."""
+        """Add the attributes that the key will have.
+
+        With `hash_host`, a random salt makes the file's digest unknown.
+        """
         self.module.notes["content"] = result["diff"]["after"]
         super().revise(targets, result)
         if self.args["hash_host"]:
-            targets[-1].foreseen.pop("file_content", None)
+            targets[-1].derived.pop("file_content", None)

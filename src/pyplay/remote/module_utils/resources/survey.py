@@ -1,9 +1,22 @@
-"""The base of surveys, which find the resources of a call. A built-in module names its own in `resource.survey`."""
+"""The base class of surveys. A *survey* finds the resources that one call of a built-in module manages.
+
+A module names its survey class in its OPTIONS, under `resource.survey`. On the host, `examining.examination` uses it in
+these steps:
+
+1. `targets` returns a `Target` for each resource, with its current and wanted attributes.
+2. During an apply, `pin` makes the module use the approved values of *moving* attributes. Those are attributes whose
+   wanted value changes by itself, such as the latest version of a package.
+3. The module runs. It can leave data for the survey in `module.notes`.
+4. `revise` adds what is known only from the module's result.
+"""
 
 from pyplay.remote.module_utils import files
 
 UNSURE = "_unsure"
-"""A check-mode result key: the call itself changes the state that its prediction depends on."""
+"""A result key that marks a check-mode prediction as unreliable.
+
+For example, a call that first refreshes the package lists may then find other versions.
+"""
 
 
 class UnobservableError(Exception):
@@ -11,15 +24,22 @@ class UnobservableError(Exception):
 
 
 class Survey:
-    """The resources of one run of a module. `code` holds the module's own names; `paths` resolves paths."""
+    """Finds the resources of one module call.
+
+    Attributes:
+        module: The call's `Module`, and `args` its arguments.
+        code: The globals of the module's file, so that the survey can reuse the module's functions.
+        paths: A `real_paths.Paths`, which resolves paths.
+        present: Whether the resource should exist after the call.
+    """
 
     exact = True
-    """Whether `targets` sees everything that decides the outcome.
+    """Whether `targets` captures everything that decides what the module will do.
 
-    If not, a guard first runs the module in check mode.
+    If not, an apply first runs the module in check mode, to compare that with the plan.
     """
-    acts = False
-    """Whether the module may do things that alter no resource: a restart, a refresh of package lists."""
+    has_side_effects = False
+    """Whether the module may do things that alter no resource, such as restarting a service."""
 
     def __init__(self, module, code, paths):
         self.module, self.args, self.code, self.paths = module, module.args, code, paths
@@ -32,17 +52,17 @@ class Survey:
     def revise(self, targets, result):
         """Update `targets` from the module's `result` and notes."""
 
-    def lacking(self, targets, result):
-        """Update `targets` after the module failed in check mode because a prerequisite is missing."""
+    def revise_for_missing(self, targets, result):
+        """Like `revise`, but for a module that failed in check mode because something it needs does not exist yet."""
 
     def pin(self, values):
-        """Pin the module to the approved moving `values`, which are attributes by identity."""
+        """Make the module use the approved `values` of moving attributes, given as {identity: {attribute: value}}."""
 
     def unlock(self):
         """Release the locks that `targets` took."""
 
     def unpin(self):
-        """Remove what `pin` left outside of the module's arguments."""
+        """Remove any temporary files and environment variables that `pin` created."""
 
 
 def digest(text):
@@ -68,7 +88,10 @@ def without_login(url):
 
 
 def local_paths(url):
-    """Return the local paths that determine the content of `url`; empty for a remote URL."""
+    """Return the paths on this host that determine the content of `url`, for a target's `reads`.
+
+    A server on localhost could serve any file, so that gives the whole file system. A remote URL gives [].
+    """
     if url.startswith(("/", "file://")):
         return [url.split("file://", 1)[-1].rstrip("/") + "/"]
     return ["/"] if without_login(url).partition("://")[2].startswith(("localhost", "127.", "[::1]")) else []

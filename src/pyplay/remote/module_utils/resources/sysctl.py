@@ -1,4 +1,7 @@
-"""The kind `sysctl`: a kernel parameter in a file. The identity is `FILE#NAME`, with dots in the name."""
+"""The survey for the resource kind `sysctl`, a kernel parameter that is set in a file.
+
+The identity is `FILE#NAME`, such as `/etc/sysctl.conf#net.ipv4.ip_forward`.
+"""
 
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources import part
@@ -22,7 +25,7 @@ def _proc_path(name):
 
 
 def observe(identity):
-    """Return the `value` in the file and the `live` one of the kernel, or None if the file does not set it."""
+    """Return the `value` in the file and the kernel's `live` value, or None if the file does not set the parameter."""
     attributes = part.observe_with(_select, identity)
     try:
         live = files.read_bytes(_proc_path(part.split(identity)[1])).decode("utf-8", "replace")
@@ -32,7 +35,7 @@ def observe(identity):
 
 
 class Parameter(part.PartSurvey):
-    """The module sysctl. The kernel's value is an attribute only with `sysctl_set`."""
+    """The survey for the module `sysctl`. The kernel's value is an attribute only with `sysctl_set`."""
 
     kind = "sysctl"
     select = staticmethod(_select)

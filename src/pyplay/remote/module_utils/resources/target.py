@@ -1,65 +1,81 @@
-"""One resource of one call, and the entry that reports it to the controller (`pyplay.resources.model.Resource`)."""
+"""`Target`, one resource that a module call manages, and the *entry* that reports it to the controller.
+
+A survey (`resources.survey`) creates the targets of a call. An entry is a JSON object, which the controller turns into
+a `pyplay.resources.model.Resource`. That class explains the fields `reads`, `writes`, `opaque`, `implied`, `unknown`,
+`moving`, `needs` and `missing`.
+"""
 
 _OPTIONAL = ("moving", "needs", "missing", "reads", "writes", "opaque", "implied")
 
 
 class Target:
-    """A resource that a call is about.
+    """A resource that a call manages or reads, such as a file or a package.
 
-    `observe()` returns its attributes, or None if it does not exist. `wanted` are the attributes that the arguments
-    alone determine, or None if it is to be absent. `foreseen` are those that also depend on the state of the host.
+    Attributes:
+        kind: The type of resource, such as `path`.
+        identity: Its unique name within that kind.
+        observe: A function that returns its current attributes, or None if it does not exist.
+        before: What `observe` returned before the module ran.
+        wanted: The attributes after the call that follow from the arguments alone; None if it is to be removed.
+        derived: The attributes after the call that also depend on the host's state, such as the mode after `u+x`.
     """
 
     def __init__(self, kind, identity, observe, wanted, reads=(), writes=(), opaque=False, implied=False):
         self.kind, self.identity, self.observe, self.wanted = kind, identity, observe, wanted
         self.reads, self.writes, self.opaque, self.implied = list(reads), list(writes), opaque, implied
         self.before = observe()
-        self.foreseen = {}
+        self.derived = {}
         self.unknown, self.moving, self.needs, self.missing = [], [], [], []
         self.read_only = False
-        self.edit = []  # of a part: the digest of its file each time that it was observed
+        self.edit = []  # for a part of a file: the file's digest at each call of `observe`
 
     @classmethod
-    def read(cls, kind, identity, seen=None, **how):
-        """Return a resource that is only looked at. `seen` is what a guard compares."""
-        target = cls(kind, identity, lambda: seen, None, **how)
+    def read(cls, kind, identity, attributes=None, **options):
+        """Create a target that the call only reads. During an apply, its `attributes` are compared with the plan."""
+        target = cls(kind, identity, lambda: attributes, None, **options)
         target.read_only = True
         return target
 
     @classmethod
-    def between(cls, kind, identity, before, after, **how):
-        """Return a resource whose two states are known from the module's result."""
-        target = cls(kind, identity, lambda: after, None if after is None else {}, **how)
-        target.before, target.foreseen = before, dict(after or {})
+    def between(cls, kind, identity, before, after, **options):
+        """Create a target whose attributes `before` and `after` the call are already known, usually from the result."""
+        target = cls(kind, identity, lambda: after, None if after is None else {}, **options)
+        target.before, target.derived = before, dict(after or {})
         return target
 
     @classmethod
-    def inferred(cls, kind, identity, present, result, **how):
-        """Return a resource without attributes, which was as wanted unless the module changed something."""
+    def inferred(cls, kind, identity, present, result, **options):
+        """Create a target without attributes, inferring from the module's `result` whether it existed before.
+
+        `present` says whether it should exist. If the module changed nothing, it was already in that state.
+        """
         existed = present != bool(result.get("changed") or result.get("failed"))
-        return cls.between(kind, identity, {} if existed else None, {} if present else None, **how)
+        return cls.between(kind, identity, {} if existed else None, {} if present else None, **options)
 
     def need(self, kind, identity, exists):
-        """Record a prerequisite."""
+        """Record that this resource depends on another one, and whether that one `exists` now."""
         self.needs.append([kind, identity])
         if not exists:
             self.missing.append([kind, identity])
 
-    def move(self, name, value, local=False):
-        """Record the value of a moving attribute. If its source is `local`, earlier tasks may alter it."""
+    def set_moving(self, name, value, local=False):
+        """Set an attribute whose wanted value changes by itself over time, such as the latest version of a package.
+
+        `local` means that the value comes from this host, where an earlier task could alter it.
+        """
         self.moving.append(name)
-        self.foreseen.pop(name, None)
-        (self.foreseen if local else self.wanted)[name] = value
+        self.derived.pop(name, None)
+        (self.derived if local else self.wanted)[name] = value
 
     def predicted(self):
-        """Return the attributes that it will certainly have."""
+        """Return the attributes that the resource is known to have after the call, or None if it will not exist."""
         if self.read_only:
             return self.before
-        return None if self.wanted is None else dict(self.foreseen, **self.wanted)
+        return None if self.wanted is None else dict(self.derived, **self.wanted)
 
     def entry(self, after, check):
-        """Return its report, given the attributes `after` the call."""
-        change = "read" if self.read_only else _change(self.before, after)
+        """Return the entry for this resource, given its attributes `after` the call. `check` means check mode."""
+        change = "read" if self.read_only else _kind_of_change(self.before, after)
         entry = {"kind": self.kind, "id": self.identity, "change": change, "before": self.before}
         entry["after"] = self.before if check and change == "none" else after
         for name in _OPTIONAL:
@@ -68,14 +84,14 @@ class Target:
         if len(self.edit) > 1:
             entry["edit"] = [self.edit[0], self.edit[-1]]
         if check and after is not None:
-            if self.foreseen:
-                entry["derived"] = sorted(self.foreseen)
+            if self.derived:
+                entry["derived"] = sorted(self.derived)
             if self.unknown:
                 entry["unknown"] = [name for name in self.unknown if name not in after]
         return entry
 
 
-def _change(before, after):
+def _kind_of_change(before, after):
     if before is after:
         return "none"
     if before is None:
@@ -86,23 +102,24 @@ def _change(before, after):
     return "update" if differs else "none"
 
 
-def changes(entry):
+def is_change(entry):
     """Whether an entry reports a change."""
     return entry["change"] not in ("none", "read")
 
 
-def report(targets, result, check, acts=False):
-    """Return the entries of `targets` once the module has given `result`.
+def make_entries(targets, result, check, has_side_effects=False):
+    """Return the entries for `targets`, after the module has returned `result`.
 
-    A change that no attribute shows is an update of the first resource, unless the module also `acts` (see `Survey`).
+    If the module reports a change that no attribute shows, it is counted as an update of the first resource that the
+    task names. With `has_side_effects` it is not, because the change may have been a restart or the like.
     """
     if not result.get("changed") and not result.get("failed"):
         entries = [target.entry(target.before, check) for target in targets]
     else:
         entries = [target.entry(target.predicted() if check else target.observe(), check) for target in targets]
-    if result.get("changed") and not acts and not any(map(changes, entries)):
+    if result.get("changed") and not has_side_effects and not any(map(is_change, entries)):
         for target, entry in zip(targets, entries):
             if entry["after"] is not None and not target.read_only and not target.implied:
                 entry.update(change="update", after=(target.predicted() or {}) if check else entry["after"])
                 break
-    return [entry for entry in entries if changes(entry) or not entry.get("implied")]
+    return [entry for entry in entries if is_change(entry) or not entry.get("implied")]

@@ -1,4 +1,7 @@
-"""Resources with many files: the kinds `archive`, `patch` and `tree`. The identity is `DESTINATION#SOURCE`."""
+"""Surveys for resources that consist of many files: the kinds `archive`, `patch` and `tree`.
+
+The identity is `DESTINATION#SOURCE`.
+"""
 
 import os
 
@@ -8,18 +11,21 @@ from pyplay.remote.module_utils.resources.real_paths import tree
 from pyplay.remote.module_utils.resources.survey import Survey, digest, local_paths
 from pyplay.remote.module_utils.resources.target import Target
 
-_MOST_MEMBERS = 20000
-_MOST_TOPS = 100
+_MAX_MEMBERS = 20000
+_MAX_TOP_DIRECTORIES = 100
 
 
-def _outcome(kind, identity, existed, differences, check):
+def _target_from_differences(kind, identity, existed, differences, check):
     """Return a resource whose `content` is a digest of the `differences` between source and destination."""
     before = {"content": digest("\n".join(differences))} if existed else None
     return Target.between(kind, identity, before, {"content": digest("")} if existed or not check else {})
 
 
 class Archive(Survey):
-    """The module unarchive. A plan lists the outermost new members; a run reports all of them."""
+    """The survey for the module `unarchive`.
+
+    A real run reports every new member, and a plan only the outermost ones.
+    """
 
     exact = False
 
@@ -29,14 +35,14 @@ class Archive(Survey):
         real = paths.real(notes.get("directory", args["dest"]))
         names, different = notes.get("members", ()), notes.get("different", {})
         new = sorted(name for name, status in different.items() if status is None)
-        whole = bool(result.get("failed") or (new and len(new) == len(names)))
+        all_new = bool(result.get("failed") or (new and len(new) == len(names)))
         states = [
             "%s %s" % (name, status and (status.st_size, status.st_mtime_ns)) for name, status in different.items()
         ]
         identity = identity_of(real, os.path.basename(args["src"].partition("?")[0]))
-        archive = _outcome("archive", identity, not whole, states, check)
+        archive = _target_from_differences("archive", identity, not all_new, states, check)
         tops = sorted({tree(os.path.join(real, name.partition("/")[0])) for name in names})
-        archive.writes = tops if 0 < len(tops) <= _MOST_TOPS else [tree(real)]
+        archive.writes = tops if 0 < len(tops) <= _MAX_TOP_DIRECTORIES else [tree(real)]
         archive.reads = [paths.real(args["creates"])] if args["creates"] else []
         if not result.get("skipped"):
             remote = args["remote_src"] or not args["copy"]
@@ -44,10 +50,10 @@ class Archive(Survey):
             need_path(archive, real)
             need_owners(archive, args)
         targets.append(archive)
-        made = {os.path.join(real, name) for name in new[:_MOST_MEMBERS]}
-        targets += [self._member(path) for path in sorted(made) if not check or os.path.dirname(path) not in made]
+        created = {os.path.join(real, name) for name in new[:_MAX_MEMBERS]}
+        targets += [self._member(path) for path in sorted(created) if not check or os.path.dirname(path) not in created]
 
-    lacking = revise
+    revise_for_missing = revise
 
     def _member(self, path):
         member = Target.between("path", path, None, {} if self.module.check_mode else observe(path), implied=True)
@@ -56,12 +62,12 @@ class Archive(Survey):
 
 
 class Patch(Survey):
-    """The module patch."""
+    """The survey for the module `patch`."""
 
     exact = False
 
     def targets(self):
-        """Report the patched file as a read, so that a guard checks it."""
+        """Return the patched file as a read-only target, so that an apply notices if it has changed since the plan."""
         args = self.args
         self.real = self.paths.real(os.path.join(args["basedir"] or "", args["dest"] or ""))
         return [Target.read("path", self.real, observe(self.real))] if args["dest"] else []
@@ -73,11 +79,11 @@ class Patch(Survey):
         identity = identity_of(self.real, os.path.basename(args["src"]))
         targets.append(Target.inferred("patch", identity, self.present, result, reads=reads, writes=writes))
 
-    lacking = revise
+    revise_for_missing = revise
 
 
 class Synchronize(Survey):
-    """The module synchronize, where both ends are on the machine that runs it. Others manage no resource."""
+    """The survey for the module `synchronize`. It manages a resource only if both ends are on the same machine."""
 
     exact = False
 
@@ -88,6 +94,6 @@ class Synchronize(Survey):
             return
         src, dest = self.paths.real(src), self.paths.real(dest)
         lines = result["stdout_lines"] if result["changed"] else []
-        target = _outcome("tree", identity_of(dest, src), True, lines, self.module.check_mode)
+        target = _target_from_differences("tree", identity_of(dest, src), True, lines, self.module.check_mode)
         target.reads, target.writes = [tree(src), tree(dest)] + self.paths.links, [tree(dest)]
         targets.append(target)

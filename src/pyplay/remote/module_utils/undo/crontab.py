@@ -1,4 +1,4 @@
-"""A user's table of cron jobs, read and written as a text. Source: crontab(1)."""
+"""Read and write a user's crontab with the program crontab(1)."""
 
 import os
 

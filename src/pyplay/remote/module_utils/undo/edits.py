@@ -1,10 +1,14 @@
-"""Edits of a text file as lists of replaced lines, which can be reverted without losing other edits.
+"""Record the edits to a text file, so that they can be reverted later without losing other people's edits.
 
-An edit is `{"old": lines, "new": lines, "above": line, "below": line, "at": index}`. Lines have no newline; a
-neighbour is None at the ends of the file. `unended` is the former last line, if that had no newline.
+An *edit* is a dictionary with these keys:
+
+- `old` and `new`: the lines that were replaced and the lines that replaced them, without newlines.
+- `above` and `below`: the neighbouring lines, or None at the start or end of the file.
+- `at`: the index of the first new line.
+- `unended`: the file's previous last line, if that had no newline. Only the first edit has this key.
 """
 
-_MOST_PAIRS = 4000000  # the most line pairs that difflib may have to compare
+_MAX_PAIRS = 4000000  # the most line pairs that difflib may have to compare
 
 
 def between(before: str, after: str) -> list:
@@ -14,8 +18,8 @@ def between(before: str, after: str) -> list:
         {
             "old": old[first:last],
             "new": new[start:end],
-            "above": _at(new, start - 1),
-            "below": _at(new, end),
+            "above": _line_at(new, start - 1),
+            "below": _line_at(new, end),
             "at": start,
         }
         for first, last, start, end in _differences(old, new)
@@ -33,7 +37,7 @@ def _differences(old: list, new: list) -> list:
     while head + tail < shorter and old[-1 - tail] == new[-1 - tail]:
         tail += 1
     old, new = old[head : len(old) - tail], new[head : len(new) - tail]
-    if not 1 < len(old) * len(new) <= _MOST_PAIRS:
+    if not 1 < len(old) * len(new) <= _MAX_PAIRS:
         return [(head, head + len(old), head, head + len(new))] if old or new else []
     import difflib  # noqa: PLC0415  # slow to load, and most edits are of one line
 
@@ -42,7 +46,10 @@ def _differences(old: list, new: list) -> list:
 
 
 def with_former_lines(before: str, after: str, is_own: object) -> str:
-    """Return `after`, with the lines of one part as they were `before`: a call may change several parts."""
+    """Return the text `after`, with only the lines for which `is_own` is true restored from `before`.
+
+    If one call changed several parts of a file, this gives the text from which to compute the edits of a single part.
+    """
     lines = lines_of(after)
     start = next((index for index, line in enumerate(lines) if is_own(line)), 0)
     lines = [line for line in lines if not is_own(line)]
@@ -56,31 +63,34 @@ def lines_of(text: str) -> list:
     return lines if lines[-1] else lines[:-1]
 
 
-def _at(lines: list, index: int) -> object:
+def _line_at(lines: list, index: int) -> object:
     return lines[index] if 0 <= index < len(lines) else None
 
 
 def revert(text: str, edits: list) -> object:
     """Return `text` without the edits of one call; None if one of them has since been changed."""
-    lines, ended = lines_of(text), not text or text.endswith("\n")
+    lines, ends_with_newline = lines_of(text), not text or text.endswith("\n")
     limit = len(lines)
     for edit in reversed(edits):
-        start = _place(lines, edit, limit)
+        start = _locate(lines, edit, limit)
         if start is None:
             return None
         lines[start : start + len(edit["new"])] = edit["old"]
         limit = start
     if edits and lines and edits[0].get("unended") == lines[-1]:
-        ended = False
-    return "\n".join(lines) + ("\n" if lines and ended else "")
+        ends_with_newline = False
+    return "\n".join(lines) + ("\n" if lines and ends_with_newline else "")
 
 
-def _place(lines: list, edit: dict, limit: int) -> object:
-    """Return the position of the new lines before `limit`. Ties are broken by the neighbours, then by distance."""
+def _locate(lines: list, edit: dict, limit: int) -> object:
+    """Return the index at which the edit's new lines are now, before the index `limit`; None if they cannot be found.
+
+    If they occur several times, prefer the place with matching neighbours, and then the one closest to `at`.
+    """
     new = edit["new"]
     ranked = [
         (
-            (_at(lines, start - 1) == edit["above"]) + (_at(lines, start + len(new)) == edit["below"]),
+            (_line_at(lines, start - 1) == edit["above"]) + (_line_at(lines, start + len(new)) == edit["below"]),
             -abs(start - edit["at"]),
             start,
         )
@@ -93,15 +103,15 @@ def _place(lines: list, edit: dict, limit: int) -> object:
     return start if neighbours or (new and len(ranked) == 1) else None
 
 
-def take_all_back(text: str, calls: list) -> object:
-    """Return `text` without the edits of several calls, the oldest first; None if none of them is found.
+def revert_all(text: str, calls: list) -> object:
+    """Revert the edits of several `calls`, which are listed oldest first. Returns None if none of them can be reverted.
 
-    A call that only corrected drift wrote the same lines as an earlier one. So the oldest matching call is reverted
-    first, and then the calls before it.
+    A call that only corrected drift wrote the same lines as an earlier call, and reverting it would bring the drift
+    back. So this reverts the oldest call whose lines are in `text`, and then the calls before that one.
     """
     for index, edits in enumerate(calls):
         earlier = revert(text, edits)
         if earlier is not None:
-            earliest = take_all_back(earlier, calls[:index])
+            earliest = revert_all(earlier, calls[:index])
             return earlier if earliest is None else earliest
     return None

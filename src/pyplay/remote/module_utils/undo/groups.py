@@ -1,18 +1,21 @@
-"""Whether a group may be removed. Its own module removes it."""
+"""Check whether a group may be removed. The removal itself is done afterwards by the module `group`."""
 
 import pwd
 
 from pyplay.remote.module_utils import accounts
-from pyplay.remote.module_utils.undo.host_state import DONE, GONE, LeftError
+from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace
 
 
-def take_back(_world, item):
-    """Return DONE or GONE, and change nothing. Raises LeftError if the group has members that are not `leaving`."""
+def undo(_context, item):
+    """Return DONE if the group may be removed, or GONE if it does not exist. This changes nothing.
+
+    Raises LeftInPlace if the group has members other than the users in `item["leaving"]`, who are being removed too.
+    """
     group = accounts.find_group(item["id"], False)
     if group is None:
         return GONE
     members = {user.pw_name for user in pwd.getpwall() if user.pw_gid == group.gr_gid}.union(group.gr_mem)
     staying = sorted(members.difference(item["leaving"]))
     if staying:
-        raise LeftError("it still has members: " + ", ".join(staying[:3]))
+        raise LeftInPlace("it still has members: " + ", ".join(staying[:3]))
     return DONE

@@ -1,6 +1,7 @@
-"""Removing exactly the packages that pyplay installed.
+"""Remove exactly the packages that pyplay installed.
 
-dpkg and rpm do that or refuse; apt-get and dnf would also remove what depends on them.
+This uses dpkg and rpm, which refuse to remove a package that others depend on. apt-get and dnf would remove those other
+packages as well.
 """
 
 import os
@@ -10,31 +11,36 @@ from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.packaging import apt
 from pyplay.remote.module_utils.resources import deb
 from pyplay.remote.module_utils.undo import units
-from pyplay.remote.module_utils.undo.host_state import DONE, GONE, LeftError
+from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace
 
 _GENERATED = re.compile(r"^# Automatically added by .*?^# End automatically added section", re.MULTILINE | re.DOTALL)
 _NEEDED = re.compile(r"^\s+(\S+).* is needed by \(installed\) (\S+)-[^-]+-[^-]+\.(\w+)$", re.MULTILINE)
 
 
-def take_back(world, items):
-    """Return DONE, GONE, a remark or a LeftError for each package. They go together: they may need each other."""
-    manager = Dpkg(world) if items[0]["module"] == "apt" else Rpm(world, items)
-    leaving = {item["id"]: item for item in items if manager.has(item["id"])}
-    outcomes = {name: LeftError("it has since been installed explicitly") for name in manager.asked_for(leaving)}
-    for name, item in leaving.items():
-        objection = item.get("neighbours") and units.objection(item, manager.files(name))
+def undo(context, items):
+    """Remove the packages `items`, all at once because they may depend on each other, and return an outcome for each.
+
+    An outcome is DONE, GONE, a LeftInPlace, or a remark for a package that was removed but not purged.
+    """
+    manager = Dpkg(context) if items[0]["module"] == "apt" else Rpm(context, items)
+    to_remove = {item["id"]: item for item in items if manager.has(item["id"])}
+    outcomes = {
+        name: LeftInPlace("it has since been installed explicitly") for name in manager.manually_installed(to_remove)
+    }
+    for name, item in to_remove.items():
+        objection = item.get("neighbours") and units.needed_by_service(item, manager.files(name))
         if objection:
             outcomes[name] = objection
     while True:
-        leaving = {name: item for name, item in leaving.items() if name not in outcomes}
-        needed = manager.needed(set(leaving)) if leaving else {}
+        to_remove = {name: item for name, item in to_remove.items() if name not in outcomes}
+        needed = manager.needed(set(to_remove)) if to_remove else {}
         if not needed:
             break
         for name, users in needed.items():
-            outcomes[name] = LeftError("the package %s needs it" % min(users), sorted(users))
-    if leaving:
-        outcomes.update(manager.remove(leaving))
-    world.gone.update(leaving if world.check else ())
+            outcomes[name] = LeftInPlace("the package %s needs it" % min(users), sorted(users))
+    if to_remove:
+        outcomes.update(manager.remove(to_remove))
+    context.gone.update(to_remove if context.check else ())
     return [outcomes.get(item["id"], GONE) for item in items]
 
 
@@ -45,19 +51,19 @@ def _names(text, separator):
 class Dpkg:
     """The packages of a Debian system."""
 
-    def __init__(self, world):
-        self.world, self.provides, self.depends, self.names = world, {}, {}, {}
+    def __init__(self, context):
+        self.context, self.provides, self.depends, self.names = context, {}, {}, {}
         database = deb.Database()
         form = "${db:Status-Status}\\t${Package}:${Architecture}\\t${Provides}\\t${Pre-Depends},${Depends}\\n"
         for line in self._query("-W", "-f", form).splitlines():
             status, name, provides, depends = line.split("\t")
             identity = database.identity(name)
-            if status not in ("not-installed", "config-files") and identity not in world.gone:
+            if status not in ("not-installed", "config-files") and identity not in context.gone:
                 self.names[identity], self.provides[identity] = name, _names(name + "," + provides, ",")
                 self.depends[identity] = [_names(choices, "|") for choices in depends.split(",")]
 
     def _query(self, *words):
-        return self.world.module.run_command(["dpkg-query", *words], check=True)[1]
+        return self.context.module.run_command(["dpkg-query", *words], check=True)[1]
 
     def has(self, identity):
         """Whether a package is installed."""
@@ -68,33 +74,33 @@ class Dpkg:
         return self._query("-L", self.names[identity]).splitlines()
 
     @staticmethod
-    def asked_for(leaving):
-        """Return the implied packages that APT no longer lists as automatically installed."""
+    def manually_installed(to_remove):
+        """Return the packages that pyplay installed as dependencies, but that have since been marked as manual."""
         automatic = apt.automatic()
-        return [name for name, item in leaving.items() if item["implied"] and name.partition(":")[0] not in automatic]
+        return [name for name, item in to_remove.items() if item["implied"] and name.partition(":")[0] not in automatic]
 
-    def needed(self, leaving):
-        """Return the packages in `leaving` that others depend on, each with its dependents."""
-        staying = set(self.names) - leaving
+    def needed(self, to_remove):
+        """Return the packages in `to_remove` that others depend on, each with its dependents."""
+        staying = set(self.names) - to_remove
         remaining = {name for each in staying for name in self.provides[each]}
         unmet = [(user, choices) for user in staying for choices in self.depends[user] if not choices & remaining]
-        users = {name: {user for user, choices in unmet if choices & self.provides[name]} for name in leaving}
+        users = {name: {user for user, choices in unmet if choices & self.provides[name]} for name in to_remove}
         return {name: each for name, each in users.items() if each}
 
-    def remove(self, leaving):
+    def remove(self, to_remove):
         """Remove packages, purging them if that deletes no other data. Return the outcomes."""
-        outcomes = {name: self._against_purge(item) or DONE for name, item in leaving.items()}
-        purged = [name for name in leaving if outcomes[name] == DONE]
-        for option, names in (("--remove", sorted(leaving)), ("--purge", purged)):
-            if names and not self.world.check:
+        outcomes = {name: self._reason_not_to_purge(item) or DONE for name, item in to_remove.items()}
+        purged = [name for name in to_remove if outcomes[name] == DONE]
+        for option, names in (("--remove", sorted(to_remove)), ("--purge", purged)):
+            if names and not self.context.check:
                 argv = ["dpkg", option, "--"] + [self.names[name] for name in names]
                 rc, _, err = apt.run_when_unlocked(argv, 60)
                 if rc:
-                    self.world.module.fail("dpkg %s failed: %s" % (option, " ".join(err.split())))
+                    self.context.module.fail("dpkg %s failed: %s" % (option, " ".join(err.split())))
         return outcomes
 
-    def _against_purge(self, item):
-        """Return why the configuration of a package stays, or None if it goes."""
+    def _reason_not_to_purge(self, item):
+        """Return why a package's configuration must be kept, or None if it can be purged."""
         name = self.names[item["id"]]
         if item["kept"].get("configured"):
             return "its configuration is kept: it existed before"
@@ -103,10 +109,10 @@ class Dpkg:
         for path, digest in re.findall(
             r"^ (/.*) ([0-9a-f]{32})", self._query("-W", "-f", "${Conffiles}", name), re.MULTILINE
         ):
-            data = self.world.texts.get(path)
+            data = self.context.texts.get(path)
             if os.path.isfile(path) and digest != (files.md5_or_none(path) if data is None else files.md5_of(data)):
                 return "its configuration is kept: %s was edited (--with-data purges it)" % path
-        script = self.world.module.run_command(["dpkg-query", "--control-show", name, "postrm"])[1]
+        script = self.context.module.run_command(["dpkg-query", "--control-show", name, "postrm"])[1]
         if "purge" in _GENERATED.sub("", script):
             return "its configuration is kept: a purge may delete data (--with-data purges it)"
         return None
@@ -115,8 +121,8 @@ class Dpkg:
 class Rpm:
     """The packages of a system with rpm. All `items` are under one root."""
 
-    def __init__(self, world, items):
-        self.world, self.root = world, items[0]["id"].rpartition("#")[0]
+    def __init__(self, context, items):
+        self.context, self.root = context, items[0]["id"].rpartition("#")[0]
         versions = {item["id"]: item["applied"].get("version", "").rpartition(":")[2] for item in items}
         installed = {}
         for identity, version, name in self._query("-a"):
@@ -129,7 +135,7 @@ class Rpm:
         }
 
     def _run(self, *words, check=False):
-        return self.world.module.run_command(["rpm", "--root", self.root or "/", *words], check=check)
+        return self.context.module.run_command(["rpm", "--root", self.root or "/", *words], check=check)
 
     def _identity(self, name, architecture):
         own = os.uname().machine if architecture == "noarch" else architecture
@@ -149,21 +155,21 @@ class Rpm:
         return [self.root + path for path in self._run("-ql", self.names[identity])[1].splitlines()]
 
     @staticmethod
-    def asked_for(_leaving):
-        """Return nothing: rpm does not know why a package was installed."""
+    def manually_installed(_to_remove):
+        """Return [], because rpm does not record why a package was installed."""
         return []
 
-    def needed(self, leaving):
-        """Return the packages in `leaving` that others depend on, each with its dependents."""
-        names = [self.names[each] for each in leaving | self.world.gone if each in self.names]
+    def needed(self, to_remove):
+        """Return the packages in `to_remove` that others depend on, each with its dependents."""
+        names = [self.names[each] for each in to_remove | self.context.gone if each in self.names]
         users = {}
         for capability, name, architecture in _NEEDED.findall(self._run("-e", "--test", *names)[2]):
             for identity, _, _ in self._query("--whatprovides", capability):
                 users.setdefault(identity, set()).add(self._identity(name, architecture))
-        return {identity: each for identity, each in users.items() if identity in leaving}
+        return {identity: each for identity, each in users.items() if identity in to_remove}
 
-    def remove(self, leaving):
+    def remove(self, to_remove):
         """Remove packages, and return the outcomes. rpm saves configuration files that were edited."""
-        if not self.world.check:
-            self._run("-e", *(self.names[name] for name in leaving), check=True)
-        return dict.fromkeys(leaving, DONE)
+        if not self.context.check:
+            self._run("-e", *(self.names[name] for name in to_remove), check=True)
+        return dict.fromkeys(to_remove, DONE)

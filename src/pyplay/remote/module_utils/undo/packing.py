@@ -1,14 +1,14 @@
-"""Pack file contents into compact ASCII, which is opaque to the controller."""
+"""Compress file content into ASCII text, so that it can be sent as JSON. The controller never unpacks it."""
 
 import binascii
 import zlib
 
-MOST_BYTES = 1 << 20
-"""Larger contents are not kept."""
+MAX_BYTES = 1 << 20
+"""Content that is larger than this is not saved for undoing."""
 
 
 def pack(data: bytes) -> str:
-    """Return `data` as text."""
+    """Compress `data` and encode it as base64."""
     return binascii.b2a_base64(zlib.compress(data, 1)).decode("ascii").rstrip()
 
 
@@ -18,7 +18,7 @@ def unpack(text: str) -> bytes:
 
 
 def decode(data: object) -> str:
-    """Return a content as text, empty for None. `encode` restores the same bytes."""
+    """Decode file content, treating None as empty. `encode` restores exactly the same bytes."""
     return (data or b"").decode("utf-8", "surrogateescape")
 
 

@@ -6,7 +6,7 @@ import os
 from pyplay.remote.module_utils import files, json_text
 from pyplay.remote.module_utils.resources import mount, part, repository, schedule, ssh, sysctl
 from pyplay.remote.module_utils.undo import crontab, edits
-from pyplay.remote.module_utils.undo.host_state import CHANGED, DONE, GONE, LeftError, Place, mount_points
+from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, LeftInPlace, OpenPath, mount_points
 from pyplay.remote.module_utils.undo.packing import decode, encode, unpack
 
 SELECTS = {
@@ -18,98 +18,105 @@ SELECTS = {
     "sysctl": sysctl.Parameter.select,
     "yum_repository": repository.YumRepository.select,
 }
-"""How each kind is found in the lines of its file; None if only the kept edits find it."""
+"""For each kind, the function that finds a resource in its file's lines. None if only the saved edits can find it."""
 _SYSCTL_FILES = ("/etc/sysctl.conf", "/etc/sysctl.d/*.conf")
 
 
-def take_back(world, item):
-    """Return DONE or GONE. Raises LeftError, OSError and ModuleFailed."""
+def undo(context, item):
+    """Restore the part `item` in its file, and return DONE or GONE. Raises LeftInPlace, OSError or ModuleFailed.
+
+    For a kernel parameter or a mount, this also restores the state of the running system.
+    """
     name, selector = part.split(item["id"])
     if item["kind"] == "cron" and not name.startswith("/"):
-        return _in_crontab(world, item, name)
+        return _undo_in_crontab(context, item, name)
     if item["id"].startswith("~"):
         if name.startswith("~"):  # the user is gone
             return GONE
         home = os.path.expanduser(item["id"].partition("/")[0])
         name = os.path.join(os.path.realpath(home), os.path.relpath(name, home))
-    with Place(world, name) as place:
-        if place.status is None:
+    with OpenPath(context, name) as file:
+        if file.status is None:
             return GONE
-        original = place.original()
-        old = world.texts.get(name, original.data)
+        original = file.original()
+        old = context.texts.get(name, original.data)
         new = encode(former_text(decode(old), item))
-        live = _LIVE[item["kind"]](world, item, selector) if item["kind"] in _LIVE else False
-        if new != old and world.check:
-            world.texts[name] = new
+        live = _UNDO_LIVE_STATE[item["kind"]](context, item, selector) if item["kind"] in _UNDO_LIVE_STATE else False
+        if new != old and context.check:
+            context.texts[name] = new
         elif new != old:
             files.replace_content(name, new, original=original)
-            world.edited = [name, files.digest_of(old), files.digest_of(new)]
+            context.edited = [name, files.digest_of(old), files.digest_of(new)]
     return DONE if live or new != old else GONE
 
 
-def _in_crontab(world, item, user):
-    old = world.texts[user] if user in world.texts else crontab.read(world.module, user) or b""
+def _undo_in_crontab(context, item, user):
+    old = context.texts[user] if user in context.texts else crontab.read(context.module, user) or b""
     new = encode(former_text(decode(old), item))
-    if new != old and world.check:
-        world.texts[user] = new
+    if new != old and context.check:
+        context.texts[user] = new
     elif new != old:
-        crontab.write(world.module, user, new)
+        crontab.write(context.module, user, new)
     return GONE if new == old else DONE
 
 
-def _mark(attributes):
+def _fingerprint(attributes):
     """Return the value that identifies a part's lines, or None if it has none."""
     return (attributes or {}).get("content", (attributes or {}).get("value"))
 
 
 def former_text(text, item):
-    """Return `text` with only the part restored. Raises LeftError."""
-    reverted = _reverted(text, item)
+    """Return `text` with the part `item` restored to its previous state, and everything else unchanged.
+
+    Raises LeftInPlace if that is impossible, or would alter a part that another task manages.
+    """
+    reverted = _revert_part(text, item)
     for kind, identity in item.get("neighbours", ()):
         before, after = (_find(kind, identity, edits.lines_of(each)) for each in (text, reverted))
         if before != after:
-            raise LeftError("another task manages the same lines", [identity])
+            raise LeftInPlace("another task manages the same lines", [identity])
     return reverted
 
 
 def _find(kind, identity, lines):
     select = SELECTS.get(kind)
-    return select and _mark(select(part.split(identity)[1], lines))
+    return select and _fingerprint(select(part.split(identity)[1], lines))
 
 
-def _reverted(text, item):
+def _revert_part(text, item):
     def find(lines):
         return _find(item["kind"], item["id"], lines)
 
     calls = [json_text.read(decode(unpack(packed))) for packed in item["kept"].get("edits", ())]
-    reverted = edits.take_all_back(text, calls)
+    reverted = edits.revert_all(text, calls)
     if SELECTS[item["kind"]] is None or part.split(item["id"])[1].startswith("edit:"):
         if reverted is None:
-            raise LeftError(CHANGED if calls else "cannot be undone: its previous lines were not saved")
+            raise LeftInPlace(CHANGED if calls else "cannot be undone: its previous lines were not saved")
         return reverted
-    lines, applied, former = edits.lines_of(text), _mark(item["applied"]), _mark(item["former"])
+    lines, applied, former = edits.lines_of(text), _fingerprint(item["applied"]), _fingerprint(item["former"])
     if find(lines) == former:
         return text
     if find(lines) != applied:
-        raise LeftError(CHANGED)
+        raise LeftInPlace(CHANGED)
     if reverted is not None and find(edits.lines_of(reverted)) == former:
         return reverted
     if former is not None:
-        raise LeftError("cannot be undone: its previous lines were not saved")
-    return _without(lines, find)
+        raise LeftInPlace("cannot be undone: its previous lines were not saved")
+    return _remove_part(lines, find)
 
 
-def _without(lines, find):
-    """Return the text without the shortest run of lines that is the whole part. Raises LeftError."""
+def _remove_part(lines, find):
+    """Return the text without the shortest run of lines that contains the whole part. Raises LeftInPlace."""
     if sum(find([line]) is not None for line in lines) > 1:
-        raise LeftError("several lines in the file could be the one that pyplay wrote")
+        raise LeftInPlace("several lines in the file could be the one that pyplay wrote")
     whole = find(lines)
-    end = _least(len(lines), lambda count: find(lines[:count]) == whole)
-    start = end - _least(end, lambda count: find(lines[end - count : end]) == whole)
+    end = _bisect(len(lines), lambda count: find(lines[:count]) == whole)
+    start = end - _bisect(end, lambda count: find(lines[end - count : end]) == whole)
     return "".join(line + "\n" for line in lines[:start] + lines[end:])
 
 
-def _least(most, is_enough):
+def _bisect(most, is_enough):
+    """Return the smallest number up to `most` for which `is_enough` is true."""
     least = 0
     while least < most:
         middle = (least + most) // 2
@@ -117,7 +124,7 @@ def _least(most, is_enough):
     return most
 
 
-def _kernel_value(world, item, name):
+def _restore_kernel_value(context, item, name):
     """Restore the kernel's former value if it still has the applied one; return whether it changed."""
     path, former = "/proc/sys/" + name.translate(str.maketrans("./", "/.")), item["kept"].get("live")
     if former is None or not os.access(path, os.R_OK | os.W_OK):
@@ -125,32 +132,32 @@ def _kernel_value(world, item, name):
     now = decode(files.read_bytes(path)).split()
     if now == former.split() or now != (item["applied"] or {}).get("value", "").split():
         return False
-    if _is_set_elsewhere(world, item, name, now):
+    if _is_set_elsewhere(context, item, name, now):
         return False
-    if not world.check:
+    if not context.check:
         with open(path, "wb") as stream:
             stream.write(encode(former) + b"\n")
     return True
 
 
-def _is_set_elsewhere(world, item, name, words):
+def _is_set_elsewhere(context, item, name, words):
     """Whether another file that is read at boot gives a kernel parameter this value. Source: sysctl.d(5)."""
     paths = {os.path.realpath(path) for pattern in _SYSCTL_FILES for path in glob.glob(pattern)}
-    others = [path for path in paths - {part.split(item["id"])[0]} - world.gone if os.path.isfile(path)]
+    others = [path for path in paths - {part.split(item["id"])[0]} - context.gone if os.path.isfile(path)]
     settings = (part.observe_with(sysctl.Parameter.select, part.identity_of(path, name)) for path in others)
     return any(each and each["value"].split() == words for each in settings)
 
 
-def _unmount(world, item, point):
-    """Unmount what pyplay mounted; return whether there is such a mount."""
-    ours = (item["applied"] or {}).get("mounted") and not (item["former"] or {}).get("mounted")
-    if not ours or point not in mount_points():
+def _unmount(context, item, point):
+    """Unmount `point` if pyplay mounted it, and return whether that was necessary."""
+    mounted_by_pyplay = (item["applied"] or {}).get("mounted") and not (item["former"] or {}).get("mounted")
+    if not mounted_by_pyplay or point not in mount_points():
         return False
-    if world.check:
-        world.gone.add("mount " + point)
+    if context.check:
+        context.gone.add("mount " + point)
     else:
-        world.module.run_command([world.module.find_program("umount", required=True), point], check=True)
+        context.module.run_command([context.module.find_program("umount", required=True), point], check=True)
     return True
 
 
-_LIVE = {"sysctl": _kernel_value, "mount": _unmount}
+_UNDO_LIVE_STATE = {"sysctl": _restore_kernel_value, "mount": _unmount}

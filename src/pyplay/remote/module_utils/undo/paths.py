@@ -6,125 +6,130 @@ import stat
 from pyplay.remote.module_utils import files, modes
 from pyplay.remote.module_utils.resources.real_paths import type_of
 from pyplay.remote.module_utils.undo import units
-from pyplay.remote.module_utils.undo.host_state import CHANGED, DONE, GONE, LeftError, Place
+from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, LeftInPlace, OpenPath
 from pyplay.remote.module_utils.undo.packing import unpack
 
 _ATTRIBUTES = ("owner", "group", "mode")
 
 
-def take_back(world, item):
-    """Return DONE or GONE. Raises LeftError, OSError and ModuleFailed."""
-    applied, former, kept = item["applied"], item["former"], item["kept"]
-    with Place(world, item["id"]) as place:
+def undo(context, item):
+    """Remove or restore the path `item`, and return DONE or GONE. Raises LeftInPlace, OSError or ModuleFailed."""
+    applied, former, undo_data = item["applied"], item["former"], item["kept"]
+    with OpenPath(context, item["id"]) as target:
         if former is None:
-            return _remove(place, item)
-        if applied is None or "content" in kept or _shape(former) != _shape(applied):
-            return _replace(place, item)
-        if place.status is None or type_of(place.status) != applied.get("type"):
-            raise LeftError(CHANGED)
-        return _restore_attributes(place, applied, former)
+            return _remove(target, item)
+        if applied is None or "content" in undo_data or _type_and_target(former) != _type_and_target(applied):
+            return _replace(target, item)
+        if target.status is None or type_of(target.status) != applied.get("type"):
+            raise LeftInPlace(CHANGED)
+        return _restore_attributes(target, applied, former)
 
 
-def _shape(attributes):
+def _type_and_target(attributes):
     return attributes.get("type"), attributes.get("target")
 
 
-def _observe(place):
-    status = place.status
+def _observe(target):
+    status = target.status
     return {
         "type": type_of(status),
-        "target": os.readlink(place.name, dir_fd=place.parent) if stat.S_ISLNK(status.st_mode) else None,
+        "target": os.readlink(target.name, dir_fd=target.parent) if stat.S_ISLNK(status.st_mode) else None,
         "owner": files.user_name(status.st_uid),
         "group": files.group_name(status.st_gid),
         "mode": modes.format_mode(status.st_mode),
     }
 
 
-def _check_is_ours(place, item):
-    """Raise LeftError unless pyplay created everything at `place`."""
-    applied, now = item["applied"] or {}, _observe(place)
-    if _shape(now) != _shape(applied):
-        raise LeftError(CHANGED)
+def _check_is_as_applied(target, item):
+    """Raise LeftInPlace unless `target` is still the file, link or empty directory that pyplay put there."""
+    applied, now = item["applied"] or {}, _observe(target)
+    if _type_and_target(now) != _type_and_target(applied):
+        raise LeftInPlace(CHANGED)
     if now["type"] == "file":
         written = item["kept"].get("written", applied.get("content"))
-        if written != place.digest():
-            raise LeftError(CHANGED if written else "pyplay cannot confirm that it wrote the content")
-    members = place.members() if now["type"] == "directory" else []
+        if written != target.digest():
+            raise LeftInPlace(CHANGED if written else "pyplay cannot confirm that it wrote the content")
+    members = target.members() if now["type"] == "directory" else []
     if members:
         more = " and %d more" % (len(members) - 3) if len(members) > 3 else ""
-        raise LeftError("it is not empty: %s%s" % (", ".join(members[:3]), more))
+        raise LeftInPlace("it is not empty: %s%s" % (", ".join(members[:3]), more))
 
 
-def _remove(place, item):
-    if place.status is None:
+def _remove(target, item):
+    if target.status is None:
         return GONE
-    objection = units.objection(item, [place.path])
+    objection = units.needed_by_service(item, [target.path])
     if objection:
         raise objection
-    if item.get("with_data") and stat.S_ISDIR(place.status.st_mode):
-        if _observe(place)["owner"] != item["applied"].get("owner"):
-            raise LeftError("its owner has changed")
-        place.clear()
-    if "mount " + place.path not in place.world.gone:  # what is below a mount cannot be seen beforehand
-        if os.path.ismount(place.path):
-            raise LeftError("a file system is mounted on it")
-        _check_is_ours(place, item)
-    place.remove()
+    if item.get("with_data") and stat.S_ISDIR(target.status.st_mode):
+        if _observe(target)["owner"] != item["applied"].get("owner"):
+            raise LeftInPlace("its owner has changed")
+        target.clear()
+    # in check mode, a mount that would be gone by now still hides the directory
+    if "mount " + target.path not in target.context.gone:
+        if os.path.ismount(target.path):
+            raise LeftInPlace("a file system is mounted on it")
+        _check_is_as_applied(target, item)
+    target.remove()
     return DONE
 
 
-def _replace(place, item):
+def _replace(target, item):
     """Restore the former file or link."""
     former, packed = item["former"], item["kept"].get("content")
     if former.get("type") != "link" and not (packed and former.get("type") == "file"):
-        raise LeftError("cannot be undone: its previous content was not saved")
+        raise LeftInPlace("cannot be undone: its previous content was not saved")
     data = unpack(packed) if former["type"] == "file" else None
-    if place.status is not None:
-        if _shape(_observe(place)) == _shape(former) and (data is None or place.digest() == files.digest_of(data)):
-            return _restore_attributes(place, item["applied"] or former, former)
-        _check_is_ours(place, item)
-    elif item["applied"] is not None or place.parent is None:
-        raise LeftError(CHANGED)
-    if place.world.check:
-        place.world.texts[place.path] = data or b""
+    if target.status is not None:
+        if _type_and_target(_observe(target)) == _type_and_target(former) and (
+            data is None or target.digest() == files.digest_of(data)
+        ):
+            return _restore_attributes(target, item["applied"] or former, former)
+        _check_is_as_applied(target, item)
+    elif item["applied"] is not None or target.parent is None:
+        raise LeftInPlace(CHANGED)
+    if target.context.check:
+        target.context.texts[target.path] = data or b""
     else:
-        _write(place, former, data)
+        _write(target, former, data)
     return DONE
 
 
-def _write(place, former, data):
+def _write(target, former, data):
     wanted = files.WantedAttributes(*map(former.get, _ATTRIBUTES))
-    if place.status is not None:
-        place.check_unchanged()
-        if stat.S_ISDIR(place.status.st_mode):
-            place.remove()
+    if target.status is not None:
+        target.check_unchanged()
+        if stat.S_ISDIR(target.status.st_mode):
+            target.remove()
     if data is not None:
-        with files.Replacement(place.path, wanted, follow=False, directory=place.parent) as new:
+        with files.Replacement(target.path, wanted, follow=False, directory=target.parent) as new:
             new.write(data)
             new.commit()
         return
-    beside = files.temporary_prefix(place.name) + os.urandom(6).hex()
-    os.symlink(former["target"], beside, dir_fd=place.parent)
-    os.rename(beside, place.name, src_dir_fd=place.parent, dst_dir_fd=place.parent)
-    with files.FileHandle(place.name, place.parent, place.path) as link:
+    link_name = files.temporary_prefix(target.name) + os.urandom(6).hex()
+    os.symlink(former["target"], link_name, dir_fd=target.parent)
+    os.rename(link_name, target.name, src_dir_fd=target.parent, dst_dir_fd=target.parent)
+    with files.FileHandle(target.name, target.parent, target.path) as link:
         if stat.S_ISLNK(link.status.st_mode):
-            _chown(link, wanted, place.path)
+            _chown(link, wanted, target.path)
 
 
-def _restore_attributes(place, applied, former):
-    now = _observe(place)
-    back = {name: former[name] for name in _ATTRIBUTES if former.get(name) not in (None, applied.get(name), now[name])}
-    if not back:
+def _restore_attributes(target, applied, former):
+    now = _observe(target)
+    to_restore = {
+        name: former[name] for name in _ATTRIBUTES if former.get(name) not in (None, applied.get(name), now[name])
+    }
+    if not to_restore:
         return GONE
-    if any(now[name] != applied.get(name) for name in ["owner", *back]):
-        raise LeftError(CHANGED)
-    mode = int(back.get("mode", now["mode"]), 8)
-    if now["type"] == "file" and mode & 0o6000 and place.status.st_uid not in (0, os.geteuid()):
-        raise LeftError("set-id bits are not restored on a file that another user could write")
-    if not place.world.check:
-        _chown(place.held, files.WantedAttributes(back.get("owner"), back.get("group")), place.path)
+    if any(now[name] != applied.get(name) for name in ["owner", *to_restore]):
+        raise LeftInPlace(CHANGED)
+    mode = int(to_restore.get("mode", now["mode"]), 8)
+    if now["type"] == "file" and mode & 0o6000 and target.status.st_uid not in (0, os.geteuid()):
+        raise LeftInPlace("set-id bits are not restored on a file that another user could write")
+    if not target.context.check:
+        _chown(target.held, files.WantedAttributes(to_restore.get("owner"), to_restore.get("group")), target.path)
         if now["type"] != "link":
-            os.chmod(place.held.name, mode)
+            os.chmod(target.held.name, mode)
     return DONE
 
 

@@ -1,8 +1,16 @@
-"""The module that removes or restores resources. Playbooks cannot name it.
+"""The internal module that removes or restores resources. Playbooks cannot call it.
 
-Each item has `kind`, `id`, `module`, `implied`, `with_data`, its attributes as `applied`, the `former` ones (None:
-remove it), what was `kept`, and the `neighbours` that must stay: parts of its file, or services. A real run ends
-at the first item that fails or has to be left.
+The argument `items` lists the resources. Each item has these keys:
+
+- `kind` and `id`: which resource it is. `module` is the module that applied it.
+- `applied`: its attributes as pyplay left them.
+- `former`: the attributes to restore, or None if pyplay created it and it is to be removed.
+- `kept`: the undo data that `recorder` saved.
+- `implied`: whether it came with another resource, as a package's dependency does.
+- `with_data`: whether the user also allows deleting data that pyplay did not write.
+- `neighbours`: the resources that must stay intact, which are other parts of the same file, or services.
+
+Outside check mode, the module stops at the first item that fails or must be left in place.
 """
 
 import itertools
@@ -10,7 +18,7 @@ import os
 
 from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.undo import checkouts, groups, packages, parts, paths
-from pyplay.remote.module_utils.undo.host_state import DONE, GONE, LeftError, World
+from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
 
 OPTIONS = {
     "options": {"items": {"type": "raw", "hidden": True}, "state": {"type": "raw", "hidden": True}},
@@ -30,23 +38,23 @@ def _batches(items):
     return [list(batch) for _, batch in itertools.groupby(items, key)]
 
 
-def _outcomes(world, batch):
+def _undo_batch(context, batch):
     try:
         if batch[0]["kind"] == "package":
-            return packages.take_back(world, batch)
+            return packages.undo(context, batch)
         if batch[0]["kind"] == "data":  # it exists only in the ledger
             return [DONE]
         if batch[0]["kind"] == "archive":  # each file that it created is a separate resource
             return [
                 DONE if batch[0]["former"] is None else "cannot be undone: files that it overwrote are not restored"
             ]
-        return [_KINDS[batch[0]["kind"]].take_back(world, batch[0])]
-    except (LeftError, ModuleFailed, OSError) as error:
+        return [_KINDS[batch[0]["kind"]].undo(context, batch[0])]
+    except (LeftInPlace, ModuleFailed, OSError) as error:
         return [error] * len(batch)
 
 
-def _answer(outcome):
-    if isinstance(outcome, LeftError):
+def _to_answer(outcome):
+    if isinstance(outcome, LeftInPlace):
         return {"status": "left", "reason": str(outcome), "needed_by": outcome.needed_by}
     if isinstance(outcome, Exception):
         return {"status": "failed", "reason": getattr(outcome, "strerror", None) or str(outcome)}
@@ -55,17 +63,17 @@ def _answer(outcome):
 
 def run(module):
     """Return an answer for each item that was reached, and the `state` for the next call."""
-    world, items, answers = World(module, module.args["state"] or {}), module.args["items"], []
+    context, items, answers = UndoContext(module, module.args["state"] or {}), module.args["items"], []
     for batch in _batches(items):
-        world.edited = None
-        outcomes = _outcomes(world, batch)
-        answers += [dict(_answer(outcome), edited=world.edited) for outcome in outcomes]
-        if not world.check and any(isinstance(outcome, Exception) for outcome in outcomes):
+        context.edited = None
+        outcomes = _undo_batch(context, batch)
+        answers += [dict(_to_answer(outcome), edited=context.edited) for outcome in outcomes]
+        if not context.check and any(isinstance(outcome, Exception) for outcome in outcomes):
             break
     done = [item["id"] for item, answer in zip(items, answers) if answer["status"] == DONE]
-    if not world.check and any(name.startswith(_UNITS) for name in done) and os.path.isdir("/run/systemd/system"):
+    if not context.check and any(name.startswith(_UNITS) for name in done) and os.path.isdir("/run/systemd/system"):
         module.run_command(["systemctl", "daemon-reload"])
-    return {"changed": bool(done), "answers": answers, "state": world.state()}
+    return {"changed": bool(done), "answers": answers, "state": context.state()}
 
 
 if __name__ == "__main__":

@@ -1,8 +1,8 @@
-"""Whether a removal would take away the unit of a service that a task still manages."""
+"""Check whether a removal would delete the unit file of a service that a task still manages."""
 
 import os
 
-from pyplay.remote.module_utils.undo.host_state import LeftError
+from pyplay.remote.module_utils.undo.context import LeftInPlace
 
 _FOLDERS = (
     "/etc/systemd/system/",
@@ -24,11 +24,14 @@ def _files_of(unit):
     return {_real(path) for path in paths if os.path.isfile(path)}
 
 
-def objection(item, paths):
-    """Return a LeftError if only `paths` define a service among the neighbours of `item`, else None."""
-    going = {_real(path) for path in paths if "/systemd/" in path or "/init.d/" in path}
+def needed_by_service(item, paths):
+    """Return a LeftInPlace if removing `paths` would leave a service without any unit file, else None.
+
+    The services to check are the `neighbours` of `item`.
+    """
+    removed = {_real(path) for path in paths if "/systemd/" in path or "/init.d/" in path}
     for _, unit in item.get("neighbours", ()):
         defining = _files_of(unit)
-        if defining and defining <= going:
-            return LeftError("service %s needs it" % unit, [unit])
+        if defining and defining <= removed:
+            return LeftInPlace("service %s needs it" % unit, [unit])
     return None

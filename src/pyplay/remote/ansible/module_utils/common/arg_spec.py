@@ -1,4 +1,4 @@
-"""Checking arguments against a specification, without a module around it."""
+"""Validate arguments against an argument spec, without needing an AnsibleModule."""
 
 import copy
 
@@ -23,7 +23,7 @@ class ValidationResult:
 
     @property
     def validated_parameters(self):
-        """The arguments: names instead of aliases, defaults filled, converted."""
+        """The arguments, with aliases resolved, defaults filled in and types converted."""
         return self._validated_parameters
 
     @property
@@ -61,7 +61,7 @@ class ArgumentSpecValidator:
         }
 
     def validate(self, parameters, *args, **kwargs):  # Ansible's signature
-        """Return the ValidationResult of these arguments, which are left as they are."""
+        """Validate `parameters` and return a ValidationResult. `parameters` itself is not modified."""
         result = ValidationResult(parameters)
         notes = {
             "warnings": result._warnings,
@@ -79,26 +79,30 @@ class ArgumentSpecValidator:
             notes,
         )
         if result._unsupported_parameters:
-            result.errors.append(UnsupportedError(_unknown(result._supported_parameters, self.module_name)))
+            result.errors.append(UnsupportedError(_unsupported_message(result._supported_parameters, self.module_name)))
         return result
 
 
-def _unknown(supported, module_name):
-    """Return the message about unsupported arguments.
+def _unsupported_message(supported, module_name):
+    """Return the error message about unsupported arguments.
 
-    `supported` maps each of them to the valid options and aliases.
+    `supported` maps each unsupported argument to the (options, aliases) that are valid in its place.
     """
     import difflib  # noqa: PLC0415  # only needed for errors
 
-    spelled, near, known = [], [], set()
+    names, suggestions, valid_options = [], [], set()
     for name, (options, aliases) in supported.items():
         path = name if isinstance(name, tuple) else (name,)
-        spelled.append(".".join(map(to_native, path)))
-        near += difflib.get_close_matches(to_native(path[-1]), options + aliases, 1, 0.6)
-        known.update(options)
-    advice = "did you mean %s?" % ", ".join(near) if near else "supported: %s" % ", ".join(sorted(known))
-    whose = " for (%s) module" % module_name if module_name else ""
-    return "Unsupported parameters%s: %s (%s)" % (whose, ", ".join(sorted(spelled)), advice)
+        names.append(".".join(map(to_native, path)))
+        suggestions += difflib.get_close_matches(to_native(path[-1]), options + aliases, 1, 0.6)
+        valid_options.update(options)
+    advice = (
+        "did you mean %s?" % ", ".join(suggestions)
+        if suggestions
+        else "supported: %s" % ", ".join(sorted(valid_options))
+    )
+    for_module = " for (%s) module" % module_name if module_name else ""
+    return "Unsupported parameters%s: %s (%s)" % (for_module, ", ".join(sorted(names)), advice)
 
 
 class ModuleArgumentSpecValidator(ArgumentSpecValidator):

@@ -58,17 +58,17 @@ class ImmutableDict(Hashable, Mapping):
 
     def difference(self, subtractive_iterable):
         """Return a copy without these keys."""
-        gone = frozenset(subtractive_iterable)
-        return ImmutableDict((key, value) for key, value in self._store.items() if key not in gone)
+        removed = frozenset(subtractive_iterable)
+        return ImmutableDict((key, value) for key, value in self._store.items() if key not in removed)
 
 
 def is_string(seq):
-    """Whether this is text or bytes."""
+    """Whether `seq` is a str or bytes."""
     return isinstance(seq, (str, bytes))
 
 
 def is_iterable(seq, include_strings=False):
-    """Whether this has items; text and bytes count only with `include_strings`."""
+    """Whether `seq` is iterable. str and bytes count only with `include_strings`."""
     if not include_strings and is_string(seq):
         return False
     try:
@@ -79,7 +79,7 @@ def is_iterable(seq, include_strings=False):
 
 
 def is_sequence(seq, include_strings=False):
-    """Whether this is a list or the like; text and bytes count only with `include_strings`."""
+    """Whether `seq` is a sequence. str and bytes count only with `include_strings`."""
     if not include_strings and is_string(seq):
         return False
     return isinstance(seq, Sequence)

@@ -1,4 +1,4 @@
-"""Dictionaries: their keys in other cases, merged, compared."""
+"""Convert dictionary keys between snake_case and camelCase, and merge or compare dictionaries."""
 
 import re
 from collections.abc import MutableMapping
@@ -23,7 +23,7 @@ def camel_dict_to_snake_dict(camel_dict, reversible=False, ignore_list=()):
 
 
 def snake_dict_to_camel_dict(snake_dict, capitalize_first=False):
-    """Return a mapping with its keys, and those in it, in dromedaryCase, or with `capitalize_first` in CamelCase."""
+    """Convert a mapping's keys to dromedaryCase, recursively, or to CamelCase with `capitalize_first`."""
 
     def convert(value):
         if isinstance(value, dict):
@@ -43,7 +43,11 @@ def _snake_to_camel(snake, capitalize_first=False):
 
 
 def _camel_to_snake(name, reversible=False):
-    """Return a word in snake_case. Without `reversible` a run of capitals is one word, a plural's s included (ARNs)."""
+    """Convert a name to snake_case.
+
+    Unless `reversible` is set, a run of capitals counts as one word, including a plural s: `TargetARNs` becomes
+    `target_arns`.
+    """
     if reversible:
         snake = re.sub(r"([A-Z])", r"_\1", name).lower()
         return snake[1:] if snake.startswith("_") and not name.startswith("_") else snake
@@ -54,7 +58,7 @@ def _camel_to_snake(name, reversible=False):
 
 
 def dict_merge(a, b):
-    """Return `a` with `b` merged into it, mappings within as well; `b` wins."""
+    """Return a copy of `a` with `b` merged into it recursively. Values from `b` win."""
     if not isinstance(b, dict):
         return b
     result = deepcopy(a)

@@ -1,4 +1,4 @@
-"""Files: kinds, permissions, flags."""
+"""Constants and helpers for file permissions and chattr flags."""
 
 import os
 import re
@@ -50,7 +50,7 @@ def get_flags_from_attributes(attributes):
 
 
 def get_file_arg_spec():
-    """Return the common file options whose values come only from the task."""
+    """Return the argument spec for owner, group, SELinux context and attributes."""
     names = ("owner", "group", "seuser", "serole", "setype", "selevel", "attributes")
     return {name: {"type": "str"} for name in names}
 

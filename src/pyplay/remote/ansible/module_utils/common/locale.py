@@ -2,9 +2,9 @@
 
 
 def get_best_parsable_locale(module, preferences=None, raise_on_locale=False):
-    """Return the first of `preferences` (C.utf8, C.UTF-8, en_US.utf8, en_US.UTF-8, C, POSIX) that the host has, else C.
+    """Return the first locale in `preferences` that the host has, or "C". By default, UTF-8 locales are preferred.
 
-    Raises RuntimeWarning if it cannot be found out and `raise_on_locale` is set.
+    If the locales cannot be listed, this returns "C", or raises RuntimeWarning if `raise_on_locale` is set.
     """
     wanted = preferences or ("C.utf8", "C.UTF-8", "en_US.utf8", "en_US.UTF-8", "C", "POSIX")
     try:
@@ -18,5 +18,5 @@ def get_best_parsable_locale(module, preferences=None, raise_on_locale=False):
         if raise_on_locale:
             raise
         return "C"
-    there = out.strip().splitlines()
-    return next((name for name in wanted if name in there), "C")
+    available = out.strip().splitlines()
+    return next((name for name in wanted if name in available), "C")

@@ -1,4 +1,4 @@
-"""Addresses and masks, as text."""
+"""Helpers for IP addresses, netmasks and MAC addresses in text form."""
 
 import re
 import socket
@@ -42,7 +42,7 @@ def to_masklen(val):
 
 
 def to_subnet(addr, mask, dotted_notation=False):
-    """Return the network of an address as a.b.c.d/len, or with `dotted_notation` with its netmask.
+    """Return the network of an address, as `10.0.0.0/8`, or with `dotted_notation` as `10.0.0.0 255.0.0.0`.
 
     Raises ValueError.
     """
@@ -54,7 +54,7 @@ def to_subnet(addr, mask, dotted_notation=False):
 
 
 def _first_groups(addr, count):
-    """Return the first groups of an IPv6 address, `::` after them."""
+    """Return the first `count` groups of an IPv6 address, followed by `::`."""
     head, double, tail = addr.partition("::")
     groups = head.split(":") if head else []
     if double:

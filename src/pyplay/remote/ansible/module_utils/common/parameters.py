@@ -1,4 +1,7 @@
-"""Arguments by their specification: aliases, fallbacks, defaults, types, sub-options, and the secrets among them."""
+"""Apply an argument spec to a module's arguments: aliases, fallbacks, defaults, types, choices and sub-options.
+
+This also collects the values of `no_log` options, called secrets here, so that they can be masked in the result.
+"""
 
 import os
 from collections.abc import Mapping, Sequence, Set
@@ -93,7 +96,7 @@ def env_fallback(*args, **kwargs):  # the signature of a fallback
 
 
 def set_fallbacks(argument_spec, parameters):
-    """Fill options that are not given from their `fallback`; returns the secrets among the values."""
+    """Fill in missing options from their `fallback`. Returns the values filled in for `no_log` options."""
     secrets = set()
     for name, option in argument_spec.items():
         fallback = option.get("fallback")
@@ -116,7 +119,10 @@ def set_fallbacks(argument_spec, parameters):
 
 
 def _set_defaults(argument_spec, parameters, set_default=True):
-    """Fill options that are not given with their defaults, None only where `set_default`; returns the secrets."""
+    """Fill in missing options from their defaults. Returns the defaults of `no_log` options.
+
+    An option without a default is set to None only if `set_default` is true.
+    """
     secrets = set()
     for name, option in argument_spec.items():
         default = option.get("default")
@@ -128,9 +134,10 @@ def _set_defaults(argument_spec, parameters, set_default=True):
 
 
 def _handle_aliases(argument_spec, parameters, alias_warnings=None, alias_deprecations=None):
-    """Return {alias: name}, and copy values from aliases to their options. Raises TypeError, ValueError.
+    """Copy the values of aliases to their options, and return {alias: option name}.
 
-    (option, alias) is added to `alias_warnings` where both are given, deprecated aliases to `alias_deprecations`.
+    If both an option and its alias are given, the pair is appended to `alias_warnings`. Deprecated aliases that are
+    used are appended to `alias_deprecations`. Raises TypeError or ValueError if the spec is invalid.
     """
     canonical = {}
     for name, option in argument_spec.items():
@@ -155,7 +162,10 @@ def _handle_aliases(argument_spec, parameters, alias_warnings=None, alias_deprec
 
 
 def _list_no_log_values(argument_spec, params):
-    """Return the texts of all no_log options, in sub-options too. Raises TypeError for a non-mapping."""
+    """Return the values of all `no_log` options as strings, including those in sub-options.
+
+    Raises TypeError if sub-options are not given as a mapping.
+    """
     secrets = set()
     for name, option in argument_spec.items():
         value = params.get(name)
@@ -204,7 +214,10 @@ def sanitize_keys(obj, no_log_strings, ignore_keys=frozenset()):
 
 
 def _get_type_validator(wanted):
-    """Return (function that checks and converts, name of the type); None instead of one for an unknown type."""
+    """Return the function that converts a value to the type `wanted`, and the name of that type.
+
+    The function is None if the type is unknown.
+    """
     if callable(wanted):
         return wanted, getattr(wanted, "__name__", str(wanted))
     name = wanted or "str"
@@ -212,9 +225,9 @@ def _get_type_validator(wanted):
 
 
 def get_unsupported_parameters(argument_spec, parameters, options_context=None, store_supported=None):
-    """Return the unsupported arguments. Nested names are tuples that include the enclosing options.
+    """Return the names of the unsupported arguments. A sub-option is a tuple, such as `("login", "usr")`.
 
-    `store_supported` is filled: unsupported name → (names of options, aliases) where it was given.
+    If `store_supported` is given, it receives the valid (options, aliases) for each unsupported name.
     """
     unsupported = set()
     aliases = aliases_of(argument_spec)
@@ -231,31 +244,31 @@ def get_unsupported_parameters(argument_spec, parameters, options_context=None, 
 _get_unsupported_parameters = get_unsupported_parameters
 
 
-def _where(name, context):
+def _describe_option(name, context):
     return "'%s' found in '%s'" % (name, " -> ".join(context)) if context else "'%s'" % name
 
 
-def _not_of_type(what, value, kind, error):
+def _conversion_message(what, value, kind, error):
     """Return the message for a value that cannot be converted to `kind`."""
     sentence = "%s is of type %s and we were unable to convert to %s: %s"
     return sentence % (what, type(value).__name__, kind, error)
 
 
 def _validate_elements(wanted_type, parameter, values, options_context=None, errors=None):
-    """Return the items of a list as the type; faults go into `errors`."""
+    """Convert the items of a list to `wanted_type` and return them. Problems are appended to `errors`."""
     validator, name = _get_type_validator(wanted_type)
     result = []
     for value in values if isinstance(values, list) else [values]:
         try:
             result.append(validator(value) if validator else value)
         except (TypeError, ValueError) as error:
-            what = "Elements value for option %s" % _where(parameter, options_context)
-            errors.append(ElementError(_not_of_type(what, value, name, error)))
+            what = "Elements value for option %s" % _describe_option(parameter, options_context)
+            errors.append(ElementError(_conversion_message(what, value, name, error)))
     return result
 
 
 def _validate_argument_types(argument_spec, parameters, prefix="", options_context=None, errors=None):
-    """Convert the parameters in place to the types of their options; faults go into `errors`."""
+    """Convert `parameters` in place to the types of their options. Problems are appended to `errors`."""
     errors = AnsibleValidationErrorMultiple() if errors is None else errors
     for name, option in argument_spec.items():
         if name not in parameters:
@@ -270,8 +283,8 @@ def _validate_argument_types(argument_spec, parameters, prefix="", options_conte
         try:
             parameters[name] = validator(value)
         except (TypeError, ValueError) as error:
-            what = "argument %s" % _where(name, options_context)
-            errors.append(ArgumentTypeError(_not_of_type(what, value, kind, error)))
+            what = "argument %s" % _describe_option(name, options_context)
+            errors.append(ArgumentTypeError(_conversion_message(what, value, kind, error)))
             continue
         elements = option.get("elements")
         if elements and option.get("type") == "list":
@@ -279,7 +292,7 @@ def _validate_argument_types(argument_spec, parameters, prefix="", options_conte
 
 
 def _validate_argument_values(argument_spec, parameters, options_context=None, errors=None):
-    """Check that values are among their option's choices; faults go into `errors`."""
+    """Check that each value is among its option's choices. Problems are appended to `errors`."""
     errors = AnsibleValidationErrorMultiple() if errors is None else errors
     for name, option in argument_spec.items():
         choices = option.get("choices")
@@ -314,7 +327,7 @@ _RULES = (
 )
 
 
-def _rule(check, kind, rules, parameters, context, errors):
+def _check_rule(check, kind, rules, parameters, context, errors):
     try:
         check(rules, parameters, context)
     except TypeError as error:
@@ -322,11 +335,18 @@ def _rule(check, kind, rules, parameters, context, errors):
 
 
 def check_level(spec, rules, parameters, context, errors, unsupported, secrets, notes):
-    """Check one level of arguments in place, and the sub-options in it.
+    """Validate one level of arguments in place, and recurse into its sub-options. Returns {alias: option name}.
 
-    `spec` are the options, `rules` the mapping of `mutually_exclusive`, `required_together` … for that level. `errors`,
-    `unsupported` (names), `secrets` and `notes` (`warnings`, `deprecations`: lists; `supported`: the valid names for
-    each unsupported one) are filled.
+    Args:
+        spec: The options at this level.
+        rules: The rules at this level, under keys such as `mutually_exclusive` and `required_together`.
+        parameters: The arguments to validate and convert.
+        context: The names of the enclosing options, or None at the top level.
+        errors: Receives the validation errors.
+        unsupported: Receives the names of unsupported arguments.
+        secrets: Receives the values of `no_log` options.
+        notes: Receives `warnings` and `deprecations` about aliases, and under `supported` the valid names for each
+            unsupported argument.
     """
     secrets.update(set_fallbacks(spec, parameters))
     try:
@@ -339,21 +359,21 @@ def check_level(spec, rules, parameters, context, errors, unsupported, secrets, 
     except TypeError as error:
         errors.append(NoLogError(to_native(error)))
     unsupported.update(get_unsupported_parameters(spec, parameters, context, notes["supported"]))
-    _rule(
+    _check_rule(
         check_mutually_exclusive, MutuallyExclusiveError, rules.get("mutually_exclusive"), parameters, context, errors
     )
     secrets.update(_set_defaults(spec, parameters, set_default=False))
-    _rule(check_required_arguments, RequiredError, spec, parameters, context, errors)
+    _check_rule(check_required_arguments, RequiredError, spec, parameters, context, errors)
     _validate_argument_types(spec, parameters, options_context=context, errors=errors)
     _validate_argument_values(spec, parameters, context, errors)
     for name, check, kind in _RULES:
-        _rule(check, kind, rules.get(name), parameters, context, errors)
+        _check_rule(check, kind, rules.get(name), parameters, context, errors)
     secrets.update(_set_defaults(spec, parameters))
-    _check_inner(spec, parameters, context, errors, unsupported, secrets, notes)
+    _check_sub_options(spec, parameters, context, errors, unsupported, secrets, notes)
     return aliases
 
 
-def _check_inner(spec, parameters, context, errors, unsupported, secrets, notes):
+def _check_sub_options(spec, parameters, context, errors, unsupported, secrets, notes):
     """Check the sub-options of one level."""
     for name, option in spec.items():
         inner = nested_options(option)

@@ -13,7 +13,7 @@ _START = "import runpy; runpy.run_module(%r, run_name='__main__', alter_sys=True
 
 
 def has_respawned():
-    """Whether this is the module's second start."""
+    """Whether this process was started by `respawn_module`."""
     return os.environ.get(_MARK) == "1"
 
 

@@ -1,4 +1,4 @@
-"""Which system this is."""
+"""Identify the host's operating system and distribution."""
 
 import platform
 
@@ -12,7 +12,10 @@ _NAMES = {"Amzn": "Amazon", "Rhel": "Redhat", "Ol": "OracleLinux"}
 
 
 def get_distribution():
-    """Return the name of the distribution, capitalized (Debian, Redhat, Amazon, OtherLinux); other systems' names."""
+    """Return the capitalized name of the distribution, such as Debian, Redhat or Freebsd.
+
+    An unknown Linux distribution is called OtherLinux.
+    """
     system = platform.system()
     name = distro.id().capitalize()
     if system == "Linux":
@@ -21,7 +24,7 @@ def get_distribution():
 
 
 def get_distribution_version():
-    """Return the version of the distribution as text: with its minor part on CentOS and Debian."""
+    """Return the distribution's version as a string. On CentOS and Debian, it includes the minor version."""
     best = distro.id() in ("centos", "debian")
     version = distro.version(best=False)
     if not best:

@@ -1,8 +1,8 @@
-"""Checks of a module's arguments: each takes rules and the parameters and raises TypeError that names the fault.
+"""The individual checks of a module's arguments. Each raises TypeError with a message that describes the problem.
 
-`options_context` holds the names of the enclosing options. The checks return the missing names, which is an empty list
-on success. Messages contain the phrases that playbooks match in `msg` ("missing required arguments", "mutually
-exclusive", …).
+`options_context` holds the names of the enclosing options when sub-options are checked. On success, the checks return
+an empty collection. The messages contain the phrases that playbooks look for in `msg`, such as "missing required
+arguments" and "mutually exclusive".
 """
 
 from pyplay.remote.module_utils import options, rules
@@ -12,7 +12,7 @@ from .text.converters import to_text
 from .text.formatters import human_to_bytes
 
 
-def _inside(options_context):
+def _context_suffix(options_context):
     return " found in %s" % " -> ".join(options_context) if options_context else ""
 
 
@@ -22,7 +22,10 @@ def count_terms(terms, parameters):
 
 
 def safe_eval(value, locals=None, include_exceptions=False):  # noqa: A002  # the signature that importers use
-    """Parse a Python literal, or return the text if it is invalid; optionally together with the exception."""
+    """Parse `value` as a Python literal, or return it unchanged if it is not one.
+
+    With `include_exceptions`, return a pair of that result and the exception, if any.
+    """
     import ast  # noqa: PLC0415  # rarely needed on hosts
 
     result, error = value, None
@@ -36,24 +39,24 @@ def safe_eval(value, locals=None, include_exceptions=False):  # noqa: A002  # th
 
 def check_mutually_exclusive(terms, parameters, options_context=None):
     """Raise TypeError if more than one option of a group is given."""
-    faults = [group for group, _ in rules.mutually_exclusive(terms, parameters)]
-    if faults:
-        shown = ", ".join("|".join(group) for group in faults)
-        raise TypeError("parameters are mutually exclusive: %s%s" % (shown, _inside(options_context)))
+    violations = [group for group, _ in rules.mutually_exclusive(terms, parameters)]
+    if violations:
+        shown = ", ".join("|".join(group) for group in violations)
+        raise TypeError("parameters are mutually exclusive: %s%s" % (shown, _context_suffix(options_context)))
     return []
 
 
 def check_required_one_of(terms, parameters, options_context=None):
     """Raise TypeError if no option of a group is given."""
     for group in rules.required_one_of(terms, parameters):
-        raise TypeError("one of the following is required: %s%s" % (", ".join(group), _inside(options_context)))
+        raise TypeError("one of the following is required: %s%s" % (", ".join(group), _context_suffix(options_context)))
     return []
 
 
 def check_required_together(terms, parameters, options_context=None):
     """Raise TypeError if some options of a group are given and others are not."""
     for group, _ in rules.required_together(terms, parameters, parameters):
-        raise TypeError("parameters are required together: %s%s" % (", ".join(group), _inside(options_context)))
+        raise TypeError("parameters are required together: %s%s" % (", ".join(group), _context_suffix(options_context)))
     return []
 
 
@@ -62,7 +65,7 @@ def check_required_by(requirements, parameters, options_context=None):
     present = {name for name, value in parameters.items() if value is not None}
     for name, absent in rules.required_by(requirements, present, present):
         message = "missing parameter(s) required by '%s': %s%s"
-        raise TypeError(message % (name, ", ".join(absent), _inside(options_context)))
+        raise TypeError(message % (name, ", ".join(absent), _context_suffix(options_context)))
     return {}
 
 
@@ -70,16 +73,19 @@ def check_required_arguments(argument_spec, parameters, options_context=None):
     """Raise TypeError if a required option is missing."""
     missing = rules.required(argument_spec or {}, parameters)
     if missing:
-        raise TypeError("missing required arguments: %s%s" % (", ".join(missing), _inside(options_context)))
+        raise TypeError("missing required arguments: %s%s" % (", ".join(missing), _context_suffix(options_context)))
     return missing
 
 
 def check_required_if(requirements, parameters, options_context=None):
-    """Raise TypeError if an option has a value for which others are needed (all, or one with a fourth True)."""
+    """Raise TypeError if an option has a value that requires other options, and those are missing.
+
+    A requirement is [name, value, required names]. With True as a fourth item, one of the names is enough.
+    """
     for name, value, missing, any_of in rules.required_if(requirements, parameters):
         message = "%s is %s but %s of the following are missing: %s%s"
         which = "any" if any_of else "all"
-        raise TypeError(message % (name, value, which, ", ".join(missing), _inside(options_context)))
+        raise TypeError(message % (name, value, which, ", ".join(missing), _context_suffix(options_context)))
     return []
 
 
@@ -94,7 +100,7 @@ def check_missing_parameters(parameters, required_parameters=None):
 # -- types: each converts the value, or raises TypeError -----------------------------------------------------------
 
 
-def _with(convert, value):
+def _convert(convert, value):
     try:
         return convert(value)
     except options.ConversionError as error:
@@ -102,7 +108,7 @@ def _with(convert, value):
 
 
 def check_type_str(value, allow_conversion=True, param=None, prefix=""):  # Ansible's signature
-    """Return text."""
+    """Convert `value` to a string."""
     if isinstance(value, str):
         return value
     if value is None and allow_conversion:
@@ -113,17 +119,17 @@ def check_type_str(value, allow_conversion=True, param=None, prefix=""):  # Ansi
 
 
 def check_type_list(value):
-    """Return a list: text is split at commas, a number becomes its only item."""
-    return [str(value)] if isinstance(value, bool) else _with(options.to_list, value)
+    """Convert `value` to a list. A string is split at commas, and a number becomes a list of one item."""
+    return [str(value)] if isinstance(value, bool) else _convert(options.to_list, value)
 
 
 def check_type_dict(value):
-    """Return a dictionary: text may be JSON, or key=value words."""
-    return _with(options.to_dict, value)
+    """Convert `value` to a dictionary. A string may contain JSON or `key=value` pairs."""
+    return _convert(options.to_dict, value)
 
 
 def check_type_bool(value):
-    """Return a truth value."""
+    """Convert `value` to a boolean."""
     if isinstance(value, bool):
         return value
     if isinstance(value, (str, bytes, int, float)):
@@ -132,17 +138,17 @@ def check_type_bool(value):
 
 
 def check_type_int(value):
-    """Return a whole number."""
+    """Convert `value` to an integer."""
     if isinstance(value, bool):
         return value
-    return _with(options.to_int, value)
+    return _convert(options.to_int, value)
 
 
 def check_type_float(value):
-    """Return a number."""
+    """Convert `value` to a float."""
     if isinstance(value, (bytes, bool)):
         value = to_text(value) if isinstance(value, bytes) else int(value)
-    return _with(options.to_float, value)
+    return _convert(options.to_float, value)
 
 
 def check_type_path(value):
@@ -156,7 +162,7 @@ def check_type_raw(value):
 
 
 def check_type_bytes(value):
-    """Return an amount of bytes."""
+    """Convert a size such as `5KB` to a number of bytes."""
     try:
         return human_to_bytes(value)
     except ValueError as error:
@@ -164,7 +170,7 @@ def check_type_bytes(value):
 
 
 def check_type_bits(value):
-    """Return an amount of bits."""
+    """Convert a size such as `5Kb` to a number of bits."""
     try:
         return human_to_bytes(value, isbits=True)
     except ValueError as error:
@@ -173,4 +179,4 @@ def check_type_bits(value):
 
 def check_type_jsonarg(value):
     """Return JSON text; a string is only stripped of surrounding white space."""
-    return _with(options.to_json, value)
+    return _convert(options.to_json, value)

@@ -1,4 +1,4 @@
-"""YAML, if the host has it."""
+"""PyYAML's safe loader and dumper. If the host lacks PyYAML, `HAS_YAML` is false and they are None."""
 
 from functools import partial
 

@@ -1,4 +1,4 @@
-"""The time in UTC, as aware objects."""
+"""Timezone-aware datetimes in UTC."""
 
 import datetime as dt
 

@@ -1,4 +1,4 @@
-"""The library's `selectors`."""
+"""An alias for `selectors` from the standard library."""
 
 import selectors
 import sys

@@ -20,12 +20,12 @@ def _read(name):
 
 
 def is_selinux_enabled():
-    """Whether labels are enforced or logged, as 1 or 0."""
+    """Return 1 if SELinux is enabled, else 0."""
     return int(files.selinux_enabled())
 
 
 def is_selinux_mls_enabled():
-    """Whether labels have a level, as 1 or 0."""
+    """Return 1 if SELinux contexts have an MLS level, else 0."""
     return int(_read("mls") == "1")
 
 
@@ -52,7 +52,10 @@ def _config(key):
 
 
 def selinux_getenforcemode():
-    """Return [status, mode] of the next start: 1 enforcing, 0 permissive, -1 disabled."""
+    """Return [status, mode] as configured for the next boot.
+
+    The mode is 1 (enforcing), 0 (permissive) or -1 (disabled).
+    """
     modes = {"enforcing": 1, "permissive": 0, "disabled": -1}
     mode = modes.get(_config("SELINUX").lower())
     return [-1, 0] if mode is None else [0, mode]
@@ -65,18 +68,18 @@ def selinux_getpolicytype():
 
 
 def lgetfilecon_raw(path):
-    """Return [size, label] of a file itself."""
+    """Return [length, context] of a file, without following a symlink."""
     label = os.getxattr(path, _LABEL, follow_symlinks=False).rstrip(b"\0").decode()
     return [len(label), label]
 
 
 def matchpathcon(path, mode):  # the binding's signature
-    """Return [status, label that the policy has for a path]."""
+    """Return [status, the policy's default context for `path`]."""
     context = files.default_context(path)
     return [0, ":".join(context)] if context else [-1, ""]
 
 
 def lsetfilecon(path, context):
-    """Label a file itself; return 0."""
+    """Set a file's context without following a symlink, and return 0."""
     os.setxattr(path, _LABEL, context.encode() + b"\0", follow_symlinks=False)
     return 0

@@ -1,4 +1,4 @@
-"""The library's `typing`."""
+"""An alias for `typing` from the standard library."""
 
 import sys
 import typing

@@ -1,4 +1,4 @@
-"""Versions that compare as versions: distutils' two classes, which newer Pythons no longer have."""
+"""`StrictVersion` and `LooseVersion` from distutils, which newer Pythons no longer have."""
 
 import re
 
@@ -65,7 +65,10 @@ class StrictVersion(Version):
 
 
 class LooseVersion(Version):
-    """Any text: its runs of digits compare as numbers, its runs of letters as text (TypeError across the two)."""
+    """A version in any format. Runs of digits compare as numbers, and runs of letters as strings.
+
+    Comparing a number with a string in the same position raises TypeError.
+    """
 
     component_re = re.compile(r"(\d+|[a-z]+|\.)", re.IGNORECASE)
 

@@ -1,4 +1,4 @@
-"""Data tags. Hosts do not keep them, so values pass through unchanged."""
+"""Ansible's data tagging API. pyplay does not keep tags on hosts, so values pass through unchanged."""
 
 
 def deprecate_value(value, msg, version=None, date=None, collection_name=None, deprecator=None, help_text=None):

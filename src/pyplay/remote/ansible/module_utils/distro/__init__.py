@@ -69,7 +69,7 @@ def id():  # noqa: A001  # the name that importers use
 
 
 def name(pretty=False):
-    """Return the long name, with its version where `pretty`."""
+    """Return the distribution's full name. With `pretty`, it includes the version."""
     info = os_release_info()
     return info.get("pretty_name", "") if pretty else info.get("name", "")
 

@@ -20,7 +20,7 @@ class BaseFactCollector:
 
     @classmethod
     def platform_match(cls, platform_info):
-        """Return this class where it is for the platform, else None."""
+        """Return this class if it supports the platform, else None."""
         return cls if platform_info.get("system") == cls._platform or cls._platform == "Generic" else None
 
     def collect_with_namespace(self, module=None, collected_facts=None):

@@ -6,7 +6,7 @@ from pyplay.remote.module_utils.facts import collect
 
 
 def get_all_facts(module):
-    """Return the facts of the subsets that the module's option `gather_subset` names, without ansible_ before them."""
+    """Return the facts that the module's `gather_subset` option selects, without the ansible_ prefix."""
     return ansible_facts(module, module.params.get("gather_subset"))
 
 

@@ -1,4 +1,4 @@
-"""Names of facts."""
+"""Namespaces, which transform the names of facts."""
 
 
 class FactNamespace:

@@ -7,7 +7,7 @@ from ..common.process import get_bin_path
 
 
 def get_all_pkg_managers():
-    """Return an object of each known manager by its name in lower case."""
+    """Return an instance of each package manager class, keyed by its lower-case name."""
     kinds = (CLIMgr, LibMgr, RespawningLibMgr)
     return {kind.__name__.lower(): kind() for kind in get_all_subclasses(PkgMgr) if kind not in kinds}
 
@@ -31,14 +31,14 @@ class PkgMgr(metaclass=ABCMeta):
         """Return the packages by name, a list for each since there may be several versions."""
         by_name = {}
         for package in self.list_installed():
-            about = self.get_package_details(package)
-            about.setdefault("source", type(self).__name__.lower())
-            by_name.setdefault(about["name"], []).append(about)
+            details = self.get_package_details(package)
+            details.setdefault("source", type(self).__name__.lower())
+            by_name.setdefault(details["name"], []).append(details)
         return by_name
 
 
 class LibMgr(PkgMgr):
-    """A manager that is asked through a library of Python, `LIB`."""
+    """A package manager that is queried through the Python library `LIB`."""
 
     LIB = None
 
@@ -64,7 +64,10 @@ class RespawningLibMgr(LibMgr):
     INTERPRETERS = []
 
     def is_available(self, handle_exceptions=True):
-        """Whether the library is available in this Python or, if one of the programs exists, in another."""
+        """Whether the library can be imported.
+
+        If it cannot, but one of `CLI_BINARIES` is installed, restart the module under an interpreter that has it.
+        """
         if LibMgr.is_available(self):
             return True
         from ..common.respawn import has_respawned, probe_interpreters_for_module, respawn_module  # noqa: PLC0415
@@ -83,7 +86,7 @@ class RespawningLibMgr(LibMgr):
 
 
 class CLIMgr(PkgMgr):
-    """A manager that is asked through its program, `CLI`."""
+    """A package manager that is queried through the program `CLI`."""
 
     CLI = None
 

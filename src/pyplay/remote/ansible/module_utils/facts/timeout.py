@@ -1,4 +1,4 @@
-"""A limit on the time that a fact takes."""
+"""A time limit for gathering a fact."""
 
 import functools
 import threading
@@ -8,11 +8,11 @@ DEFAULT_GATHER_TIMEOUT = 10
 
 
 class TimeoutError(Exception):  # noqa: A001  # the name that importers use
-    """It took too long."""
+    """Gathering a fact took too long."""
 
 
 def timeout(seconds=None, error_message="timed out"):
-    """Return a decorator: a function that takes longer raises TimeoutError."""
+    """Return a decorator that raises TimeoutError if the function takes longer than `seconds`."""
 
     def decorate(function):
         @functools.wraps(function)

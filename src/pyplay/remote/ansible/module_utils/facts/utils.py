@@ -1,4 +1,4 @@
-"""Reading small files of the system."""
+"""Read small system files, such as those in /proc and /sys."""
 
 import fcntl
 import os
@@ -7,13 +7,13 @@ from pyplay.remote.module_utils.usage import usage
 
 
 def get_file_content(path, default=None, strip=True):
-    """Return a file's text, `default` where it cannot be read or is empty."""
+    """Return a file's text, or `default` if it is empty or cannot be read."""
     if not os.path.exists(path) or not os.access(path, os.R_OK):
         return default
     try:
         with open(path, encoding="utf-8", errors="surrogateescape") as stream:
             flags = fcntl.fcntl(stream.fileno(), fcntl.F_GETFL)
-            fcntl.fcntl(stream.fileno(), fcntl.F_SETFL, flags | os.O_NONBLOCK)  # some files of /sys never answer
+            fcntl.fcntl(stream.fileno(), fcntl.F_SETFL, flags | os.O_NONBLOCK)  # some files in /sys block forever
             text = stream.read()
     except OSError:
         return default
@@ -21,7 +21,7 @@ def get_file_content(path, default=None, strip=True):
 
 
 def get_file_lines(path, strip=True, line_sep=None):
-    """Return a file's lines, none if it cannot be read."""
+    """Return a file's lines, or [] if it cannot be read."""
     text = get_file_content(path, strip=strip)
     if not text:
         return []

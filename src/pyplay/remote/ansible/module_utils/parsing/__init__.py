@@ -1,1 +1,1 @@
-"""Readers of plain values."""
+"""Parse simple values from text."""

@@ -27,7 +27,7 @@ byte2int = operator.itemgetter(0)
 indexbytes = operator.getitem
 iterbytes = iter
 next = advance_iterator = next  # noqa: A001  # the name that importers use
-callable = callable  # noqa: A001  # as above
+callable = callable  # noqa: A001  # the name that importers use
 get_method_function = operator.attrgetter("__func__")
 get_method_self = operator.attrgetter("__self__")
 get_function_closure = operator.attrgetter("__closure__")
@@ -150,12 +150,12 @@ def python_2_unicode_compatible(klass):
 
 def print_(*args, **kwargs):
     """Print."""
-    print(*args, **kwargs)  # noqa: T201  # what it is for
+    print(*args, **kwargs)  # noqa: T201
 
 
 def exec_(code, globs=None, locs=None):
     """Run code in these namespaces."""
-    exec(code, globs, locs)  # what it is for
+    exec(code, globs, locs)
 
 
 def assertCountEqual(self, *args, **kwargs):  # noqa: N802  # the name of six
@@ -164,7 +164,7 @@ def assertCountEqual(self, *args, **kwargs):  # noqa: N802  # the name of six
 
 
 def assertRaisesRegex(self, *args, **kwargs):  # noqa: N802  # the name of six
-    """Assert that something raises an exception of this text."""
+    """Assert that an exception is raised whose message matches a pattern."""
     return self.assertRaisesRegex(*args, **kwargs)
 
 

@@ -1,1 +1,1 @@
-"""Text."""
+"""Helpers for converting and formatting text."""

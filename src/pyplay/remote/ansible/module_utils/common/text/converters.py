@@ -1,21 +1,23 @@
 """Convert between text and bytes.
 
-`errors` may be an error handler of Python, or one of `surrogate_or_strict`, `surrogate_or_replace` and
-`surrogate_then_replace`: on Python 3 all three let bytes that are not UTF-8 pass as surrogates. `nonstring` handles
-values that are neither text nor bytes: `simplerepr` (their text), `passthru`, `empty` or `strict` (TypeError).
+`errors` is one of Python's error handlers, or `surrogate_or_strict`, `surrogate_or_replace` or
+`surrogate_then_replace`. All three of these represent undecodable bytes as surrogates.
+
+`nonstring` says what to do with a value that is neither text nor bytes: `simplerepr` applies `str`, `passthru` returns
+it unchanged, `empty` returns an empty string, and `strict` raises TypeError.
 """
 
 import datetime
 import json
 
-_COMPOSED = ("surrogate_or_strict", "surrogate_or_replace", "surrogate_then_replace")
+_SURROGATE_HANDLERS = ("surrogate_or_strict", "surrogate_or_replace", "surrogate_then_replace")
 
 
 def _handler(errors):
-    return "surrogateescape" if errors is None or errors in _COMPOSED else errors
+    return "surrogateescape" if errors is None or errors in _SURROGATE_HANDLERS else errors
 
 
-def _other(value, nonstring):
+def _convert_nonstring(value, nonstring):
     """Convert a value that is neither text nor bytes to text, or return it unchanged for `passthru`."""
     if nonstring == "simplerepr":
         try:
@@ -36,7 +38,7 @@ def to_bytes(obj, encoding="utf-8", errors=None, nonstring="simplerepr"):
     if isinstance(obj, bytes):
         return obj
     if not isinstance(obj, str):
-        obj = _other(obj, nonstring)
+        obj = _convert_nonstring(obj, nonstring)
         if not isinstance(obj, str):
             return obj
     try:
@@ -53,19 +55,19 @@ def to_text(obj, encoding="utf-8", errors=None, nonstring="simplerepr"):
         return obj
     if isinstance(obj, (bytes, bytearray)):
         return bytes(obj).decode(encoding, _handler(errors))
-    return _other(obj, nonstring)
+    return _convert_nonstring(obj, nonstring)
 
 
 to_native = to_text
 
 
 def container_to_bytes(d, encoding="utf-8", errors="surrogate_or_strict"):
-    """Return a value with all text in it as bytes."""
+    """Return a copy of `d` in which all strings, however deeply nested, are encoded to bytes."""
     return _walk(d, str, lambda text: to_bytes(text, encoding, errors))
 
 
 def container_to_text(d, encoding="utf-8", errors="surrogate_or_strict"):
-    """Return a value with all bytes in it as text."""
+    """Return a copy of `d` in which all bytes, however deeply nested, are decoded to strings."""
     return _walk(d, bytes, lambda data: to_text(data, encoding, errors))
 
 
@@ -83,7 +85,7 @@ json_dict_unicode_to_bytes = container_to_bytes
 json_dict_bytes_to_unicode = container_to_text
 
 
-def _spell(value):
+def _json_default(value):
     """Return a JSON-compatible substitute for `value`."""
     if isinstance(value, (datetime.date, datetime.time)):
         return value.isoformat()
@@ -98,4 +100,4 @@ def _spell(value):
 
 def jsonify(data, **kwargs):
     """Return `data` as JSON text; `kwargs` are passed to json.dumps."""
-    return json.dumps(data, default=_spell, **kwargs)
+    return json.dumps(data, default=_json_default, **kwargs)

@@ -1,4 +1,4 @@
-"""Amounts of bytes and bits, as people write them."""
+"""Parse and format human-readable sizes, such as `1.5 GB`."""
 
 import re
 
@@ -11,7 +11,7 @@ _NAMES = {
 
 
 def lenient_lowercase(lst):
-    """Return the items of a list, text in lower case."""
+    """Return the list with its strings in lower case. Other items are left unchanged."""
     return [item.lower() if hasattr(item, "lower") else item for item in lst]
 
 
@@ -26,17 +26,17 @@ def human_to_bytes(number, default_unit=None, isbits=False):
         raise ValueError("%r is not a number in %r" % (match.group(1), number)) from None
     unit = match.group(2) or default_unit
     if not unit:
-        return int(round(amount))  # noqa: RUF046  # as a float where it is too large
+        return int(round(amount))  # noqa: RUF046
     letter = unit[0].upper()
     if letter not in SIZE_RANGES:
         known = ", ".join(key for key, _ in _ORDERED)
         raise ValueError("%r has the unknown unit %r; the units are %s" % (number, unit, known))
     _check_unit(unit, letter, isbits, number)
-    return int(round(amount * SIZE_RANGES[letter]))  # noqa: RUF046  # as above
+    return int(round(amount * SIZE_RANGES[letter]))  # noqa: RUF046
 
 
 def _check_unit(unit, letter, isbits, number):
-    """Raise ValueError if the rest of a unit is not of the requested kind: bytes or bits."""
+    """Raise ValueError if `unit` is a unit of bits when bytes are expected, or the other way round."""
     mark, word = ("b", "bit") if isbits else ("B", "byte")
     long = _NAMES.get(letter, "") + word
     if len(unit) > 1 and unit != letter + mark and unit.lower() not in (long, long + "s")[: 2 if letter != "B" else 1]:
@@ -44,7 +44,7 @@ def _check_unit(unit, letter, isbits, number):
 
 
 def bytes_to_human(size, isbits=False, unit=None):
-    """Return an amount in the largest unit in which it is 1 or more, or in `unit`: 2.00 KB."""
+    """Format a size, as in `2.00 KB`. Without `unit`, use the largest unit in which the number is at least 1."""
     base, suffix = ("bits", "b") if isbits else ("Bytes", "B")
     for letter, limit in _ORDERED:  # used after the loop
         if (unit is None and size >= limit) or (unit is not None and unit.upper() == letter[0]):

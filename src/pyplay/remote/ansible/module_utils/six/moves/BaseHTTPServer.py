@@ -1,4 +1,4 @@
-"""The library's `http.server`, under the name that six has for it."""
+"""An alias for `http.server` from the standard library, under the name that six uses."""
 
 import http.server
 import sys

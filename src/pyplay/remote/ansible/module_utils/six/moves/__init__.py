@@ -15,10 +15,10 @@ from types import ModuleType
 
 cStringIO = StringIO  # noqa: N816  # the name of six
 filter = filter  # noqa: A001  # importers expect the name here
-input = input  # noqa: A001  # as above
-map = map  # noqa: A001  # as above
-range = xrange = range  # noqa: A001  # as above
-zip = zip  # noqa: A001  # as above
+input = input  # noqa: A001  # importers expect the name here
+map = map  # noqa: A001  # importers expect the name here
+range = xrange = range  # noqa: A001  # importers expect the name here
+zip = zip  # noqa: A001  # importers expect the name here
 unichr = chr
 _LIBRARY = {
     "BaseHTTPServer": "http.server",
@@ -52,10 +52,10 @@ _MEMBERS = {"getoutput": ("subprocess", "getoutput"), "reload_module": ("importl
 
 
 class _Moves(ModuleType):
-    """This module's type: a `__getattr__` of the module itself is for Python 3.7 and up."""
+    """The class of this module object. It provides `__getattr__`, which a module can define only since Python 3.7."""
 
     def __getattr__(self, name):
-        """Return a module of the library by the name that six has for it."""
+        """Import and return the standard library module that six calls `name`."""
         if name in _LIBRARY:
             module = import_module(_LIBRARY[name])
         elif name in _MEMBERS:

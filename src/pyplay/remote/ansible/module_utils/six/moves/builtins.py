@@ -1,4 +1,4 @@
-"""The library's `builtins`, under the name that six has for it."""
+"""An alias for `builtins` from the standard library, under the name that six uses."""
 
 import builtins
 import sys

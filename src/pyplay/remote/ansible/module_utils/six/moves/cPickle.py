@@ -1,4 +1,4 @@
-"""The library's `pickle`, under the name that six has for it."""
+"""An alias for `pickle` from the standard library, under the name that six uses."""
 
 import pickle
 import sys

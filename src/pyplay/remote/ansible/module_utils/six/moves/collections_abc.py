@@ -1,4 +1,4 @@
-"""The library's `collections.abc`, under the name that six has for it."""
+"""An alias for `collections.abc` from the standard library, under the name that six uses."""
 
 import collections.abc
 import sys

@@ -1,4 +1,4 @@
-"""The library's `configparser`, under the name that six has for it."""
+"""An alias for `configparser` from the standard library, under the name that six uses."""
 
 import configparser
 import sys

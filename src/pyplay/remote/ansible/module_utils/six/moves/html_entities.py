@@ -1,4 +1,4 @@
-"""The library's `html.entities`, under the name that six has for it."""
+"""An alias for `html.entities` from the standard library, under the name that six uses."""
 
 import html.entities
 import sys

@@ -1,4 +1,4 @@
-"""The library's `html.parser`, under the name that six has for it."""
+"""An alias for `html.parser` from the standard library, under the name that six uses."""
 
 import html.parser
 import sys

@@ -1,4 +1,4 @@
-"""The library's `http.client`, under the name that six has for it."""
+"""An alias for `http.client` from the standard library, under the name that six uses."""
 
 import http.client
 import sys

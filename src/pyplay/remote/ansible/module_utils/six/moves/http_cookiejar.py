@@ -1,4 +1,4 @@
-"""The library's `http.cookiejar`, under the name that six has for it."""
+"""An alias for `http.cookiejar` from the standard library, under the name that six uses."""
 
 import http.cookiejar
 import sys

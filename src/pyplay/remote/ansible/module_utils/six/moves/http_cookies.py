@@ -1,4 +1,4 @@
-"""The library's `http.cookies`, under the name that six has for it."""
+"""An alias for `http.cookies` from the standard library, under the name that six uses."""
 
 import http.cookies
 import sys

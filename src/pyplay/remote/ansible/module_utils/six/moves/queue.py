@@ -1,4 +1,4 @@
-"""The library's `queue`, under the name that six has for it."""
+"""An alias for `queue` from the standard library, under the name that six uses."""
 
 import queue
 import sys

@@ -1,4 +1,4 @@
-"""The library's `socketserver`, under the name that six has for it."""
+"""An alias for `socketserver` from the standard library, under the name that six uses."""
 
 import socketserver
 import sys

@@ -1,4 +1,4 @@
-"""The library's `xmlrpc.client`, under the name that six has for it."""
+"""An alias for `xmlrpc.client` from the standard library, under the name that six uses."""
 
 import sys
 import xmlrpc.client

@@ -1,4 +1,4 @@
-"""The library's `urllib`, under the name that six has for it."""
+"""An alias for `urllib` from the standard library, under the name that six uses."""
 
 from . import error, parse, request, response, robotparser
 

@@ -1,4 +1,4 @@
-"""The library's `urllib.parse`, under the name that six has for it."""
+"""An alias for `urllib.parse` from the standard library, under the name that six uses."""
 
 import sys
 import urllib.parse

@@ -1,4 +1,4 @@
-"""The library's `urllib.robotparser`, under the name that six has for it."""
+"""An alias for `urllib.robotparser` from the standard library, under the name that six uses."""
 
 import sys
 import urllib.robotparser
