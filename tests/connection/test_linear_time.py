@@ -12,10 +12,10 @@ from hypothesis import strategies as st
 from linear import is_linear
 
 from pyplay.connection.base import BecomeOptions, ConnectionOptions
-from pyplay.connection.become.start import METHODS, _answer, _shown, _Transcript
-from pyplay.connection.engines.connection import _last, _until
-from pyplay.connection.openssh.askpass import Answers
-from pyplay.connection.openssh.faults import explain_end
+from pyplay.connection.become.start import METHODS, _handle_method_output, _output_for_message, _Transcript
+from pyplay.connection.engines.connection import _last_lines, _read_until_marker
+from pyplay.connection.openssh.askpass import PromptAnswerer
+from pyplay.connection.openssh.failures import explain_exit
 from pyplay.diagnostics.errors import BecomeError, RunnerError
 from pyplay.shipping.interpreter import hit_process_limit, never_ran, parse_hello
 
@@ -58,18 +58,18 @@ def _become(method: str) -> Callable[[str], object]:
         said, talk = text.encode(), _Transcript(b"MARK", ["python3"])
         for at in range(0, len(said), 512):
             for out in (True, False):
-                talk.hear(said[at : at + 512], out=out)
+                talk.record(said[at : at + 512], out=out)
                 talk.marker_line()
                 try:
-                    _answer(cast("Any", Mute()), talk, METHODS[method], options, "key", pty=True)
+                    _handle_method_output(cast("Any", Mute()), talk, METHODS[method], options, "key", pty=True)
                 except BecomeError:
                     return None
-        return _shown(talk, options)
+        return _output_for_message(talk, options)
 
     return read
 
 
-def _answers() -> Answers:
+def _answers() -> PromptAnswerer:
     target: Any = SimpleNamespace(
         address="h",
         name="h",
@@ -84,7 +84,7 @@ def _answers() -> Answers:
     async def ask(_path: str, _times: int) -> str | None:
         return None
 
-    return Answers(ConnectionOptions(password="x"), target, ask_passphrase=ask)
+    return PromptAnswerer(ConnectionOptions(password="x"), target, ask_passphrase=ask)
 
 
 def _prompt(text: str) -> object:
@@ -102,11 +102,11 @@ def _hello(text: str) -> object:
 
 
 def _fault(text: str) -> object:
-    return explain_end(text.splitlines(), 255, _answers())
+    return explain_exit(text.splitlines(), 255, _answers())
 
 
 def _engine(text: str) -> object:
-    return _last(text.encode()), asyncio.run(_until(cast("Any", Mute(text.encode())), b"MARK"))
+    return _last_lines(text.encode()), asyncio.run(_read_until_marker(cast("Any", Mute(text.encode())), b"MARK"))
 
 
 READERS: dict[str, Callable[[str], object]] = {

@@ -17,6 +17,6 @@ if TYPE_CHECKING:
 def find_target(options: ConnectionOptions, config: Callable[[str | None], SshConfig]) -> SshTarget:
     """Resolve an asyncssh login. Raises SshConfigError, or NeedsSsh if asyncssh cannot do it."""
     plan = plan_login(options, config)
-    if plan.why is not None:
-        raise NeedsSsh(plan.why)
+    if plan.fallback_reason is not None:
+        raise NeedsSsh(plan.fallback_reason)
     return plan.target

@@ -1,4 +1,9 @@
-"""The connection interface: a way to start programs on one host. Everything else is built on it."""
+"""The connection interface: a way to start programs on one host.
+
+Workers open connections, and use them to start the *Runner* (the small Python program that stays on a host and runs
+modules there) or a `raw` command. The implementations are SSH through asyncssh (`ssh`), SSH through the system's
+program (`openssh`), the controller itself (`local`), container tools (`engines`) and users' plugins.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Process(Protocol):
-    """A program running on a host, its standard streams as bytes."""
+    """A program running on a host. Its standard streams carry bytes."""
 
     def write(self, data: bytes) -> None:
         """Queue `data` for the program's standard input."""
@@ -38,7 +43,7 @@ class Process(Protocol):
         ...
 
     async def wait(self) -> int:
-        """Return the exit status, or minus the signal's number. -1 if it will never be known."""
+        """Wait for the program to exit. Return its exit status, minus the signal's number, or -1 if unknown."""
         ...
 
     def close(self) -> None:
@@ -50,11 +55,11 @@ class Connection(Protocol):
     """A way to start programs on one host."""
 
     async def start(self, argv: Sequence[str], *, pty: bool = False) -> Process:
-        """Start `argv` on the host, its three standard streams connected as bytes.
+        """Start `argv` on the host, with its three standard streams connected.
 
-        `argv` is not a shell line: the implementation quotes it for the remote shell. How the program ended
-        is a return value (`Process.wait`), not an error. Raises HostUnreachable if there is no connection or it is
-        lost.
+        `argv` is a list of arguments, not a shell line; the implementation quotes it for the remote shell. A program
+        that fails is not an error here: see `Process.wait`. Raises HostUnreachable if the connection cannot be made or
+        is lost.
         """
         ...
 
@@ -65,16 +70,16 @@ class Connection(Protocol):
 
     @property
     def far(self) -> bool:
-        """Whether the host may have high latency. If so, the first message is kept short and sent at once."""
+        """Whether the host may have high latency. The caller then keeps its first message to the host short."""
         ...
 
     async def close(self) -> None:
-        """End the connection and all that was started over it."""
+        """Close the connection, and the streams of all programs that were started over it."""
         ...
 
 
 class Completed(NamedTuple):
-    """A program that has run to its end."""
+    """The exit status, standard output and standard error of a program that has finished."""
 
     status: int
     out: bytes
@@ -82,14 +87,17 @@ class Completed(NamedTuple):
 
 
 class CommandConnection(Connection, Protocol):
-    """The connection of a plugin. It can always run a whole command, but not always `start` a program."""
+    """A connection that a plugin provides.
+
+    Ansible's plugin API only runs a command to completion, so `execute` always works, but `start` may not.
+    """
 
     def keeps_processes(self, become: BecomeOptions | None) -> bool:
-        """Whether `start` works for programs that run as `become` says."""
+        """Whether `start` can keep a program running with these become options."""
         ...
 
     async def execute(self, argv: Sequence[str], become: BecomeOptions | None, stdin: bytes) -> Completed:
-        """Run `argv` to its end. Raises HostUnreachable, BecomeError, RunnerError."""
+        """Run `argv` to completion. Raises HostUnreachable, BecomeError, RunnerError."""
         ...
 
     def reset_on_close(self) -> None:
@@ -124,7 +132,7 @@ PLAIN_SHELL = "/bin/sh"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ConnectionOptions:
-    """Everything that decides where a connection goes, all templates rendered. Equal options share a connection."""
+    """Where and how to connect, with all templates rendered. Hosts with equal options share a connection."""
 
     kind: str = "ssh"  # ssh, openssh, local, or an engine's name
     host: str = ""  # inventory name, for messages
@@ -135,18 +143,18 @@ class ConnectionOptions:
     private_key_file: str | None = None
     private_key: str | None = None  # the key itself
     passphrase: str | None = None  # of the private key
-    pkcs11_provider: str | None = None  # the library of a smart card; `password` is its PIN then
+    pkcs11_provider: str | None = None  # a smart card's library; if set, `password` is the card's PIN
     ssh_executable: str = "ssh"
     ssh_args: str = ""
     ssh_common_args: str = ""
     ssh_extra_args: str = ""
-    host_key_checking: bool | None = None  # None: as ssh config says, strict otherwise
+    host_key_checking: bool | None = None  # None leaves it to ssh_config, and is strict by default
     timeout: float = field(default=10.0, compare=False)  # different timeouts still share a connection
     retries: int = 0
     shell_executable: str = PLAIN_SHELL
     shell_type: str = "sh"  # the family of the login shell
-    plugin: ConnectionPlugin | None = None  # `kind` is its name
-    directory: str | None = None  # local: the working directory; None: the controller's
+    plugin: ConnectionPlugin | None = None  # if set, `kind` is the plugin's name
+    directory: str | None = None  # working directory of a local connection; None keeps the current one
     engine_options: tuple[tuple[str, str], ...] = ()  # the engine options that are set
 
 
@@ -160,9 +168,9 @@ class BecomeOptions:
     exe: str | None = None
     flags: str | None = None
     plugin: BecomePlugin | None = None
-    chdir: str | None = None  # sudo: the directory to go to before it is called
-    prompts: tuple[str, ...] = ()  # extra translations of "Password" in its prompts
-    timeout: float | None = None  # seconds that it may take; None: as the caller says
+    chdir: str | None = None  # the directory to change to before running sudo
+    prompts: tuple[str, ...] = ()  # extra translations of "Password" to recognize in prompts
+    timeout: float | None = None  # seconds allowed for becoming the user; None for the caller's default
 
 
 def missing_password(method: str) -> str:

@@ -1,4 +1,4 @@
-"""The kinds of connection, and the ways of becoming another user, by the names that playbooks give them."""
+"""The values that `ansible_connection` and `become_method` can have."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ def _spellings(name: str) -> tuple[str, ...]:
 
 
 PARAMIKO_NAMES = ("paramiko", *_spellings("paramiko_ssh"))
-"""Names of ssh under which a host has variables of its own (`ansible_paramiko_host` …)."""
+"""Aliases of ssh that also enable variables of their own, such as `ansible_paramiko_host`."""
 
 KINDS = {
     **dict.fromkeys((*_spellings("ssh"), "smart", *PARAMIKO_NAMES, "ansible.netcommon.libssh"), "ssh"),
@@ -23,7 +23,7 @@ SSH_KINDS, OPENSSH_KINDS, LOCAL_KINDS = (
     frozenset(name for name in KINDS if KINDS[name] == kind) for kind in ("ssh", "openssh", "local")
 )
 LOGIN_KINDS = SSH_KINDS | OPENSSH_KINDS
-"""Connections over SSH: a login shell starts programs there."""
+"""The connections over SSH. With these, the user's login shell starts each program on the host."""
 
 WINDOWS_KINDS = ("winrm", "psrp")
 NETWORK_KINDS = ("network_cli", "netconf", "httpapi", "grpc", "persistent")

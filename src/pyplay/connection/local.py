@@ -22,10 +22,10 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import ConnectionOptions
 
-REAP = 2.0
+REAP_SECONDS = 2.0
 
 
-class _Reader(asyncio.Protocol):
+class _PipeReader(asyncio.Protocol):
     """Fills a ByteQueue from a pipe, pausing the pipe's transport for backpressure."""
 
     def __init__(self, queue: ByteQueue) -> None:
@@ -33,7 +33,7 @@ class _Reader(asyncio.Protocol):
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         assert isinstance(transport, asyncio.ReadTransport)  # noqa: S101  # the type that connect_read_pipe returns
-        self.queue.stop_with(FlowControl(transport.pause_reading, transport.resume_reading))
+        self.queue.set_flow_control(FlowControl(transport.pause_reading, transport.resume_reading))
 
     def data_received(self, data: bytes) -> None:
         self.queue.feed(data)
@@ -42,21 +42,21 @@ class _Reader(asyncio.Protocol):
         self.queue.end()
 
 
-class _Writer(asyncio.BaseProtocol):
-    """Knows when the pipe to a program is full."""
+class _PipeWriter(asyncio.BaseProtocol):
+    """Tracks whether the pipe to a program's standard input has room for more data."""
 
     def __init__(self) -> None:
-        self.room = asyncio.Event()
-        self.room.set()
+        self.writable = asyncio.Event()
+        self.writable.set()
 
     def pause_writing(self) -> None:
-        self.room.clear()
+        self.writable.clear()
 
     def resume_writing(self) -> None:
-        self.room.set()
+        self.writable.set()
 
     def connection_lost(self, exc: Exception | None) -> None:  # noqa: ARG002  # the reader reports the end
-        self.room.set()
+        self.writable.set()
 
 
 class LocalProcess:
@@ -67,7 +67,7 @@ class LocalProcess:
         self._out = ByteQueue()
         self._error = ByteQueue()
         self._transports: list[asyncio.BaseTransport] = []
-        self._writer = _Writer()
+        self._writer = _PipeWriter()
         self._stdin: asyncio.WriteTransport | None = None
 
     @property
@@ -76,15 +76,18 @@ class LocalProcess:
         return self._child.poll() is not None
 
     async def connect(self, stdin: int, stdout: int, stderr: int | None) -> None:
-        """Take over the near ends of the program's streams."""
+        """Take ownership of our ends of the program's streams, and attach them to the event loop.
+
+        `stderr` is None for a program on a terminal, which has only one output.
+        """
         loop = asyncio.get_running_loop()
         self._stdin, _ = await loop.connect_write_pipe(lambda: self._writer, os.fdopen(stdin, "wb", 0))
         self._transports.append(self._stdin)
-        for number, queue in ((stdout, self._out), (stderr, self._error)):
-            if number is None:
+        for descriptor, queue in ((stdout, self._out), (stderr, self._error)):
+            if descriptor is None:
                 queue.end()
                 continue
-            transport, _ = await loop.connect_read_pipe(lambda q=queue: _Reader(q), os.fdopen(number, "rb", 0))
+            transport, _ = await loop.connect_read_pipe(lambda q=queue: _PipeReader(q), os.fdopen(descriptor, "rb", 0))
             self._transports.append(transport)
 
     def write(self, data: bytes) -> None:
@@ -94,7 +97,7 @@ class LocalProcess:
 
     async def drain(self) -> None:
         """Wait until the pipe has room."""
-        await self._writer.room.wait()
+        await self._writer.writable.wait()
 
     def write_eof(self) -> None:
         """Close standard input."""
@@ -112,7 +115,7 @@ class LocalProcess:
     async def wait(self) -> int:
         """Return the exit status, or minus the signal's number."""
         if self._child.poll() is None:
-            await _exited(self._child)
+            await _wait_for_exit(self._child)
         return self._child.returncode
 
     def close(self) -> None:
@@ -128,7 +131,7 @@ class LocalProcess:
     async def reap(self) -> None:
         """Wait briefly for the program to exit; after that it is left to the system."""
         try:
-            async with asyncio.timeout(REAP):
+            async with asyncio.timeout(REAP_SECONDS):
                 await self.wait()
         except TimeoutError:
             self._child.returncode = -1
@@ -146,11 +149,11 @@ def _environment(extra: Mapping[str, str] | None, directory: str | None) -> Mapp
     """Return the environment with PWD set to `directory`, as a shell would. None means our own environment."""
     if directory is None:
         return extra
-    own = os.environ if extra is None else extra
+    base = os.environ if extra is None else extra
     with suppress(OSError):
-        if os.path.samefile(own.get("PWD", ""), directory):  # noqa: PTH121  # plain strings
+        if os.path.samefile(base.get("PWD", ""), directory):  # noqa: PTH121  # plain strings
             return extra  # keep any symlinks in PWD
-    return {**own, "PWD": os.path.realpath(directory)}
+    return {**base, "PWD": os.path.realpath(directory)}
 
 
 class LocalConnection:
@@ -169,9 +172,10 @@ class LocalConnection:
         environment: Mapping[str, str] | None = None,
         descriptors: Sequence[int] = (),
     ) -> LocalProcess:
-        """Start `argv`; as in a shell, a program that cannot start prints why and exits with 127.
+        """Start `argv`. As in a shell, a program that cannot be started prints the reason and exits with 127.
 
-        `environment` is the program's whole environment, None for ours; it keeps our open `descriptors`.
+        `environment` is the program's whole environment; None means that it inherits ours. It also inherits the open
+        file `descriptors`.
         """
         if self._closed:
             raise HostUnreachable(self._options.host, "local", "the connection was closed")
@@ -183,12 +187,12 @@ class LocalConnection:
 
     @property
     def alive(self) -> bool:
-        """The controller is always there, until closed."""
+        """Whether `close` has not been called yet."""
         return not self._closed
 
     @property
     def far(self) -> bool:
-        """The controller is here."""
+        """False, because the host is the controller itself."""
         return False
 
     async def close(self) -> None:
@@ -201,23 +205,23 @@ class LocalConnection:
 
     async def _start_pipes(self, argv: Sequence[str], setup: _ProcessInputs) -> LocalProcess:
         child = self._spawn(argv, setup, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-        assert child.stdin is not None and child.stdout is not None and child.stderr is not None  # noqa: PT018, S101  # as said
-        ends = [os.dup(stream.fileno()) for stream in (child.stdin, child.stdout, child.stderr)]
+        assert child.stdin is not None and child.stdout is not None and child.stderr is not None  # noqa: PT018, S101  # all three are pipes
+        descriptors = [os.dup(stream.fileno()) for stream in (child.stdin, child.stdout, child.stderr)]
         for stream in (child.stdin, child.stdout, child.stderr):
             stream.close()
         process = LocalProcess(child)
-        await process.connect(*ends)
+        await process.connect(*descriptors)
         return process
 
     async def _start_pty(self, argv: Sequence[str], setup: _ProcessInputs) -> LocalProcess:
-        near, far = os.openpty()
-        tty.setraw(far)
+        master, slave = os.openpty()
+        tty.setraw(slave)
         try:
-            child = self._spawn(argv, setup, stdin=far, stdout=far, stderr=far, terminal=far)
+            child = self._spawn(argv, setup, stdin=slave, stdout=slave, stderr=slave, terminal=slave)
         finally:
-            os.close(far)
+            os.close(slave)
         process = LocalProcess(child)
-        await process.connect(os.dup(near), near, None)
+        await process.connect(os.dup(master), master, None)
         return process
 
     def _spawn(
@@ -248,13 +252,13 @@ class LocalConnection:
         except OSError as error:
             if error.errno not in (errno.ENOENT, errno.EACCES, errno.ENOTDIR, errno.ENOEXEC):
                 raise
-            missing = ["sh", "-c", 'echo "$0" >&2; exit 127', f"{argv[0]}: {error.strerror}"]
+            failing_argv = ["sh", "-c", 'echo "$0" >&2; exit 127', f"{argv[0]}: {error.strerror}"]
             return subprocess.Popen(
-                missing, stdin=stdin, stdout=stdout, stderr=stderr, start_new_session=True, bufsize=0
+                failing_argv, stdin=stdin, stdout=stdout, stderr=stderr, start_new_session=True, bufsize=0
             )
 
 
-async def _exited(child: subprocess.Popen[bytes]) -> None:
+async def _wait_for_exit(child: subprocess.Popen[bytes]) -> None:
     """Wait for a child without blocking the loop: by its pidfd where the kernel has them, else by polling."""
     loop = asyncio.get_running_loop()
     if hasattr(os, "pidfd_open"):

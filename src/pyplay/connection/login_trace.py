@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from pyplay.connection.base import ConnectionOptions
     from pyplay.connection.login.target import SshTarget
 
-LONGEST = 1000
-"""Characters shown of one line: a host decides how long some of them are."""
+MAX_LINE_LENGTH = 1000
+"""Longer lines are cut off, because a host controls the content of some of them."""
 
 _ASYNCSSH_LINE = re.compile(
     r"(?:\[conn=(?P<connection>\d++)(?:, chan=(?P<channel>\d++))?[^]]*\] )?(?P<text>.*)", re.DOTALL
@@ -31,30 +31,30 @@ _OPENSSH_COMMAND = re.compile(r"debug\d: .*(?:command|env |exec)", re.IGNORECASE
 
 
 class LoginTrace(logging.Handler):
-    """Reports login steps to `tell`; with `protocol`, the later traffic as well."""
+    """Passes the steps of each login to `report`. With `protocol`, it also reports the traffic after the login."""
 
-    def __init__(self, tell: Callable[[Diagnostic], None], *, protocol: bool) -> None:
+    def __init__(self, report: Callable[[Diagnostic], None], *, protocol: bool) -> None:
         super().__init__()
-        self._tell, self.protocol = tell, protocol
+        self._report, self.protocol = report, protocol
         # asyncio runs a connection's callbacks in the context that opened it, which identifies the host of each log
         # record.
         self._current: ContextVar[ConnectionOptions | None] = ContextVar("login", default=None)
-        self._connections: dict[str, ConnectionOptions | None] = {}  # by asyncssh's number
+        self._connections: dict[str, ConnectionOptions | None] = {}  # by asyncssh's connection number
 
     def step(self, options: ConnectionOptions, text: str) -> None:
         """Show one line about the host of `options`, without its secrets and without control characters."""
         for secret in (options.password, options.passphrase):
             text = text.replace(secret, MASK) if secret else text
-        text = text[:LONGEST]
+        text = text[:MAX_LINE_LENGTH]
         line = text if text.isprintable() else repr(text)[1:-1]
-        self._tell(Diagnostic("ssh", f"<{options.host}> {line}", severity=Severity.NOTE))
+        self._report(Diagnostic("ssh", f"<{options.host}> {line}", severity=Severity.NOTE))
 
     @contextmanager
     def login(self, options: ConnectionOptions, target: SshTarget) -> Generator[None]:
-        """Show where a login goes, then what asyncssh logs of the connection that is opened inside."""
+        """Show the target of a login. Inside this context, asyncssh's log records are attributed to that host."""
         jumps = ", ".join(jump.address for jump in target.jumps)
-        way = f" through {jumps}" if jumps else " through a proxy command" if target.proxy_command else ""
-        self.step(options, f"Logging in as {target.user} to {target.address} port {target.port}{way}")
+        route = f" through {jumps}" if jumps else " through a proxy command" if target.proxy_command else ""
+        self.step(options, f"Logging in as {target.user} to {target.address} port {target.port}{route}")
         self.step(options, f"Host key checking: {target.checking}; known hosts: {', '.join(target.known_hosts)}")
         token = self._current.set(options)
         try:
@@ -76,6 +76,6 @@ class LoginTrace(logging.Handler):
             self.step(options, f"channel {line['channel']}: {line['text']}")
 
     def openssh_record(self, options: ConnectionOptions, record: str, *, logged_in: bool) -> None:
-        """Show a record of the log of the system's ssh."""
+        """Show a log record of the system's ssh, unless it could reveal a command or its environment."""
         if (self.protocol and _OPENSSH_PROTOCOL.match(record)) if logged_in else not _OPENSSH_COMMAND.match(record):
             self.step(options, record)

@@ -1,4 +1,4 @@
-"""Open connections: one per worker and set of options, with shared resources."""
+"""Choose the right kind of connection for a host, open it, and share it among the tasks of one worker."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from pyplay.connection.openssh.transport import OpensshTransport
     from pyplay.connection.ssh.transport import SshTransport
 
-PLAIN_PROGRAMS = frozenset({"ssh", "/usr/bin/ssh", "/bin/ssh"})
+STANDARD_SSH_PROGRAMS = frozenset({"ssh", "/usr/bin/ssh", "/bin/ssh"})
 
 
 def load_ssh() -> ModuleType:
@@ -35,12 +35,16 @@ def load_ssh() -> ModuleType:
 
 
 class Connector:
-    """Opens connections for one worker. Made inside its event loop; holds no connection until asked for one.
+    """Opens and caches the connections of one worker process. Create it inside the worker's event loop.
 
-    Equal options give the same connection as long as it lives. Configuration files, known hosts, keys, the agent and
-    jump hosts are read or connected once. `ask_host_key` is asked about unknown host keys (a terminal's user); without
-    it they are refused. `ask_passphrase` prompts for key passphrases. `tell` receives notices about unknown keywords,
-    and about which hosts the system's ssh reaches, and why. `trace` shows the steps of logins.
+    Equal options get the same connection for as long as it is alive. All SSH connections share the configuration files,
+    known hosts, keys, agents and jump hosts.
+
+    Args:
+        ask_host_key: Asks the user whether to trust an unknown host key. Without it, such keys are refused.
+        ask_passphrase: Asks the user for the passphrase of a key.
+        report: Receives warnings about unknown ssh keywords, and a note whenever a host falls back to the system's ssh.
+        trace: Shows the steps of each login.
     """
 
     def __init__(
@@ -48,39 +52,39 @@ class Connector:
         *,
         ask_host_key: Callable[[HostKeyQuestion], Awaitable[bool]] | None = None,
         ask_passphrase: AskPassphrase | None = None,
-        tell: Callable[[Diagnostic], None] = lambda _: None,
+        report: Callable[[Diagnostic], None] = lambda _: None,
         trace: LoginTrace | None = None,
     ) -> None:
-        self._ask, self._ask_passphrase, self._tell = ask_host_key, ask_passphrase, tell
+        self._ask_host_key, self._ask_passphrase, self._report = ask_host_key, ask_passphrase, report
         self._trace = trace
         self._configs: SshConfigs | None = None
         self._ssh: SshTransport | None = None
         self._openssh: OpensshTransport | None = None
-        self._through_ssh: dict[ConnectionOptions, str] = {}  # and why
-        self._open: dict[ConnectionOptions, asyncio.Task[Connection]] = {}
+        self._fallback_reasons: dict[ConnectionOptions, str] = {}  # for the hosts that fell back to the system's ssh
+        self._connections: dict[ConnectionOptions, asyncio.Task[Connection]] = {}
 
     async def open(self, options: ConnectionOptions) -> Connection:
         """Return a live connection for `options`. Raises HostUnreachable."""
-        task = self._open.get(options)
+        task = self._connections.get(options)
         if task is None or _is_dead(task):
-            task = self._open[options] = asyncio.create_task(self._connect(options))
+            task = self._connections[options] = asyncio.create_task(self._connect(options))
         try:
             return await asyncio.shield(task)
         except BaseException:
-            if task.done() and self._open.get(options) is task:
-                del self._open[options]
+            if task.done() and self._connections.get(options) is task:
+                del self._connections[options]
             raise
 
     async def release(self, options: ConnectionOptions) -> None:
         """Close the connection of `options`, if there is one."""
-        task = self._open.pop(options, None)
+        task = self._connections.pop(options, None)
         if task is not None:
             await _close(task)
 
     async def close(self) -> None:
         """Close every connection, jump hosts last."""
-        tasks = list(self._open.values())
-        self._open.clear()
+        tasks = list(self._connections.values())
+        self._connections.clear()
         await asyncio.gather(*(_close(task) for task in tasks))
         if self._ssh is not None:
             await self._ssh.close()
@@ -98,70 +102,74 @@ class Connector:
             return self._system_ssh().connect(options)
         if options.kind in SSH_KINDS:
             return await self._connect_ssh(options)
-        return _through_engine(options)
+        return _engine_connection(options)
 
     async def _connect_ssh(self, options: ConnectionOptions) -> Connection:
         """Connect with asyncssh, or with the system's ssh if necessary."""
-        why = self._through_ssh.get(options) or _needs_program(options)
-        if why is None:
+        reason = self._fallback_reasons.get(options) or _reason_for_system_ssh(options)
+        if reason is None:
             try:
-                return await self._own_ssh().connect(options)
+                return await self._builtin_ssh().connect(options)
             except NeedsSsh as need:
-                why = need.reason
-        connection = self._system_ssh().connect(options, why)
-        if options not in self._through_ssh:
-            self._through_ssh[options] = why
-            message = f"{options.host} is reached through {options.ssh_executable}: {why}"
-            self._tell(Diagnostic("through-ssh", message, severity=Severity.NOTE))
+                reason = need.reason
+        connection = self._system_ssh().connect(options, reason)
+        if options not in self._fallback_reasons:
+            self._fallback_reasons[options] = reason
+            message = f"{options.host} is reached through {options.ssh_executable}: {reason}"
+            self._report(Diagnostic("through-ssh", message, severity=Severity.NOTE))
         return connection
 
-    def _own_ssh(self) -> SshTransport:
+    def _builtin_ssh(self) -> SshTransport:
         if self._ssh is None:
-            own = load_ssh().SshTransport(
-                ask=self._ask,
+            transport = load_ssh().SshTransport(
+                ask=self._ask_host_key,
                 ask_passphrase=self._ask_passphrase,
                 config=self._config,
                 warn=self._warn,
                 trace=self._trace,
             )
-            self._ssh = cast("SshTransport", own)
+            self._ssh = cast("SshTransport", transport)
         return self._ssh
 
     def _system_ssh(self) -> OpensshTransport:
         if self._openssh is None:
-            from pyplay.connection.openssh.transport import OpensshTransport  # noqa: PLC0415  # as above
+            from pyplay.connection.openssh.transport import OpensshTransport  # noqa: PLC0415  # imported on demand
 
             self._openssh = OpensshTransport(
-                self._config, ask=self._ask, ask_passphrase=self._ask_passphrase, warn=self._warn, trace=self._trace
+                self._config,
+                ask=self._ask_host_key,
+                ask_passphrase=self._ask_passphrase,
+                warn=self._warn,
+                trace=self._trace,
             )
         return self._openssh
 
     def _config(self, file: str | None) -> SshConfig:
         if self._configs is None:
-            from pyplay.connection.login.config import SshConfigs  # noqa: PLC0415  # as above
+            from pyplay.connection.login.config import SshConfigs  # noqa: PLC0415  # imported on demand
 
             self._configs = SshConfigs()
         return self._configs.get(file)
 
     def _warn(self, text: str) -> None:
-        self._tell(Diagnostic("ssh-word", text, severity=Severity.WARNING))
+        self._report(Diagnostic("ssh-word", text, severity=Severity.WARNING))
 
 
-def _through_engine(options: ConnectionOptions) -> Connection:
+def _engine_connection(options: ConnectionOptions) -> Connection:
     from pyplay.connection.engines.connection import EngineConnection  # noqa: PLC0415  # imported on demand
-    from pyplay.connection.engines.registry import ALL, ENGINES  # noqa: PLC0415  # as above
+    from pyplay.connection.engines.registry import ALL, ENGINES  # noqa: PLC0415  # imported on demand
 
     if options.kind not in ENGINES:
-        known = ", ".join(sorted((*set(KINDS.values()), *(engine.name for engine in ALL))))
+        choices = ", ".join(sorted((*set(KINDS.values()), *(engine.name for engine in ALL))))
         raise HostUnreachable(
-            options.host, options.address, f"unknown connection `{options.kind}`; choose from {known}"
+            options.host, options.address, f"unknown connection `{options.kind}`; choose from {choices}"
         )
     return EngineConnection(options)
 
 
-def _needs_program(options: ConnectionOptions) -> str | None:
+def _reason_for_system_ssh(options: ConnectionOptions) -> str | None:
     """Return why the system's ssh is needed, if the options alone decide that."""
-    if options.ssh_executable not in PLAIN_PROGRAMS:
+    if options.ssh_executable not in STANDARD_SSH_PROGRAMS:
         return f"ssh_executable is {options.ssh_executable}"
     if options.pkcs11_provider:
         return "the built-in client does not support PKCS#11 providers"

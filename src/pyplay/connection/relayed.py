@@ -9,7 +9,7 @@ if TYPE_CHECKING:
 
 
 class RelayedProcess:
-    """Forwards streams unchanged. `said` holds the standard error already read."""
+    """Forwards streams unchanged. `early_errors` is standard error that was already read; it is returned first."""
 
     def __init__(self, local: LocalProcess, early_errors: bytes) -> None:
         self._local, self._early_errors = local, early_errors
@@ -38,6 +38,6 @@ class RelayedProcess:
         return await self._local.wait()
 
     def close(self) -> None:
-        """Close the streams at once, and hang up on the process here."""
+        """Close the streams at once, and send SIGHUP to the local process."""
         self._early_errors = b""
         self._local.close()

@@ -1,7 +1,8 @@
-"""Buffer bytes between a transport that pushes and a reader that pulls.
+"""Buffer bytes between an asyncio transport, which pushes them, and a reader, which awaits them.
 
-Every stream from a host is bounded here: at most HIGH bytes plus one transport window wait for the reader, and a host
-may write at most GREETING bytes before a program's marker.
+The limits here keep a host from filling the controller's memory. At most HIGH_WATER bytes plus one transport window
+wait for the reader. A host may write at most MAX_STARTUP_OUTPUT bytes before a program's marker, which is the line that
+shows that the program has started.
 """
 
 from __future__ import annotations
@@ -13,21 +14,21 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-GREETING = 1 << 20  # bytes of both outputs before a program's marker: greetings, lectures, prompts
+MAX_STARTUP_OUTPUT = 1 << 20  # bytes of both outputs before a program's marker: greetings, lectures, prompts
 WINDOW = 1 << 21  # bytes that an SSH server may send before a window adjustment: asyncssh's default
-LOW = 1 << 18
-HIGH = LOW + WINDOW
-"""The queue size at which its transport is paused.
+LOW_WATER = 1 << 18
+HIGH_WATER = LOW_WATER + WINDOW
+"""The queue size at which the transport is paused. It resumes below LOW_WATER.
 
 On resuming, asyncssh reopens the whole window although most of the buffered data is still unread, so a whole window
 must fit at that point.
 """
 
 
-def line_around(output: bytes, place: int) -> bytes:
-    """Return the line of `output` that contains the offset `place`."""
-    end = output.find(b"\n", place)
-    return output[output.rfind(b"\n", 0, place) + 1 : end if end >= 0 else len(output)]
+def line_around(output: bytes, offset: int) -> bytes:
+    """Return the line of `output` that contains the offset `offset`."""
+    end = output.find(b"\n", offset)
+    return output[output.rfind(b"\n", 0, offset) + 1 : end if end >= 0 else len(output)]
 
 
 class FlowControl:
@@ -40,25 +41,25 @@ class FlowControl:
         self._full = 0
 
     def hold(self) -> None:
-        """One more queue is full."""
+        """Record that one more queue is full. The first one pauses the transport."""
         self._full += 1
         if self._full == 1:
             self._pause()
 
     def release(self) -> None:
-        """A queue that was full has room again."""
+        """Record that a full queue has room again. The last one resumes the transport."""
         self._full -= 1
         if self._full == 0:
             self._resume()
 
 
 class ByteQueue:
-    """A bounded buffer of bytes for one reader; the transport is stopped while more than HIGH bytes wait.
+    """A buffer of bytes for one reader. The transport is paused while more than HIGH_WATER bytes are waiting.
 
-    Reading may be cancelled: nothing is lost.
+    A `read` may be cancelled without losing data.
     """
 
-    __slots__ = ("_brake", "_ended", "_error", "_full", "_pieces", "_size", "_waiter")
+    __slots__ = ("_ended", "_error", "_flow_control", "_full", "_pieces", "_size", "_waiter")
 
     def __init__(self) -> None:
         self._pieces: deque[bytes] = deque()
@@ -66,20 +67,20 @@ class ByteQueue:
         self._ended = False
         self._error: Exception | None = None
         self._waiter: asyncio.Future[None] | None = None
-        self._brake: FlowControl | None = None
+        self._flow_control: FlowControl | None = None
         self._full = False
 
-    def stop_with(self, brake: FlowControl) -> None:
+    def set_flow_control(self, flow_control: FlowControl) -> None:
         """Set the flow control that pauses the transport; the queues of one transport share it."""
-        self._brake = brake
+        self._flow_control = flow_control
 
     def feed(self, data: bytes) -> None:
         """Take bytes from the transport."""
         self._pieces.append(data)
         self._size += len(data)
-        if self._size > HIGH and self._brake is not None and not self._full and not self._ended:
+        if self._size > HIGH_WATER and self._flow_control is not None and not self._full and not self._ended:
             self._full = True
-            self._brake.hold()
+            self._flow_control.hold()
         self._wake()
 
     def end(self, error: Exception | None = None) -> None:
@@ -114,10 +115,10 @@ class ByteQueue:
             size -= len(piece)
         data = taken[0] if len(taken) == 1 else b"".join(taken)
         self._size -= len(data)
-        if self._full and self._size < LOW and self._brake is not None:
+        if self._full and self._size < LOW_WATER and self._flow_control is not None:
             self._full = False
             if not self._ended:
-                self._brake.release()
+                self._flow_control.release()
         return data
 
     def _wake(self) -> None:

@@ -11,7 +11,7 @@ import pytest
 from ssh_targets import find_target
 
 from pyplay.connection.base import ConnectionOptions
-from pyplay.connection.login.arguments import parse_words
+from pyplay.connection.login.arguments import parse_arguments
 from pyplay.connection.login.config import (
     HostSettings,
     SshConfig,
@@ -254,7 +254,7 @@ def test_patterns_of_variables_are_those_of_ssh(tmp_path: Path, pattern: str, mo
     ],
 )  # fmt: skip
 def test_command_line_arguments(line: str, expected: dict[str, str]) -> None:
-    assert {setting.keyword: setting.value for setting in parse_words(line, "ssh_args").settings} == expected
+    assert {setting.keyword: setting.value for setting in parse_arguments(line, "ssh_args").settings} == expected
 
 
 @pytest.mark.parametrize(
@@ -269,7 +269,7 @@ def test_command_line_arguments(line: str, expected: dict[str, str]) -> None:
 )
 def test_command_line_arguments_that_are_refused(line: str, match: str) -> None:
     with pytest.raises(SshConfigError, match=match):
-        parse_words(line, "ssh_args")
+        parse_arguments(line, "ssh_args")
 
 
 @pytest.mark.parametrize(
@@ -335,7 +335,7 @@ USUAL = {
 def test_common_configurations_use_asyncssh(tmp_path: Path, text: str) -> None:
     (tmp_path / "config").write_text(text)
     plan = plan_login(ConnectionOptions(host="web1"), lambda _: SshConfig([(str(tmp_path / "config"), False)]))
-    assert (plan.why, plan.warnings) == (None, ())
+    assert (plan.fallback_reason, plan.warnings) == (None, ())
     for keyword, value in (
         ("Ciphers", plan.target.ciphers),
         ("MACs", plan.target.macs),
@@ -401,7 +401,7 @@ def test_unknown_keywords_are_warned_about_with_their_location(tmp_path: Path) -
     file.write_text("Host *\n  Frobnicate 1\n")
     options = ConnectionOptions(host="web1", ssh_extra_args="-o Blah=2")
     plan = plan_login(options, lambda _: SshConfig([(str(file), True)]))
-    assert plan.why is None
+    assert plan.fallback_reason is None
     assert plan.warnings == (
         "ssh_extra_args -o Blah=2: unknown ssh option `blah` is ignored",
         f"{file}:2: unknown ssh option `frobnicate` is ignored",

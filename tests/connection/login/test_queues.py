@@ -10,7 +10,7 @@ from waiting import simulate
 
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.login.config import SshConfig
-from pyplay.connection.login.queues import PAUSES, LoginQueues, TurnedAway, door_of
+from pyplay.connection.login.queues import RETRY_DELAYS, DroppedBeforeBanner, LoginQueues, server_key
 from pyplay.diagnostics.errors import HostUnreachable
 
 
@@ -23,9 +23,9 @@ class Server:
     async def login(self) -> str:
         if self.inside == self.room:
             self.turned += 1
-            raise HostUnreachable("h", "h", "full") from TurnedAway()
+            raise HostUnreachable("h", "h", "full") from DroppedBeforeBanner()
         self.inside += 1
-        await asyncio.sleep(PAUSES[0])
+        await asyncio.sleep(RETRY_DELAYS[0])
         self.inside -= 1
         return "in"
 
@@ -69,7 +69,7 @@ def test_logins_do_not_time_out_one_after_another_at_a_server_that_fell_silent()
 
 def target_of(**options: str) -> object:
     given = ConnectionOptions(host="h", address="198.51.100.1", user="u", **options)
-    return door_of(find_target(given, lambda _: SshConfig([])))
+    return server_key(find_target(given, lambda _: SshConfig([])))
 
 
 def test_a_jump_host_has_its_own_queue() -> None:

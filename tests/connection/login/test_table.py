@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from pyplay.connection.login.table import ALIASES, FLAGS, WORDS, Handling, rows
+from pyplay.connection.login.table import KEYWORD_ALIASES, SSH_FLAGS, SSH_KEYWORDS, Handling, rows
 
 DOCS = Path(__file__).parents[3] / "docs" / "connections.md"
 # Keywords that `ssh -G` shows only where they are set, each with a value that it takes.
@@ -34,7 +34,7 @@ def test_every_option_of_the_installed_ssh_is_in_the_table() -> None:
     ).stdout
     names = {line.split()[0].lower() for line in shown.splitlines()}
     assert len(names) > 80
-    assert names - WORDS.keys() == set()
+    assert names - SSH_KEYWORDS.keys() == set()
 
 
 @pytest.mark.skipif(not shutil.which("ssh"), reason="needs ssh")
@@ -44,22 +44,24 @@ def test_every_letter_of_the_installed_ssh_is_in_the_table() -> None:
     assert plain is not None
     letters = set(plain[1]) | set(re.findall(r"\[-(\w) ", usage))
     assert len(letters) > 30
-    assert letters - FLAGS.keys() == set()
-    assert {letter for letter in plain[1] if FLAGS[letter].value is None} == set()
+    assert letters - SSH_FLAGS.keys() == set()
+    assert {letter for letter in plain[1] if SSH_FLAGS[letter].value is None} == set()
 
 
 def test_rows_are_complete() -> None:
     assert [
-        word.name for word in WORDS.values() if not word.how or (word.harmless and word.way is not Handling.SSH)
+        word.name
+        for word in SSH_KEYWORDS.values()
+        if not word.explanation or (word.harmless and word.handling is not Handling.SSH)
     ] == []
 
 
 def test_letters_and_old_names_mean_keywords_of_the_table() -> None:
-    assert set(FLAGS) <= set(string.ascii_letters + string.digits)
-    assert {flag.keyword.lower() for flag in FLAGS.values() if flag.keyword} <= WORDS.keys()
-    assert all(flag.keyword or flag.how for flag in FLAGS.values())
-    assert set(ALIASES.values()) <= WORDS.keys()
-    assert not ALIASES.keys() & WORDS.keys()
+    assert set(SSH_FLAGS) <= set(string.ascii_letters + string.digits)
+    assert {flag.keyword.lower() for flag in SSH_FLAGS.values() if flag.keyword} <= SSH_KEYWORDS.keys()
+    assert all(flag.keyword or flag.explanation for flag in SSH_FLAGS.values())
+    assert set(KEYWORD_ALIASES.values()) <= SSH_KEYWORDS.keys()
+    assert not KEYWORD_ALIASES.keys() & SSH_KEYWORDS.keys()
 
 
 def test_the_documentation_shows_the_table() -> None:

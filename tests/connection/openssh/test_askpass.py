@@ -13,7 +13,7 @@ from ssh_targets import find_target
 
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.login.config import SshConfig
-from pyplay.connection.openssh.askpass import Answers, Askpass, write_program
+from pyplay.connection.openssh.askpass import Askpass, PromptAnswerer, write_program
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -28,10 +28,10 @@ KEY_PROMPT = (
 )
 
 
-def answers(**options: Any) -> Answers:
+def answers(**options: Any) -> PromptAnswerer:
     """Return the answers available to a login to web1."""
     given = ConnectionOptions(host="web1", address="203.0.113.1", user="ops", **options)
-    return Answers(given, find_target(given, lambda _: SshConfig([])))
+    return PromptAnswerer(given, find_target(given, lambda _: SshConfig([])))
 
 
 @pytest.mark.parametrize(

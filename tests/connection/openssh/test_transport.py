@@ -21,8 +21,8 @@ from ssh_targets import find_target
 
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.login.config import SshConfig
-from pyplay.connection.openssh.askpass import Answers
-from pyplay.connection.openssh.faults import explain_end
+from pyplay.connection.openssh.askpass import PromptAnswerer
+from pyplay.connection.openssh.failures import explain_exit
 from pyplay.connection.ssh.tickets import may_have_tickets
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.diagnostics.model import Diagnostic, Severity
@@ -49,7 +49,7 @@ async def output(connection: Connection, line: str = "echo $USER") -> str:
 def told(connector: Connector) -> list[Diagnostic]:
     """Return the list that collects the connector's messages."""
     heard: list[Diagnostic] = []
-    connector._tell = heard.append
+    connector._report = heard.append
     return heard
 
 
@@ -167,7 +167,7 @@ def reason_to_go_through_ssh(tmp_path: Path, **changes: Any) -> str:
 
     async def go() -> None:
         async with embedded(tmp_path, keys=False) as (fleet, connector):
-            connector._tell = heard.append
+            connector._report = heard.append
             with pytest.raises(HostUnreachable):
                 await output(await connector.open(ssh_options(fleet, fleet.hosts[0], **changes)))
 
@@ -305,14 +305,14 @@ def test_retries_outlast_a_short_outage(tmp_path: Path) -> None:
     drive(go())
 
 
-def web1_answers() -> Answers:
+def web1_answers() -> PromptAnswerer:
     """Return the answers available to a login to web1."""
     options = ConnectionOptions(host="web1", address="203.0.113.1", user="ops")
-    return Answers(options, find_target(options, lambda _: SshConfig([])))
+    return PromptAnswerer(options, find_target(options, lambda _: SshConfig([])))
 
 
 @pytest.mark.parametrize(
-    ("lines", "expected", "passing"),
+    ("lines", "expected", "transient"),
     [
         (["kex_exchange_identification: Connection closed by remote host"], "kex_exchange_identification", True),
         (["ssh: connect to host x port 22: Connection timed out"], "no answer from port 22 within 10 s", True),
@@ -322,7 +322,7 @@ def web1_answers() -> Answers:
         ([], "ssh exited with status 255 and no output", True),
     ],
 )  # fmt: skip
-def test_log_messages_of_ssh_are_translated(lines: list[str], expected: str, *, passing: bool) -> None:
-    fault = explain_end(lines, 255, web1_answers())
+def test_log_messages_of_ssh_are_translated(lines: list[str], expected: str, *, transient: bool) -> None:
+    fault = explain_exit(lines, 255, web1_answers())
     assert expected in fault.reason
-    assert fault.passing is passing
+    assert fault.transient is transient

@@ -25,8 +25,8 @@ from pyplay.connection.login.config import SshConfigs
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.login.target import plan_login
 from pyplay.connection.open import Connector, load_ssh
-from pyplay.connection.ssh.faults import explain_login
-from pyplay.connection.ssh.keys import Offered
+from pyplay.connection.ssh.failures import explain_login
+from pyplay.connection.ssh.keys import OfferedKeys
 from pyplay.diagnostics.errors import HostUnreachable
 
 if TYPE_CHECKING:
@@ -252,7 +252,7 @@ def test_a_link_local_address_needs_its_scope(tmp_path: Path) -> None:
 def test_too_many_keys_are_reported_with_the_hint() -> None:
     error = asyncssh.DisconnectError(2, "Too many authentication failures")
     plan = plan_login(ConnectionOptions(host="h", address="h", port=22, ssh_args="-F none"), SshConfigs().get)
-    said = explain_login(error, plan.target, Offered(tried=["9 keys from the agent"]), ConnectionOptions())
+    said = explain_login(error, plan.target, OfferedKeys(tried=["9 keys from the agent"]), ConnectionOptions())
     assert said.startswith(
         "port 22: Too many authentication failures (offered: 9 keys from the agent); select the right key"
     )
@@ -483,7 +483,9 @@ def test_callers_that_wait_for_an_extra_login_share_its_failure(tmp_path: Path) 
             connection: Any = await connector.open(ssh_options(fleet, fleet.hosts[0]))
             connection._login = silent
             for expected in (1, 2):  # a later caller tries again
-                errors = await asyncio.gather(*(connection._grow(1) for _ in range(5)), return_exceptions=True)
+                errors = await asyncio.gather(
+                    *(connection._add_connection(1) for _ in range(5)), return_exceptions=True
+                )
                 assert [str(error) for error in errors] == ["h: no answer"] * 5
                 assert len(attempts) == expected
 

@@ -27,8 +27,8 @@ class Doas:
             flags.append("-n")
         return [*shlex.split(options.exe or "doas"), *flags, "-u", options.user, *argv]
 
-    def asks(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # as above
-        """`doas (user@host) password:`, or PAM's own."""
+    def asks(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # doas has its own prompt
+        """Whether `output` ends in a prompt such as `doas (user@host) password:`, or in one from PAM."""
         return re.search(rb"(?i)password: *$", output) is not None
 
     def refusal(self, output: bytes) -> str | None:
@@ -41,5 +41,5 @@ class Doas:
         return match.group().decode("utf-8", "replace").strip() if match else None
 
     def wants_pty(self, output: bytes) -> bool:
-        """Whether doas demands a terminal, although it is always given one."""
+        """Whether doas complained that it has no terminal. This is unlikely, because it is always given one."""
         return b"a tty is required" in output

@@ -1,8 +1,10 @@
-"""Become another user: handle the dialogue between starting a program and its first output.
+"""Start a program on a host, as another user if become is set, and wait until it really runs.
 
-Each method (one file each: `sudo`, `su`, `doas`) defines its argv, prompt and refusals. The program writes a marker as
-soon as it runs; all earlier output, such as lectures and prompts, comes from the method. The password is written to
-standard input once, and only when prompted. A second prompt means that it was wrong.
+The program prints a *marker*, a line that the caller recognizes, as soon as it starts. Everything before the marker
+comes from the login shell or from the become method: greetings, sudo's lecture, prompts and errors. The password is
+written to standard input once, and only after a prompt. A second prompt means that the password was wrong.
+
+Each method (`sudo`, `su`, `doas`) has a file of its own, which defines its argv and recognizes its prompt and refusals.
 """
 
 from __future__ import annotations
@@ -18,7 +20,7 @@ from pyplay.connection.base import missing_password, wrong_password
 from pyplay.connection.become.doas import Doas
 from pyplay.connection.become.su import Su
 from pyplay.connection.become.sudo import Sudo
-from pyplay.connection.stream import GREETING
+from pyplay.connection.stream import MAX_STARTUP_OUTPUT
 from pyplay.diagnostics.errors import BecomeError, RunnerError
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.source.collection_homes import home_hint
@@ -30,9 +32,9 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import BecomeOptions, Connection, Process
 
-TAIL = 4096
-ERRORS = 1 << 20  # bytes of standard error that are kept
-SHOWN = 300  # characters of output shown in an error, from its beginning and end
+TAIL_BYTES = 4096
+MAX_STDERR_BYTES = 1 << 20
+MAX_SHOWN_CHARS = 300  # longer output is shortened in the middle for error messages
 _UNREADABLE = late_pattern(r"[^\x20-\x7e\t\n\u00a0-\ud7ff\ue000-\ufffc]+")
 
 
@@ -43,7 +45,7 @@ class BecomeMethod(Protocol):
     pty: bool  # whether it must have a terminal from the start
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:
-        """Return the command that runs `argv` as the user; `key` is a random text for the prompt."""
+        """Return the command that runs `argv` as the user. `key` is random text to make the prompt unique."""
         ...
 
     def asks(self, output: bytes, key: str) -> bool:
@@ -79,8 +81,11 @@ async def method_for(become: BecomeOptions, argv: Sequence[str]) -> BecomeMethod
 
 
 @dataclass(slots=True)
-class Started:
-    """A program that has written its marker: `line` is the rest of the marker's line, `rest` what came after it."""
+class StartedProgram:
+    """A program that has printed its marker.
+
+    `line` is the rest of the marker's line, and `rest` is the standard output that was already read after that line.
+    """
 
     process: Process
     line: str
@@ -91,52 +96,52 @@ class Started:
 
 @dataclass(slots=True)
 class _Transcript:
-    """The output received so far."""
+    """The output of a starting program, and the progress of the search for its marker."""
 
     marker: bytes
     words: Sequence[str]  # the command
-    out: bytearray = field(default_factory=bytearray)
-    output: bytearray = field(default_factory=bytearray)
-    unanswered: bytearray = field(default_factory=bytearray)
-    errors: bytearray = field(default_factory=bytearray)
-    answered: bool = False
-    heard: int = 0  # bytes in all
-    at: int = -1  # where the marker is
-    passed: int = 0  # how far the marker's line has been searched for its end
+    out: bytearray = field(default_factory=bytearray)  # standard output, from the marker on
+    output: bytearray = field(default_factory=bytearray)  # the tail of both streams
+    unanswered: bytearray = field(default_factory=bytearray)  # the part of `output` since the password was sent
+    errors: bytearray = field(default_factory=bytearray)  # standard error
+    answered: bool = False  # whether the password was sent
+    total_bytes: int = 0
+    marker_offset: int = -1  # in `out`; -1 until the marker arrives
+    searched_up_to: int = 0  # offset in `out` up to which there is no end of the marker's line
 
-    def hear(self, data: bytes, *, out: bool) -> None:
-        self.heard += len(data)
+    def record(self, data: bytes, *, out: bool) -> None:
+        self.total_bytes += len(data)
         if out:
             self.out += data
-            kept = len(self.marker) + 1
-            if self.at < 0:
-                self.at = self._place()
-            if len(self.out) > kept and self.at < 0:  # discard the host's noise, however long
-                self.out[:-kept] = b" "  # must not look like the start of a line
+            keep_bytes = len(self.marker) + 1
+            if self.marker_offset < 0:
+                self.marker_offset = self._find_marker()
+            if len(self.out) > keep_bytes and self.marker_offset < 0:  # drop earlier output, but keep a partial marker
+                self.out[:-keep_bytes] = b" "  # a space, so that the remainder does not look like the start of a line
         else:
             self.errors += data
-            del self.errors[:-ERRORS]
+            del self.errors[:-MAX_STDERR_BYTES]
         self.output += data
         self.unanswered += data
-        for heard in (self.output, self.unanswered):
-            del heard[: -2 * TAIL]
+        for buffer in (self.output, self.unanswered):
+            del buffer[: -2 * TAIL_BYTES]
 
     def marker_line(self) -> tuple[str, bytes] | None:
         """Return the marker's line and what follows it, once the line is complete."""
-        at = self.at
-        end = self.out.find(b"\n", max(at, self.passed)) if at >= 0 else -1
+        offset = self.marker_offset
+        end = self.out.find(b"\n", max(offset, self.searched_up_to)) if offset >= 0 else -1
         if end < 0:
-            self.passed = len(self.out)
+            self.searched_up_to = len(self.out)
             return None
-        line = bytes(self.out[at + len(self.marker) : end]).decode("utf-8", "surrogateescape").strip()
+        line = bytes(self.out[offset + len(self.marker) : end]).decode("utf-8", "surrogateescape").strip()
         return line, bytes(self.out[end + 1 :])
 
     @property
-    def begun(self) -> bool:
+    def has_marker(self) -> bool:
         """Whether the marker has arrived, even if its line is incomplete."""
-        return self.at >= 0
+        return self.marker_offset >= 0
 
-    def _place(self) -> int:
+    def _find_marker(self) -> int:
         """Return where the marker begins a line, or -1 if it does not.
 
         A marker in the middle of a line is only an echo of our command.
@@ -162,67 +167,68 @@ async def start_program(
     marker: str,
     first: bytes = b"",
     timeout: float = 15.0,  # noqa: ASYNC109  # limits the dialogue and raises its own error
-) -> Started:
+) -> StartedProgram:
     """Start `argv`, as another user if `become` is set, and wait for the line that begins with `marker`.
 
-    `first` is written to its standard input: at once without `become`, otherwise after the marker (earlier input could
-    be read as the password). `timeout` (seconds) bounds the whole conversation.
-    Raises BecomeError if becoming was refused, NotStarted if the program ended without a marker, HostUnreachable.
+    `first` is written to the program's standard input. Without `become` that happens at once. With `become` it happens
+    after the marker, because earlier input could be read as the password. `timeout` limits the wait, in seconds.
+
+    Raises BecomeError if the method refused, NotStarted if the marker never came, and HostUnreachable.
     """
     if become is None:
-        return await _begin(connection, None, None, argv, marker, first, timeout, pty=False)
+        return await _start_once(connection, None, None, argv, marker, first, timeout, pty=False)
     method = await method_for(become, argv)
     seconds = become.timeout or timeout
     try:
-        return await _begin(connection, method, become, argv, marker, first, seconds, pty=method.pty)
+        return await _start_once(connection, method, become, argv, marker, first, seconds, pty=method.pty)
     except _NeedsTerminal:
-        return await _begin(connection, method, become, argv, marker, first, seconds, pty=True)
+        return await _start_once(connection, method, become, argv, marker, first, seconds, pty=True)
 
 
-def _asks_in(prompts: Sequence[str], output: bytes) -> bool:
+def _ends_in_custom_prompt(prompts: Sequence[str], output: bytes) -> bool:
     """Whether the output ends in one of `prompts` and a colon, ASCII or full width."""
     text = output.decode("utf-8", "replace").rstrip()
-    return any(text.endswith(prompt.rstrip(": ") + colon) for prompt in prompts for colon in ":：")  # noqa: RUF001  # as said
+    return any(text.endswith(prompt.rstrip(": ") + colon) for prompt in prompts for colon in ":：")  # noqa: RUF001  # full width on purpose
 
 
 class _NeedsTerminal(Exception):  # noqa: N818  # control flow, not an error
-    """The method wants a terminal."""
+    """The become method refused to run without a terminal, so the start has to be repeated with one."""
 
 
-async def _begin(  # noqa: PLR0917  # start_program, once or twice
+async def _start_once(  # noqa: PLR0917  # takes the arguments of start_program
     connection: Connection,
     method: BecomeMethod | None,
     options: BecomeOptions | None,
     argv: Sequence[str],
     marker: str,
     first: bytes,
-    timeout: float,  # noqa: ASYNC109  # as above
+    timeout: float,  # noqa: ASYNC109  # limits the dialogue and raises its own error
     *,
     pty: bool,
-) -> Started:
+) -> StartedProgram:
     key = secrets.token_hex(8)
     words = method.command(options, argv, key) if method and options else list(argv)
     process = await connection.start(words, pty=pty)
-    talk = _Transcript(marker.encode(), argv)
+    transcript = _Transcript(marker.encode(), argv)
     try:
         if method is None:
             process.write(first)
         async with asyncio.timeout(timeout):
-            line, rest = await _converse(process, talk, method, options, key, pty=pty)
+            line, rest = await _read_until_marker(process, transcript, method, options, key, pty=pty)
     except TimeoutError:
         process.close()
-        raise _silence(method, options, talk, timeout) from None
+        raise _timeout_error(method, options, transcript, timeout) from None
     except BaseException:
         process.close()
         raise
     if method is not None:
         process.write(first)
-    return Started(process, line, rest, bytes(talk.output[-TAIL:]), bytes(talk.errors))
+    return StartedProgram(process, line, rest, bytes(transcript.output[-TAIL_BYTES:]), bytes(transcript.errors))
 
 
-async def _converse(
+async def _read_until_marker(
     process: Process,
-    talk: _Transcript,
+    transcript: _Transcript,
     method: BecomeMethod | None,
     options: BecomeOptions | None,
     key: str,
@@ -238,103 +244,123 @@ async def _converse(
             done, waiting = await asyncio.wait(waiting, return_when=asyncio.FIRST_COMPLETED)
             for task in sorted(done, key=lambda task: task is out):
                 data = task.result()
-                talk.hear(data, out=task is out)
+                transcript.record(data, out=task is out)
                 if data and task is out:
                     out = asyncio.ensure_future(process.read(65536))
                     waiting.add(out)
                 elif data:
                     error = asyncio.ensure_future(process.read_error(65536))
                     waiting.add(error)
-            started = talk.marker_line()
+            started = transcript.marker_line()
             if started is not None:
                 return started
-            if talk.heard > GREETING:
-                raise _not_begun(
-                    method, options, talk, f"it wrote more than {GREETING} bytes before the command started"
+            if transcript.total_bytes > MAX_STARTUP_OUTPUT:
+                raise _abandoned_error(
+                    method,
+                    options,
+                    transcript,
+                    f"it wrote more than {MAX_STARTUP_OUTPUT} bytes before the command started",
                 )
             if method is not None and options is not None:
-                _answer(process, talk, method, options, key, pty=pty)
+                _handle_method_output(process, transcript, method, options, key, pty=pty)
     finally:
         for task in (out, error):
             task.cancel()
     status = await process.wait()
-    raise _ended(method, options, talk, status)
+    raise _exit_error(method, options, transcript, status)
 
 
-def _answer(
-    process: Process, talk: _Transcript, method: BecomeMethod, options: BecomeOptions, key: str, *, pty: bool
+def _handle_method_output(
+    process: Process, transcript: _Transcript, method: BecomeMethod, options: BecomeOptions, key: str, *, pty: bool
 ) -> None:
     """Handle the method's output: a prompt, a refusal, or a demand for a terminal."""
-    output = bytes(talk.unanswered)
+    output = bytes(transcript.unanswered)
     if not pty and method.wants_pty(output):
         raise _NeedsTerminal
     reason = method.refusal(output)
     if reason is not None:
-        raise BecomeError(method.name, options.user, _elided(reason, talk.words))
-    if not method.asks(output, key) and not _asks_in(options.prompts, output):
+        raise BecomeError(method.name, options.user, _elide_command(reason, transcript.words))
+    if not method.asks(output, key) and not _ends_in_custom_prompt(options.prompts, output):
         return
-    if talk.answered:
+    if transcript.answered:
         raise BecomeError(method.name, options.user, wrong_password(method.name))
     if options.password is None:
         raise BecomeError(method.name, options.user, missing_password(method.name))
-    talk.answered = True
-    talk.unanswered.clear()
+    transcript.answered = True
+    transcript.unanswered.clear()
     process.write(options.password.encode() + b"\n")
 
 
-def _ended(method: BecomeMethod | None, options: BecomeOptions | None, talk: _Transcript, status: int) -> Exception:
-    output = _shown(talk, options)
-    if method is None or options is None or status in (0, 77) or talk.begun:
+def _exit_error(
+    method: BecomeMethod | None, options: BecomeOptions | None, transcript: _Transcript, status: int
+) -> Exception:
+    """Return the error for a program that exited with `status` before its marker's line was complete."""
+    output = _output_for_message(transcript, options)
+    if method is None or options is None or status in (0, 77) or transcript.has_marker:
         return NotStarted(status, output)
-    if talk.words[0] in output and re.search(r"not found|No such file|unable to execute", output):
+    if transcript.words[0] in output and re.search(r"not found|No such file|unable to execute", output):
         return NotStarted(127, output)
-    if status == 127 and not talk.answered:  # the shell's "command not found"
+    if status == 127 and not transcript.answered:  # the shell's "command not found"
         return BecomeError(
             method.name, options.user, f"{options.exe or method.name} was not found on the host: {output}"
         )
-    if talk.answered:
-        since = _shown(talk, options, talk.unanswered)
-        return BecomeError(method.name, options.user, f"refused: {since}" if since else wrong_password(method.name))
+    if transcript.answered:
+        later_output = _output_for_message(transcript, options, transcript.unanswered)
+        return BecomeError(
+            method.name, options.user, f"refused: {later_output}" if later_output else wrong_password(method.name)
+        )
     return BecomeError(
         method.name, options.user, f"exited with status {status}: {output}" if output else f"status {status}"
     )
 
 
-def _silence(
-    method: BecomeMethod | None, options: BecomeOptions | None, talk: _Transcript, seconds: float
+def _timeout_error(
+    method: BecomeMethod | None, options: BecomeOptions | None, transcript: _Transcript, seconds: float
 ) -> Exception:
-    return _not_begun(method, options, talk, f"no answer within {seconds:g} s")
+    return _abandoned_error(method, options, transcript, f"no answer within {seconds:g} s")
 
 
-def _not_begun(
-    method: BecomeMethod | None, options: BecomeOptions | None, talk: _Transcript, reason: str
+def _abandoned_error(
+    method: BecomeMethod | None, options: BecomeOptions | None, transcript: _Transcript, reason: str
 ) -> NotStarted | BecomeError:
     """Return the error for a program that was abandoned for `reason`."""
-    output = _shown(talk, options)
+    output = _output_for_message(transcript, options)
     reason += f"; last output: {output!r}" if output else "; there was no output"
     if method is None or options is None:
         return NotStarted(None, reason)
     return BecomeError(method.name, options.user, reason)
 
 
-def _elided(text: str, words: Sequence[str]) -> str:
+def _elide_command(text: str, words: Sequence[str]) -> str:
     """Remove any echo of the command from `text`; a Runner's command is too long to be useful in a message."""
-    for command in (shlex.join(words), " ".join(words), *words):  # shells begin their errors with the word for $0
-        if len(command) > SHOWN:
+    # Single words count too, because a shell starts its error messages with its $0 argument.
+    for command in (shlex.join(words), " ".join(words), *words):
+        if len(command) > MAX_SHOWN_CHARS:
             text = text.replace(command, "…")
     return text
 
 
-def _shown(talk: _Transcript, options: BecomeOptions | None, heard: bytearray | None = None) -> str:
-    """Return the tail of the output (or of `heard`), without any echo of the password or of our command."""
-    text = (talk.output if heard is None else heard)[-TAIL:].decode("utf-8", "replace")
+def _output_for_message(transcript: _Transcript, options: BecomeOptions | None, buffer: bytearray | None = None) -> str:
+    """Return the tail of the output (or of `buffer`) for an error message.
+
+    Any echo of the password or of our command is removed, and long output is shortened.
+    """
+    text = (transcript.output if buffer is None else buffer)[-TAIL_BYTES:].decode("utf-8", "replace")
     if options is not None and options.password:
         text = text.replace(options.password, MASK)
-    text = _elided(text.replace("\r", ""), talk.words)
+    text = _elide_command(text.replace("\r", ""), transcript.words)
     if 20 * len(_UNREADABLE.findall(text)) > len(text):
         return "binary data"
     text = _UNREADABLE.sub("…", text)
-    lines = [line.rstrip() for line in text.splitlines() if len(line) <= SHOWN or talk.marker.decode() not in line]
+    lines = [
+        line.rstrip()
+        for line in text.splitlines()
+        if len(line) <= MAX_SHOWN_CHARS or transcript.marker.decode() not in line
+    ]
     text = "\n".join(line for line in lines if line.strip(" \t…^"))
     text = text.strip()
-    return text if len(text) <= SHOWN else f"{text[: SHOWN // 2].rstrip()} … {text[-SHOWN // 2 :].lstrip()}"
+    return (
+        text
+        if len(text) <= MAX_SHOWN_CHARS
+        else f"{text[: MAX_SHOWN_CHARS // 2].rstrip()} … {text[-MAX_SHOWN_CHARS // 2 :].lstrip()}"
+    )

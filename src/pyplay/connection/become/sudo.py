@@ -14,10 +14,10 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import BecomeOptions
 
-FLAGS = "-H -S -n"
-ENTER = 'cd "$1" && shift && exec "$@"'
+DEFAULT_FLAGS = "-H -S -n"
+CHDIR_SCRIPT = 'cd "$1" && shift && exec "$@"'
 SHELL_FLAG = r"-[A-Za-z]*[is][A-Za-z]*|--login|--shell"
-PLAIN = frozenset(b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789 ./:;,=_+(){}<>|&[]*-")
+SAFE_BYTES = frozenset(b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789 ./:;,=_+(){}<>|&[]*-")
 REFUSALS = (
     (
         rb"is not in the sudoers file|is not allowed to (?:run sudo|execute)|I'm sorry [^\n]{0,200}can't do that",
@@ -30,14 +30,20 @@ REFUSALS = (
 
 
 class Sudo:
-    """`sudo -H -S -n -u USER …`, or with a password `sudo -H -S -p PROMPT -u USER …`; never /dev/tty."""
+    """Runs `sudo -H -S -n -u USER …`, or `sudo -H -S -p PROMPT -u USER …` if there is a password.
+
+    With -S, sudo reads the password from stdin instead of /dev/tty.
+    """
 
     name = "sudo"
     pty = False
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:
-        """Return sudo's argv. As in Ansible, `become_flags` replace ours; a password removes -n and adds -S."""
-        flags = shlex.split(options.flags if options.flags is not None else FLAGS)
+        """Return sudo's argv.
+
+        As in Ansible, `become_flags` replaces the default flags. If there is a password, -n is removed and -S is added.
+        """
+        flags = shlex.split(options.flags if options.flags is not None else DEFAULT_FLAGS)
         if options.password is not None:
             flags = [flag for flag in (_without_n(flag) for flag in flags) if flag]
             if not any(re.fullmatch(r"-[A-Za-z]*S[A-Za-z]*|--stdin", flag) for flag in flags):
@@ -46,12 +52,12 @@ class Sudo:
         elif "-n" not in flags and "--non-interactive" not in flags:
             flags.append("-n")
         words = for_login_shell(argv) if any(re.fullmatch(SHELL_FLAG, flag) for flag in flags) else list(argv)
-        called = [*shlex.split(options.exe or "sudo"), *flags, "-u", options.user, "--", *words]
-        return called if options.chdir is None else ["/bin/sh", "-c", ENTER, "sh", options.chdir, *called]
+        sudo_argv = [*shlex.split(options.exe or "sudo"), *flags, "-u", options.user, "--", *words]
+        return sudo_argv if options.chdir is None else ["/bin/sh", "-c", CHDIR_SCRIPT, "sh", options.chdir, *sudo_argv]
 
     def asks(self, output: bytes, key: str) -> bool:
-        """Our own prompt, or one that PAM insists on."""
-        return prompt(key).encode() in output or _ends_asking(output)
+        """Whether `output` contains the prompt that we passed with -p, or ends in a prompt from PAM."""
+        return prompt(key).encode() in output or _ends_in_prompt(output)
 
     def refusal(self, output: bytes) -> str | None:
         """Return the reason if `output` contains a refusal, otherwise None."""
@@ -68,35 +74,37 @@ class Sudo:
         return None
 
     def wants_pty(self, output: bytes) -> bool:
-        """`Defaults requiretty`."""
+        """Whether sudo complained that it has no terminal, as it does with `Defaults requiretty`."""
         return re.search(rb"you must have a tty|must be run from a terminal|a terminal is required", output) is not None
 
 
-def _ends_asking(output: bytes) -> bool:
+def _ends_in_prompt(output: bytes) -> bool:
     """Whether the last line asks for a password, in any wording."""
     line = output[output.rfind(b"\n") + 1 :].removesuffix(b" ")
     return line.endswith(b":") and b"password" in line.lower()
 
 
 def for_login_shell(argv: Sequence[str]) -> list[str]:
-    """Return arguments that survive `sudo -i` and `-s`.
+    """Return a command that runs `argv` unchanged under `sudo -i` or `sudo -s`.
 
-    Those options pass one line to the user's shell, and escape every special character except `$`. So the line is
-    encoded without `$`, and rebuilt on the other side. Source: sudo(8), "the command is passed to the shell as an
-    argument".
+    With those options, sudo joins the arguments into one line for the user's shell, and escapes every special character
+    except `$`. That shell would expand any `$` in `argv`. So the command is encoded with octal escapes, which printf
+    decodes on the host.
+
+    Source: sudo(8), "the command is passed to the shell as an argument".
     """
     line = shlex.join(argv).encode("utf-8", "surrogateescape")
-    escaped = "".join(chr(byte) if byte in PLAIN else f"\\0{byte:03o}" for byte in line)
+    escaped = "".join(chr(byte) if byte in SAFE_BYTES else f"\\0{byte:03o}" for byte in line)
     return ["/bin/sh", "-c", f"eval \"`printf %b '{escaped}'`\""]
 
 
 def prompt(key: str) -> str:
-    """Return a prompt that nothing else prints."""
+    """Return the password prompt to pass to sudo. The random `key` keeps other output from being mistaken for it."""
     return f"[pyplay become {key}] password:"
 
 
 def _without_n(flag: str) -> str:
-    """Take -n out of a word of flags such as -Hn."""
+    """Remove -n from a flag: `-Hn` becomes `-H`, and `-n` becomes ""."""
     if flag == "--non-interactive":
         return ""
     if re.fullmatch(r"-[A-Za-z]+", flag) and "n" in flag:

@@ -1,1 +1,1 @@
-"""Containers, chroots and jails, entered by a program on the controller."""
+"""Connections to containers, pods, chroots and jails, through a program on the controller such as `docker exec`."""

@@ -1,7 +1,8 @@
-"""The engine interface. An engine is a controller program that starts programs in a container, chroot or pod.
+"""The description of an *engine*: a program on the controller that starts programs in a container, chroot or pod.
 
-Each family (`docker`, `podman`, `kubectl` …) has one file with the names that inventories use, the variables and
-settings that Ansible documents for the plugin of that name, and the command prefix.
+An engine contributes a command prefix, such as `docker exec -i CONTAINER`, to which the program's own arguments are
+appended. Each family of engines (`docker`, `podman`, `kubectl` …) has one file. It defines the prefix, the values of
+`ansible_connection` that select the engine, and the options that Ansible documents for the plugin of the same name.
 """
 
 from __future__ import annotations
@@ -15,38 +16,43 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-PRIVATE = "{private}"
-"""A placeholder in a command prefix's environment for the path of its private file."""
+PRIVATE_FILE = "{private}"
+"""A placeholder in `CommandPrefix.environment`, replaced by the path of the file that holds `private`."""
 
 ROOT = "root"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Target:
-    """The target of an engine. `address` is the container, pod or directory; `options` holds the ones that are set."""
+class EngineTarget:
+    """The container, pod or directory to enter (`address`), and how.
+
+    `options` holds the engine options that are set.
+    """
 
     address: str
     user: str | None = None
     options: Mapping[str, str] = field(default_factory=dict[str, str])
-    pty: bool = False  # the program wants a terminal
+    pty: bool = False  # whether the program needs a terminal
 
     def flag(self, name: str) -> bool:
         """Whether a boolean option is on."""
         return self.options.get(name) == "true"
 
-    def valued(self, **words: str) -> list[str]:
-        """Return `--word=value` for each of these options that is set.
+    def option_flags(self, **words: str) -> list[str]:
+        """Return `FLAG=VALUE` for each of the given options that is set.
 
-        The keyword is the option, its value the word.
+        For example, `option_flags(namespace="--namespace")` returns `["--namespace=prod"]`, or [] if that option is
+        unset.
         """
         return [f"{word}={self.options[name]}" for name, word in words.items() if self.options.get(name)]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CommandPrefix:
-    """The arguments that precede a program's own to enter a target, and the engine's environment.
+    """The arguments that run a program inside a target, and extra environment variables for the engine.
 
-    `private` is a file that only the engine can read, for secrets; PRIVATE in the environment is its path.
+    `private` is the content of a temporary file that only the engine can read. It keeps secrets off the command line.
+    `environment` refers to that file with the placeholder `PRIVATE_FILE`.
     """
 
     words: tuple[str, ...]
@@ -56,16 +62,25 @@ class CommandPrefix:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Engine:
-    """One engine. The variables in `hosts` and `users` take precedence over `ansible_host` and `ansible_user`.
+    """One engine: its names, its options, and how it enters a target.
 
-    `shells` are the variables that name the shell inside. `options` are read from variables, then from settings; the
-    last name that is set wins. `mappings` lists the options whose values are mappings. Without `takes_user`, no user is
-    passed to the engine, and programs run as `default_user` if that is known; become is skipped for that user.
+    Attributes:
+        name: The short name, for messages.
+        names: The values of `ansible_connection` that select it.
+        entry: Returns the command prefix for a target.
+        hosts: The variables that take precedence over `ansible_host`.
+        users: The variables that take precedence over `ansible_user`.
+        shells: The variables that name the shell inside the target.
+        options: Its options, read from variables and then from settings. If several of an option's names are set, the
+        last one wins.
+        mappings: The names of the options whose values are mappings.
+        takes_user: Whether the engine can run a program as a chosen user.
+        default_user: The user that programs run as otherwise, if known. Become is skipped for that user.
     """
 
     name: str
     names: frozenset[str]
-    entry: Callable[[Target], CommandPrefix]
+    entry: Callable[[EngineTarget], CommandPrefix]
     hosts: tuple[str, ...] = ()
     users: tuple[str, ...] = ()
     shells: tuple[str, ...] = ()

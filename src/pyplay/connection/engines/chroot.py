@@ -1,26 +1,27 @@
-"""Directories that hold a whole system: `chroot`, and `systemd-nspawn`, which starts a container for each program.
+"""Engines for a directory that holds a whole system: `chroot` and `systemd-nspawn`.
 
-Source: chroot(1), systemd-nspawn(1).
+systemd-nspawn starts a new container for each program. Source: chroot(1), systemd-nspawn(1).
 """
 
 from __future__ import annotations
 
 import shlex
 
-from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, Target, option
+from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, EngineTarget, option
 
 
-def enter_chroot(target: Target) -> CommandPrefix:
+def enter_chroot(target: EngineTarget) -> CommandPrefix:
     """Return `chroot DIRECTORY`."""
     return CommandPrefix(words=(*shlex.split(target.options.get("exe") or "chroot"), target.address))
 
 
-def enter_nspawn(target: Target) -> CommandPrefix:
-    """Return `systemd-nspawn … --directory DIRECTORY --`; a machine name selects an image in /var/lib/machines.
+def enter_nspawn(target: EngineTarget) -> CommandPrefix:
+    """Return `systemd-nspawn … --directory=DIRECTORY --`.
 
-    Runners of several users may share one directory, so it is neither locked nor registered.
+    An address without a slash names an image in /var/lib/machines instead. The directory is neither locked nor
+    registered as a machine, because programs of several users may run in it at the same time.
     """
-    where = "--directory" if "/" in target.address else "--machine"
+    location_flag = "--directory" if "/" in target.address else "--machine"
     return CommandPrefix(
         words=(
             *shlex.split(target.options.get("exe") or "systemd-nspawn"),
@@ -29,7 +30,7 @@ def enter_nspawn(target: Target) -> CommandPrefix:
             "--register=no",
             "--keep-unit",
             "--console=interactive" if target.pty else "--console=pipe",
-            f"{where}={target.address}",
+            f"{location_flag}={target.address}",
             *([f"--user={target.user}"] if target.user else []),
             *shlex.split(target.options.get("extra_args", "")),
             "--",

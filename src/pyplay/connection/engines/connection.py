@@ -1,7 +1,8 @@
-"""Run programs through an engine, with one engine process per program and plain streams.
+"""Run programs through an engine such as `docker exec`, with one engine process for each program.
 
-A shell inside prints a marker before it executes the program, so the engine's own output and exit status are never
-mistaken for the program's. Without the marker, the host is unreachable, with the engine's message as the reason.
+A shell inside the target prints a random marker line and then executes the program. Output before the marker is the
+engine's own, so it is never mistaken for the program's. If the marker never comes, the host is unreachable, and the
+engine's output gives the reason.
 """
 
 from __future__ import annotations
@@ -14,11 +15,11 @@ import shutil
 import tempfile
 from typing import TYPE_CHECKING
 
-from pyplay.connection.engines.base import PRIVATE, Target
+from pyplay.connection.engines.base import PRIVATE_FILE, EngineTarget
 from pyplay.connection.engines.registry import ENGINES
 from pyplay.connection.local import LocalConnection
 from pyplay.connection.relayed import RelayedProcess
-from pyplay.connection.stream import GREETING
+from pyplay.connection.stream import MAX_STARTUP_OUTPUT
 from pyplay.diagnostics.errors import HostUnreachable
 
 if TYPE_CHECKING:
@@ -28,28 +29,28 @@ if TYPE_CHECKING:
     from pyplay.connection.engines.base import CommandPrefix
     from pyplay.connection.local import LocalProcess
 
-GRACE = 20.0
+EXTRA_START_SECONDS = 20.0
 """Seconds added to the connect timeout: an engine may have to log in, or to start a container."""
 
-TAIL = 4096
-LAST = 3  # lines of engine output to show
-_LOGGED = re.compile(r"[EWIF]\d{4} \d\d:|time=\S+ level=(?:debug|info|warning)")  # kubectl and podman log lines
-ARRIVED = 'echo "$1"; shift; exec "$@"'
-ARRIVED_RAW = f"stty raw -echo; {ARRIVED}"  # a raw terminal without echo
+TAIL_BYTES = 4096
+SHOWN_LINES = 3  # lines of engine output to show
+_LOG_LINE = re.compile(r"[EWIF]\d{4} \d\d:|time=\S+ level=(?:debug|info|warning)")  # kubectl and podman log lines
+MARKER_SCRIPT = 'echo "$1"; shift; exec "$@"'
+MARKER_SCRIPT_FOR_PTY = f"stty raw -echo; {MARKER_SCRIPT}"  # a raw terminal without echo
 
 
 def entry_of(options: ConnectionOptions, *, pty: bool = False) -> CommandPrefix:
     """Return the command prefix for the engine and target in `options`."""
     engine_options = dict(options.engine_options)
     return ENGINES[options.kind].entry(
-        Target(address=options.address, user=options.user, options=engine_options, pty=pty)
+        EngineTarget(address=options.address, user=options.user, options=engine_options, pty=pty)
     )
 
 
 class EngineConnection:
     """Starts programs in one container, pod or directory."""
 
-    def __init__(self, options: ConnectionOptions, grace: float = GRACE) -> None:
+    def __init__(self, options: ConnectionOptions, grace: float = EXTRA_START_SECONDS) -> None:
         self._options, self._grace = options, grace
         self._local = LocalConnection(options)
 
@@ -62,14 +63,16 @@ class EngineConnection:
         """Start `argv` in the target. Raises HostUnreachable with the engine's message if it cannot be entered."""
         if not self.alive:
             raise self._unreachable("the connection was closed")
-        entry = entry_of(self._options, pty=pty)
-        if shutil.which(entry.words[0]) is None:
-            what = f"{self._options.kind} needs the program `{entry.words[0]}`, which was not found on the controller"
-            raise self._unreachable(f"{what}; install it, or add its directory to PATH")
+        prefix = entry_of(self._options, pty=pty)
+        if shutil.which(prefix.words[0]) is None:
+            problem = (
+                f"{self._options.kind} needs the program `{prefix.words[0]}`, which was not found on the controller"
+            )
+            raise self._unreachable(f"{problem}; install it, or add its directory to PATH")
         marker = f"PYPLAY-{secrets.token_hex(8)}"
-        shell = [self._options.shell_executable, "-c", ARRIVED_RAW if pty else ARRIVED, "sh", marker]
-        process = await self._start([*entry.words, *shell, *argv], entry, pty=pty)
-        return await self._arrived(process, marker.encode())
+        shell = [self._options.shell_executable, "-c", MARKER_SCRIPT_FOR_PTY if pty else MARKER_SCRIPT, "sh", marker]
+        process = await self._start([*prefix.words, *shell, *argv], prefix, pty=pty)
+        return await self._wait_for_marker(process, marker.encode())
 
     @property
     def far(self) -> bool:
@@ -80,47 +83,49 @@ class EngineConnection:
         """Close the streams of all started programs, which makes Runners exit."""
         await self._local.close()
 
-    async def _start(self, argv: Sequence[str], entry: CommandPrefix, *, pty: bool) -> LocalProcess:
-        if entry.private is None:
-            environment = {**os.environ, **entry.environment} if entry.environment else None
+    async def _start(self, argv: Sequence[str], prefix: CommandPrefix, *, pty: bool) -> LocalProcess:
+        if prefix.private is None:
+            environment = {**os.environ, **prefix.environment} if prefix.environment else None
             return await self._local.start(argv, pty=pty, environment=environment)
-        file = _private_file(entry.private)
+        file = _private_file(prefix.private)
         try:
             path = f"/dev/fd/{file}"
-            variables = {name: value.replace(PRIVATE, path) for name, value in entry.environment.items()}
+            variables = {name: value.replace(PRIVATE_FILE, path) for name, value in prefix.environment.items()}
             return await self._local.start(argv, pty=pty, environment={**os.environ, **variables}, descriptors=(file,))
         finally:
             os.close(file)
 
-    async def _arrived(self, local: LocalProcess, marker: bytes) -> EngineProcess:
+    async def _wait_for_marker(self, local: LocalProcess, marker: bytes) -> EngineProcess:
         """Wait for the marker from the shell inside. Output after it belongs to the program."""
         output = bytearray()
-        hearing = asyncio.ensure_future(_hear(local, output))
+        stderr_task = asyncio.ensure_future(_collect_stderr(local, output))
         seconds = self._options.timeout + self._grace
         try:
             async with asyncio.timeout(seconds):
-                before, rest = await _until(local, marker)
+                before, rest = await _read_until_marker(local, marker)
         except TimeoutError:
-            await _let_go(local)
-            raise self._unreachable(f"no answer within {seconds:g} s{_last(output, '; last output: ')}") from None
+            await _close_and_reap(local)
+            raise self._unreachable(f"no answer within {seconds:g} s{_last_lines(output, '; last output: ')}") from None
         except _NoMarker:
-            await _let_go(local)
-            raise self._unreachable(f"it wrote more than {GREETING} bytes before the program started") from None
+            await _close_and_reap(local)
+            raise self._unreachable(
+                f"it wrote more than {MAX_STARTUP_OUTPUT} bytes before the program started"
+            ) from None
         except BaseException:
             local.close()
             raise
         finally:
-            hearing.cancel()
-            await asyncio.gather(hearing, return_exceptions=True)
+            stderr_task.cancel()
+            await asyncio.gather(stderr_task, return_exceptions=True)
         if rest is not None:
             return EngineProcess(local, rest, bytes(output))
-        await _hear(local, output)
+        await _collect_stderr(local, output)
         status = await local.wait()
         local.close()
         output[:0] = before
-        why = _last(output) or f"it exited with status {status} and no output"
+        reason = _last_lines(output) or f"it exited with status {status} and no output"
         raise self._unreachable(
-            f"{self._options.kind} cannot start {self._options.shell_executable} on the host: {why}"
+            f"{self._options.kind} cannot start {self._options.shell_executable} on the host: {reason}"
         )
 
     def _unreachable(self, reason: str) -> HostUnreachable:
@@ -128,7 +133,7 @@ class EngineConnection:
 
 
 class EngineProcess(RelayedProcess):
-    """A program in the target. `rest` and `said` hold the standard output and error already read."""
+    """A program in the target. `rest` and `output` are its standard output and error that were already read."""
 
     def __init__(self, local: LocalProcess, rest: bytes, output: bytes) -> None:
         super().__init__(local, output)
@@ -151,44 +156,44 @@ class _NoMarker(Exception):  # noqa: N818  # control flow, not an error
     """A program produced too much output without the marker."""
 
 
-async def _until(local: LocalProcess, marker: bytes) -> tuple[bytes, bytes | None]:
+async def _read_until_marker(local: LocalProcess, marker: bytes) -> tuple[bytes, bytes | None]:
     """Return the output before and after the marker's line; the latter is None if the marker never came.
 
-    Raises _NoMarker after more than GREETING bytes without the marker.
+    Raises _NoMarker after more than MAX_STARTUP_OUTPUT bytes without the marker.
     """
-    out, heard, at = bytearray(), 0, -1
+    out, total_bytes, marker_offset = bytearray(), 0, -1
     while data := await local.read(65536):
-        passed = len(out)
+        searched_up_to = len(out)
         out += data
-        heard += len(data)
-        if heard > GREETING:
+        total_bytes += len(data)
+        if total_bytes > MAX_STARTUP_OUTPUT:
             raise _NoMarker
-        if at < 0:
-            at = out.find(marker)
-            passed = at
-        end = out.find(b"\n", passed) if at >= 0 else -1
+        if marker_offset < 0:
+            marker_offset = out.find(marker)
+            searched_up_to = marker_offset
+        end = out.find(b"\n", searched_up_to) if marker_offset >= 0 else -1
         if end >= 0:
-            return bytes(out[:at]), bytes(out[end + 1 :])
-        if at < 0:
-            del out[:-TAIL]
+            return bytes(out[:marker_offset]), bytes(out[end + 1 :])
+        if marker_offset < 0:
+            del out[:-TAIL_BYTES]
     return bytes(out), None
 
 
-async def _hear(local: LocalProcess, output: bytearray) -> None:
-    while len(output) < GREETING and (data := await local.read_error(65536)):
+async def _collect_stderr(local: LocalProcess, output: bytearray) -> None:
+    while len(output) < MAX_STARTUP_OUTPUT and (data := await local.read_error(65536)):
         output += data  # later output is left for the program's reader
 
 
-async def _let_go(local: LocalProcess) -> None:
+async def _close_and_reap(local: LocalProcess) -> None:
     local.close()
     await local.reap()
 
 
-def _last(output: bytes | bytearray, lead: str = "") -> str:
-    """Return the last lines of an engine's output, joined into one."""
+def _last_lines(output: bytes | bytearray, lead: str = "") -> str:
+    """Return the last lines of an engine's output, joined into one and preceded by `lead`; "" if there are none."""
     nonblank = [line.strip() for line in bytes(output).decode("utf-8", "replace").splitlines() if line.strip()]
-    lines = [line for line in nonblank if not _LOGGED.match(line)] or nonblank
-    return lead + "; ".join(lines[-LAST:]) if lines else ""
+    lines = [line for line in nonblank if not _LOG_LINE.match(line)] or nonblank
+    return lead + "; ".join(lines[-SHOWN_LINES:]) if lines else ""
 
 
 def _private_file(text: str) -> int:

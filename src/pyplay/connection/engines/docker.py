@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import shlex
 
-from pyplay.connection.engines.base import CommandPrefix, Engine, Target, option
+from pyplay.connection.engines.base import CommandPrefix, Engine, EngineTarget, option
 from pyplay.source.config.setting import SettingKind
 
 _CLIENT_OPTIONS = {
@@ -16,14 +16,17 @@ _CLIENT_OPTIONS = {
 }
 
 
-def enter(target: Target) -> CommandPrefix:
-    """Return `docker … exec -i … CONTAINER`. Variable values are passed through docker's environment."""
+def enter(target: EngineTarget) -> CommandPrefix:
+    """Return `docker … exec -i … CONTAINER`.
+
+    Only the names in `extra_env` appear on the command line. docker takes their values from its own environment.
+    """
     options = target.options
     extra: dict[str, object] = json.loads(options.get("extra_env") or "{}")
     words = [
         "docker",
         *shlex.split(options.get("extra_args", "")),
-        *target.valued(**_CLIENT_OPTIONS),
+        *target.option_flags(**_CLIENT_OPTIONS),
         *(["--tls"] if target.flag("tls") else []),
         *(["--tlsverify"] if target.flag("validate_certs") else []),
         "exec",

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, Target
+from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, EngineTarget
 
 
-def enter_jail(target: Target) -> CommandPrefix:
-    """Return `jexec … JAIL`; the user is one of the jail's."""
+def enter_jail(target: EngineTarget) -> CommandPrefix:
+    """Return `jexec … JAIL`. The user is looked up inside the jail."""
     return CommandPrefix(words=("jexec", *(["-U", target.user] if target.user else []), target.address))
 
 
-def enter_iocage(target: Target) -> CommandPrefix:
-    """Return the same for a jail of iocage, which names it `ioc-NAME`, without dots."""
-    return enter_jail(Target(address="ioc-" + target.address.replace(".", "_"), user=target.user))
+def enter_iocage(target: EngineTarget) -> CommandPrefix:
+    """Return `jexec` for an iocage jail. iocage names the jail `ioc-NAME`, with dots replaced by underscores."""
+    return enter_jail(EngineTarget(address="ioc-" + target.address.replace(".", "_"), user=target.user))
 
 
 JAIL = Engine(

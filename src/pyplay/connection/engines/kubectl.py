@@ -7,13 +7,13 @@ import os
 import shlex
 from functools import partial
 
-from pyplay.connection.engines.base import PRIVATE, CommandPrefix, Engine, Target, option
+from pyplay.connection.engines.base import PRIVATE_FILE, CommandPrefix, Engine, EngineTarget, option
 from pyplay.source.config.setting import SettingKind
 
-LOGIN = "pyplay"
+KUBECONFIG_USER = "pyplay"
 """The name of the user in the private configuration file."""
 
-_WORDS = {
+_FLAGS_BY_OPTION = {
     "namespace": "--namespace",
     "context": "--context",
     "server": "--server",
@@ -23,7 +23,7 @@ _WORDS = {
 }
 
 
-def enter(target: Target, *, program: str) -> CommandPrefix:
+def enter(target: EngineTarget, *, program: str) -> CommandPrefix:
     """Return `kubectl … exec -i POD … --`.
 
     The token and password are kept off the world-readable command line. They go into a user entry of a private
@@ -32,14 +32,14 @@ def enter(target: Target, *, program: str) -> CommandPrefix:
     options = target.options
     login = {key: options[key] for key in ("token", "username", "password") if options.get(key)}
     environment = {key: str(value) for key, value in json.loads(options.get("local_env_vars") or "{}").items()}
-    usual = options.get("kubeconfig") or environment.get("KUBECONFIG") or os.environ.get("KUBECONFIG")
+    kubeconfig = options.get("kubeconfig") or environment.get("KUBECONFIG") or os.environ.get("KUBECONFIG")
     if login:
-        environment["KUBECONFIG"] = f"{usual or os.path.expanduser('~/.kube/config')}:{PRIVATE}"  # noqa: PTH111  # text
+        environment["KUBECONFIG"] = f"{kubeconfig or os.path.expanduser('~/.kube/config')}:{PRIVATE_FILE}"  # noqa: PTH111  # text
     words = [
         program,
-        *target.valued(**_WORDS),
+        *target.option_flags(**_FLAGS_BY_OPTION),
         *([f"--kubeconfig={options['kubeconfig']}"] if options.get("kubeconfig") and not login else []),
-        *([f"--user={LOGIN}"] if login else []),
+        *([f"--user={KUBECONFIG_USER}"] if login else []),
         *(["--insecure-skip-tls-verify=true"] if options.get("validate_certs") == "false" else []),
         *shlex.split(options.get("extra_args", "")),
         "exec",
@@ -49,20 +49,22 @@ def enter(target: Target, *, program: str) -> CommandPrefix:
         *(["-c", options["container"]] if options.get("container") else []),
         "--",
     ]
-    return CommandPrefix(words=tuple(words), environment=environment, private=_config(login) if login else None)
+    return CommandPrefix(
+        words=tuple(words), environment=environment, private=_private_kubeconfig(login) if login else None
+    )
 
 
-def _config(login: dict[str, str]) -> str:
-    users = [{"name": LOGIN, "user": login}]
+def _private_kubeconfig(login: dict[str, str]) -> str:
+    users = [{"name": KUBECONFIG_USER, "user": login}]
     return json.dumps({"apiVersion": "v1", "kind": "Config", "users": users})
 
 
 def _engine(name: str, names: str, *, password: bool) -> Engine:
     """Describe kubectl or a derivative, which has the same options under its own variable names."""
-    by = f"ansible_{name}_"
-    logins = (
-        option("username", f"{by}username {by}user", "User to log in as.", env="K8S_AUTH_USERNAME"),
-        option("password", f"{by}password", "Its password.", env="K8S_AUTH_PASSWORD", secret=True),
+    var = f"ansible_{name}_"
+    password_options = (
+        option("username", f"{var}username {var}user", "User to log in as.", env="K8S_AUTH_USERNAME"),
+        option("password", f"{var}password", "Its password.", env="K8S_AUTH_PASSWORD", secret=True),
     )
     return Engine(
         name=name,
@@ -71,29 +73,29 @@ def _engine(name: str, names: str, *, password: bool) -> Engine:
         mappings=frozenset({"local_env_vars"}),
         takes_user=False,
         options=(
-            option("pod", f"{by}pod", "The pod, if it differs from the host name.", env="K8S_AUTH_POD"),
-            option("container", f"{by}container", "The container in the pod.", env="K8S_AUTH_CONTAINER"),
-            option("namespace", f"{by}namespace", "The pod's namespace.", env="K8S_AUTH_NAMESPACE"),
-            option("context", f"{by}context", "The kubeconfig context.", env="K8S_AUTH_CONTEXT"),
-            option("kubeconfig", f"{by}kubeconfig {by}config", "The kubeconfig file.", env="K8S_AUTH_KUBECONFIG"),
-            option("server", f"{by}host {by}server", "The API server.", env="K8S_AUTH_HOST K8S_AUTH_SERVER"),
-            option("extra_args", f"{by}extra_args", "Extra arguments.", env="K8S_AUTH_EXTRA_ARGS"),
-            option("ca_cert", f"{by}ssl_ca_cert {by}ca_cert", "Trusted CA certificates.", env="K8S_AUTH_SSL_CA_CERT"),
-            option("client_cert", f"{by}cert_file {by}client_cert", "Client certificate.", env="K8S_AUTH_CERT_FILE"),
-            option("client_key", f"{by}key_file {by}client_key", "Its key.", env="K8S_AUTH_KEY_FILE"),
+            option("pod", f"{var}pod", "The pod, if it differs from the host name.", env="K8S_AUTH_POD"),
+            option("container", f"{var}container", "The container in the pod.", env="K8S_AUTH_CONTAINER"),
+            option("namespace", f"{var}namespace", "The pod's namespace.", env="K8S_AUTH_NAMESPACE"),
+            option("context", f"{var}context", "The kubeconfig context.", env="K8S_AUTH_CONTEXT"),
+            option("kubeconfig", f"{var}kubeconfig {var}config", "The kubeconfig file.", env="K8S_AUTH_KUBECONFIG"),
+            option("server", f"{var}host {var}server", "The API server.", env="K8S_AUTH_HOST K8S_AUTH_SERVER"),
+            option("extra_args", f"{var}extra_args", "Extra arguments.", env="K8S_AUTH_EXTRA_ARGS"),
+            option("ca_cert", f"{var}ssl_ca_cert {var}ca_cert", "Trusted CA certificates.", env="K8S_AUTH_SSL_CA_CERT"),
+            option("client_cert", f"{var}cert_file {var}client_cert", "Client certificate.", env="K8S_AUTH_CERT_FILE"),
+            option("client_key", f"{var}key_file {var}client_key", "Its key.", env="K8S_AUTH_KEY_FILE"),
             option(
                 "validate_certs",
-                f"{by}verify_ssl {by}validate_certs",
+                f"{var}verify_ssl {var}validate_certs",
                 "Check the API server's certificate.",
                 env="K8S_AUTH_VERIFY_SSL",
                 kind=SettingKind.BOOL,
             ),
             option(
-                "token", f"{by}token {by}api_key", "A token to log in with.",
+                "token", f"{var}token {var}api_key", "A token to log in with.",
                 env="K8S_AUTH_TOKEN K8S_AUTH_API_KEY", secret=True,
             ),
-            option("local_env_vars", f"{by}local_env_vars", "Environment variables for kubectl, as a mapping."),
-            *(logins if password else ()),
+            option("local_env_vars", f"{var}local_env_vars", "Environment variables for kubectl, as a mapping."),
+            *(password_options if password else ()),
         ),
     )  # fmt: skip
 

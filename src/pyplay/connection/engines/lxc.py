@@ -1,20 +1,20 @@
-"""LXC without a daemon: `lxc-attach`, and libvirt's own kind of container through `virsh`.
+"""Engines for plain LXC containers (`lxc-attach`) and for libvirt's LXC containers (`virsh`).
 
 Source: lxc-attach(1), virsh(1).
 """
 
 from __future__ import annotations
 
-from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, Target, option
+from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, EngineTarget, option
 from pyplay.source.config.setting import SettingKind
 
 
-def enter_lxc(target: Target) -> CommandPrefix:
+def enter_lxc(target: EngineTarget) -> CommandPrefix:
     """Return `lxc-attach --name CONTAINER --clear-env --`."""
     return CommandPrefix(words=("lxc-attach", "--name", target.address, "--clear-env", "--"))
 
 
-def enter_libvirt(target: Target) -> CommandPrefix:
+def enter_libvirt(target: EngineTarget) -> CommandPrefix:
     """Return `virsh … lxc-enter-namespace … DOMAIN --`."""
     label = ["--noseclabel"] if target.flag("noseclabel") else []
     return CommandPrefix(words=("virsh", "-q", "-c", "lxc:///", "lxc-enter-namespace", *label, target.address, "--"))

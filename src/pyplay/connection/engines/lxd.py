@@ -5,15 +5,15 @@ from __future__ import annotations
 import shlex
 from functools import partial
 
-from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, Target, option
+from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, EngineTarget, option
 
 AS_USER = 'exec "$0" "$@"'
 
 
-def enter(target: Target, *, program: str) -> CommandPrefix:
+def enter(target: EngineTarget, *, program: str) -> CommandPrefix:
     """Return `lxc … exec … REMOTE:INSTANCE --`, plus the command that switches from root to the user.
 
-    Both programs accept only numeric users, so `su` is used, as in Ansible.
+    lxc and incus accept only numeric user ids, so `su` does the switch, as in Ansible.
     """
     options = target.options
     become: list[str] = []
@@ -34,7 +34,7 @@ def enter(target: Target, *, program: str) -> CommandPrefix:
 
 
 def _engine(name: str, program: str) -> Engine:
-    """Describe LXD, or its fork that has the same command line."""
+    """Return the engine for LXD or for its fork Incus, which has the same command line."""
     return Engine(
         name=name,
         names=frozenset({name, f"community.general.{name}"}),

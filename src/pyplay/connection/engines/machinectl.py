@@ -1,17 +1,17 @@
-"""Running machines that systemd-machined knows: `systemd-run --machine`, whose streams are plain.
+"""The engine for running machines that are registered with systemd-machined.
 
-`machinectl shell` always has a terminal, which changes bytes, and does not report the exit status.
-Source: systemd-run(1).
+It uses `systemd-run --machine` instead of `machinectl shell`. The latter always allocates a terminal, which alters
+binary data, and it does not report the exit status. Source: systemd-run(1).
 """
 
 from __future__ import annotations
 
 import shlex
 
-from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, Target, option
+from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, EngineTarget, option
 
 
-def enter(target: Target) -> CommandPrefix:
+def enter(target: EngineTarget) -> CommandPrefix:
     """Return `systemd-run --machine=MACHINE … --`."""
     return CommandPrefix(
         words=(

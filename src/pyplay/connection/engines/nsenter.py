@@ -1,14 +1,14 @@
-"""The host of the container that pyplay itself runs in: `nsenter`. Source: nsenter(1)."""
+"""The engine for reaching the underlying host when pyplay itself runs in a container. Source: nsenter(1)."""
 
 from __future__ import annotations
 
-from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, Target, option
+from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, EngineTarget, option
 
 NAMESPACES = ("--ipc", "--mount", "--net", "--pid", "--uts")
 
 
-def enter(target: Target) -> CommandPrefix:
-    """Return `nsenter … --target=PID --`: the first process is the machine's own."""
+def enter(target: EngineTarget) -> CommandPrefix:
+    """Return `nsenter … --target=PID --`. The default is PID 1, whose namespaces are the host's."""
     pid = target.options.get("pid") or "1"
     return CommandPrefix(words=("nsenter", *NAMESPACES, "--preserve-credentials", f"--target={pid}", "--"))
 

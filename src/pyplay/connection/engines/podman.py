@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import shlex
 
-from pyplay.connection.engines.base import CommandPrefix, Engine, Target, option
+from pyplay.connection.engines.base import CommandPrefix, Engine, EngineTarget, option
 
 
-def enter_podman(target: Target) -> CommandPrefix:
+def enter_podman(target: EngineTarget) -> CommandPrefix:
     """Return `podman … exec -i … CONTAINER`."""
     return CommandPrefix(
         words=(
@@ -22,8 +22,11 @@ def enter_podman(target: Target) -> CommandPrefix:
     )
 
 
-def enter_buildah(target: Target) -> CommandPrefix:
-    """Return `buildah run … CONTAINER --`. The terminal flag is explicit, or buildah would follow our own terminal."""
+def enter_buildah(target: EngineTarget) -> CommandPrefix:
+    """Return `buildah run … CONTAINER --`.
+
+    `--terminal` is always given, because buildah would otherwise allocate one whenever its own stdin is a terminal.
+    """
     return CommandPrefix(
         words=(
             "buildah",

@@ -1,4 +1,4 @@
-"""All engines by their inventory names, and the names of unsupported connections."""
+"""All engines by their `ansible_connection` names, and advice for the connections that pyplay does not support."""
 
 from __future__ import annotations
 
@@ -26,17 +26,17 @@ ALL: tuple[Engine, ...] = (
 )  # fmt: skip
 ENGINES: Mapping[str, Engine] = {name: engine for engine in ALL for name in engine.names}
 
-_WINDOWS = "Windows hosts are not supported"
-_NETWORK = "network devices are not supported, because they cannot run modules"
-_PLAIN: Mapping[str, str] = {
-    **dict.fromkeys(WINDOWS_KINDS, f"{_WINDOWS}; exclude them with --limit, or run their plays with Ansible"),
+_WINDOWS_MESSAGE = "Windows hosts are not supported"
+_NETWORK_MESSAGE = "network devices are not supported, because they cannot run modules"
+_HINTS: Mapping[str, str] = {
+    **dict.fromkeys(WINDOWS_KINDS, f"{_WINDOWS_MESSAGE}; exclude them with --limit, or run their plays with Ansible"),
     **dict.fromkeys(
         NETWORK_KINDS,
-        f"{_NETWORK}; exclude them with --limit, or run their plays with Ansible",
+        f"{_NETWORK_MESSAGE}; exclude them with --limit, or run their plays with Ansible",
     ),
 }
 
 
 def hint_for(kind: str) -> str | None:
     """Return advice for an Ansible connection that pyplay does not support, or None for an unknown name."""
-    return _PLAIN.get(kind.rpartition(".")[2])
+    return _HINTS.get(kind.rpartition(".")[2])

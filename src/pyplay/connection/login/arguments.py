@@ -9,22 +9,22 @@ import shlex
 from dataclasses import field
 from functools import lru_cache
 
-from pyplay.connection.login.config import Setting, SshConfigError, matches, parse_line
-from pyplay.connection.login.table import FLAGS, WORDS, Flag, Handling, NeedsSsh
+from pyplay.connection.login.config import SshConfigError, SshSetting, matches, parse_line
+from pyplay.connection.login.table import SSH_FLAGS, SSH_KEYWORDS, Handling, NeedsSsh, SshFlag
 from pyplay.startup.dataclass import dataclass
 
-_KEPT = frozenset("goS")  # flags still passed to `ssh`, although they are not settings or have no effect here
+_ALWAYS_PASSED_FLAGS = frozenset("goS")  # passed on to `ssh` even though pyplay itself ignores them
 
 
 @dataclass(slots=True)
 class SshArguments:
     """Parsed ssh arguments: the settings in order, the -F file, and the arguments to pass on to `ssh`."""
 
-    settings: list[Setting] = field(default_factory=list[Setting])
+    settings: list[SshSetting] = field(default_factory=list[SshSetting])
     config_file: str | None = None
     argv: list[str] = field(default_factory=list[str])
 
-    def take(self, other: SshArguments) -> None:
+    def extend(self, other: SshArguments) -> None:
         """Append the arguments of `other`."""
         self.settings += other.settings
         self.config_file = other.config_file or self.config_file
@@ -32,12 +32,12 @@ class SshArguments:
 
     def set(self, keyword: str, value: str, place: str) -> None:
         """Add a setting that did not come from arguments, quoted so that ssh keeps its spaces."""
-        self.settings.append(Setting(keyword.lower(), value, place))
+        self.settings.append(SshSetting(keyword.lower(), value, place))
         self.argv += ["-o", f'{keyword}="{value}"' if " " in value else f"{keyword}={value}"]
 
 
 @lru_cache(256)
-def parse_words(line: str, name: str) -> SshArguments:
+def parse_arguments(line: str, name: str) -> SshArguments:
     """Parse the arguments in one variable, called `name` in messages. Raises SshConfigError.
 
     Hosts with the same arguments share the result, so do not modify it.
@@ -53,48 +53,49 @@ def parse_words(line: str, name: str) -> SshArguments:
             raise SshConfigError(f"{name}: `{word}` is not an ssh option")
         letters = word[1:]
         while letters:
-            flag, letters = _flag(letters[0], name), letters[1:]
+            flag, letters = _find_flag(letters[0], name), letters[1:]
             value = flag.value
             if value is None:
                 value, letters = letters or (words.pop(0) if words else ""), ""
                 if not value:
                     raise SshConfigError(f"{name}: -{flag.letter} needs a value")
-            _take(parsed, flag, value, name)
+            _add_flag(parsed, flag, value, name)
     return parsed
 
 
-def _flag(letter: str, name: str) -> Flag:
-    flag = FLAGS.get(letter)
+def _find_flag(letter: str, name: str) -> SshFlag:
+    flag = SSH_FLAGS.get(letter)
     if flag is None:
         raise SshConfigError(f"{name}: ssh has no option -{letter}")
-    if flag.way is Handling.REFUSED:
-        raise SshConfigError(f"{name}: the ssh option -{letter} is not supported: {flag.how}")
+    if flag.handling is Handling.REFUSED:
+        raise SshConfigError(f"{name}: the ssh option -{letter} is not supported: {flag.explanation}")
     return flag
 
 
-def _take(parsed: SshArguments, flag: Flag, value: str, name: str) -> None:
+def _add_flag(parsed: SshArguments, flag: SshFlag, value: str, name: str) -> None:
     if flag.letter == "F":
         parsed.config_file = value
     elif flag.letter == "o":
         setting = parse_line(value, f"{name} -o {value}")
         parsed.settings += [setting] if setting else []
     elif flag.keyword:
-        parsed.settings.append(Setting(flag.keyword.lower(), value, f"{name} -{flag.letter}"))
-    honoured = flag.keyword and WORDS[flag.keyword.lower()].way is not Handling.IDLE
-    if honoured or flag.letter in _KEPT:
+        parsed.settings.append(SshSetting(flag.keyword.lower(), value, f"{name} -{flag.letter}"))
+    honoured = flag.keyword and SSH_KEYWORDS[flag.keyword.lower()].handling is not Handling.NO_EFFECT
+    if honoured or flag.letter in _ALWAYS_PASSED_FLAGS:
         parsed.argv += [f"-{flag.letter}"] if flag.value is not None else [f"-{flag.letter}", value]
 
 
-def judge_keyword(keyword: str, value: str, place: str, ignored: str = "") -> str | None:
-    """Return a warning for an unknown keyword, otherwise None.
+def check_keyword(keyword: str, value: str, place: str, ignored: str = "") -> str | None:
+    """Check whether the built-in client can honour an ssh_config keyword with this value.
 
-    Raises NeedsSsh for features that asyncssh lacks. `ignored` holds the IgnoreUnknown patterns.
+    Returns a warning if the keyword is unknown and does not match the IgnoreUnknown patterns in `ignored`. Otherwise
+    returns None. Raises NeedsSsh if the keyword needs a feature that asyncssh lacks.
     """
-    word = WORDS.get(keyword)
-    if word is None:
+    row = SSH_KEYWORDS.get(keyword)
+    if row is None:
         if ignored and matches(keyword, [pattern.lower() for pattern in ignored.split(",")]):
             return None
         return f"{place}: unknown ssh option `{keyword}` is ignored"
-    if word.way is Handling.SSH and value.lower() not in word.harmless:
-        raise NeedsSsh(f"{place}: {word.name} {value}: {word.how}")
+    if row.handling is Handling.SSH and value.lower() not in row.harmless:
+        raise NeedsSsh(f"{place}: {row.name} {value}: {row.explanation}")
     return None

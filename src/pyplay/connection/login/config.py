@@ -1,7 +1,10 @@
-"""ssh_config(5): files read once, evaluated per host. Source: the man page of OpenSSH 9; deviations are noted.
+"""Read ssh_config(5) files once, and evaluate them for each host.
 
-The first value found for a keyword wins; `IdentityFile`, `CertificateFile` and `SendEnv` accumulate. `Match canonical`
-never matches: where names are canonicalised, `ssh` itself is asked to connect.
+The first value found for a keyword wins, except that `IdentityFile`, `CertificateFile` and `SendEnv` accumulate. `Match
+canonical` never matches here. That is safe, because a host that uses CanonicalizeHostname is reached through the
+system's `ssh`.
+
+Source: the man page of OpenSSH 9; deviations are noted.
 """
 
 from __future__ import annotations
@@ -19,26 +22,26 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.connection.login.table import ALIASES, NeedsSsh
+from pyplay.connection.login.table import KEYWORD_ALIASES, NeedsSsh
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-GATHERED = frozenset({"identityfile", "certificatefile", "sendenv"})
+ACCUMULATING_KEYWORDS = frozenset({"identityfile", "certificatefile", "sendenv"})
 USER_CONFIG = "~/.ssh/config"
 SYSTEM_CONFIG = "/etc/ssh/ssh_config"
-MAX_DEPTH = 16
-_SPECIAL = frozenset("\"'#")
+MAX_INCLUDE_DEPTH = 16
+_QUOTE_OR_COMMENT = frozenset("\"'#")
 
 
 class SshConfigError(ValueError):
-    """A line of a configuration cannot be used; the text says which and why."""
+    """An ssh_config line or ssh argument is invalid. The message gives its location and the reason."""
 
 
 @dataclass(frozen=True, slots=True)
-class Setting:
-    """One line: keyword in lower case, its value as written, and its location."""
+class SshSetting:
+    """One `Keyword value` line. `keyword` is in lower case, `value` is as written, and `place` is its location."""
 
     keyword: str
     value: str
@@ -46,14 +49,18 @@ class Setting:
 
 
 @dataclass(frozen=True, slots=True)
-class Block:
-    """Settings under one `Host` or `Match` line (`conditions` all have to hold), or before the first."""
+class ConfigBlock:
+    """The settings under one `Host` or `Match` line, or those before the first such line.
+
+    `words` are the line's patterns or criteria. In an included file, `outer` holds the blocks around the `Include`
+    lines, which must all apply too.
+    """
 
     kind: str  # "", "host", "match"
     words: tuple[str, ...]
-    outer: tuple[Block, ...] = ()
+    outer: tuple[ConfigBlock, ...] = ()
     place: str = ""
-    settings: list[Setting] = field(default_factory=list[Setting])
+    settings: list[SshSetting] = field(default_factory=list[SshSetting])
 
 
 @dataclass(slots=True)
@@ -64,9 +71,9 @@ class HostSettings:
     lists: dict[str, list[str]] = field(default_factory=dict[str, list[str]])
     places: dict[str, str] = field(default_factory=dict[str, str])
 
-    def take(self, setting: Setting) -> None:
+    def add(self, setting: SshSetting) -> None:
         """Apply a setting unless an earlier one has set its keyword."""
-        if setting.keyword in GATHERED:
+        if setting.keyword in ACCUMULATING_KEYWORDS:
             values = self.lists.setdefault(setting.keyword, [])
             if setting.value not in values:
                 values.append(setting.value)
@@ -75,7 +82,7 @@ class HostSettings:
         self.places.setdefault(setting.keyword, setting.place)
 
 
-def parse_line(line: str, place: str) -> Setting | None:
+def parse_line(line: str, place: str) -> SshSetting | None:
     """Return the setting of one line (`Keyword value` or `Keyword=value`), None for comments and empty lines."""
     match = re.match(r"\s*([A-Za-z0-9]+)(?:\s*=\s*|\s+)(.*?)\s*$", line)
     if line.strip() == "" or line.lstrip().startswith("#"):
@@ -83,16 +90,16 @@ def parse_line(line: str, place: str) -> Setting | None:
     if match is None:
         raise SshConfigError(f"{place}: keyword without a value: {line.strip()}")
     keyword = match.group(1).lower()
-    return Setting(ALIASES.get(keyword, keyword), match.group(2), place)
+    return SshSetting(KEYWORD_ALIASES.get(keyword, keyword), match.group(2), place)
 
 
 def words_of(value: str) -> list[str]:
-    """Return the words of a value; quotes keep spaces together, a word that begins with `#` ends it."""
-    if not _SPECIAL.intersection(value):
+    """Split a value into words. Quotes keep spaces inside a word, and `#` starts a comment."""
+    if not _QUOTE_OR_COMMENT.intersection(value):
         return value.split()
     try:
         return _split(value, "\"'")
-    except ValueError:  # an apostrophe that quotes nothing
+    except ValueError:  # an unbalanced quote, such as an apostrophe in a name
         return _split(value.replace('"', ""), "")
 
 
@@ -112,91 +119,98 @@ def unquoted(value: str) -> str:
     return re.split(r"\s#", value, maxsplit=1)[0].rstrip() if "#" in value else value
 
 
-def read_blocks(path: str, *, user: bool) -> list[Block]:
+def read_blocks(path: str, *, user: bool) -> list[ConfigBlock]:
     """Read a file and its includes; a missing file has no blocks. Raises SshConfigError."""
     return list(_read(Path(path).expanduser(), user=user, outer=(), depth=0))
 
 
-def _read(path: Path, *, user: bool, outer: tuple[Block, ...], depth: int) -> Iterator[Block]:
-    if depth > MAX_DEPTH:
+def _read(path: Path, *, user: bool, outer: tuple[ConfigBlock, ...], depth: int) -> Iterator[ConfigBlock]:
+    if depth > MAX_INCLUDE_DEPTH:
         raise SshConfigError(f"{path}: includes are nested too deeply")
     try:
         lines = path.read_text("utf-8", "surrogateescape").splitlines()
     except (FileNotFoundError, PermissionError):
         return
-    block = Block("", (), outer)
+    block = ConfigBlock("", (), outer)
     for number, line in enumerate(lines, 1):
         setting = parse_line(line, f"{path}:{number}")
         if setting is None:
             continue
         if setting.keyword in ("host", "match"):
             yield block
-            block = Block(setting.keyword, tuple(words_of(setting.value)), outer, setting.place)
+            block = ConfigBlock(setting.keyword, tuple(words_of(setting.value)), outer, setting.place)
         elif setting.keyword == "include":
             yield block
             for name in words_of(setting.value):
-                for inner in _included(name, path, user=user):
+                for inner in _included_files(name, path, user=user):
                     yield from _read(inner, user=user, outer=(*outer, block), depth=depth + 1)
-            block = Block(block.kind, block.words, outer, block.place)
+            block = ConfigBlock(block.kind, block.words, outer, block.place)
         else:
             block.settings.append(setting)
     yield block
 
 
-def _included(name: str, path: Path, *, user: bool) -> list[Path]:
-    """Return the files of an Include: relative ones are beside the user's or the system's configuration."""
-    wanted = Path(os.path.expandvars(name)).expanduser()
-    if not wanted.is_absolute():
-        wanted = (Path("~/.ssh").expanduser() if user else path.parent) / wanted
-    return [Path(match) for match in sorted(glob.glob(str(wanted)))]  # noqa: PTH207  # the pattern may be absolute
+def _included_files(name: str, path: Path, *, user: bool) -> list[Path]:
+    """Return the files that an `Include` pattern names.
+
+    A relative pattern is resolved against ~/.ssh in the user's configuration, and otherwise against the directory of
+    `path`.
+    """
+    pattern = Path(os.path.expandvars(name)).expanduser()
+    if not pattern.is_absolute():
+        pattern = (Path("~/.ssh").expanduser() if user else path.parent) / pattern
+    return [Path(match) for match in sorted(glob.glob(str(pattern)))]  # noqa: PTH207  # the pattern may be absolute
 
 
 class SshConfig:
-    """The configuration files of one worker."""
+    """A list of parsed configuration files, which can be evaluated for any host."""
 
     def __init__(self, files: Sequence[tuple[str, bool]] | None = None) -> None:
-        """Initialize with (path, is the user's) pairs; None: `~/.ssh/config` and `/etc/ssh/ssh_config`."""
+        """Read `files`, a list of (path, whether it is the user's file).
+
+        None means `~/.ssh/config` and `/etc/ssh/ssh_config`.
+        """
         chosen = files if files is not None else ((USER_CONFIG, True), (SYSTEM_CONFIG, False))
         self._blocks = [block for path, user in chosen for block in read_blocks(path, user=user)]
 
-    def evaluate(self, host: str, answers: HostSettings) -> HostSettings:
-        """Add the files' settings for `host`, as named in the inventory, to `answers`."""
+    def evaluate(self, host: str, settings: HostSettings) -> HostSettings:
+        """Add the files' settings for `host`, as named in the inventory, to `settings`."""
         for final in (False, True):
-            asked_final = False
+            has_final_block = False
             for block in self._blocks:
-                asked_final = asked_final or "final" in block.words
-                if all(_holds(each, host, answers, final=final) for each in (*block.outer, block)):
+                has_final_block = has_final_block or "final" in block.words
+                if all(_block_applies(enclosing, host, settings, final=final) for enclosing in (*block.outer, block)):
                     for setting in block.settings:
-                        answers.take(setting)
-            if not asked_final:
+                        settings.add(setting)
+            if not has_final_block:
                 break
-        return answers
+        return settings
 
 
 class SshConfigs:
-    """The configurations of one worker, each file read once."""
+    """One worker's cache of configurations, so that each file is read only once."""
 
     def __init__(self) -> None:
-        self._read: dict[str | None, SshConfig] = {}
+        self._by_file: dict[str | None, SshConfig] = {}
 
     def get(self, file: str | None) -> SshConfig:
-        """Return the configuration in -F `file` (empty for `none`), or in the default files for None.
+        """Return the configuration for ssh's option `-F file`. Raises SshConfigError.
 
-        Raises SshConfigError.
+        None means the default files, and "none" means no file at all.
         """
-        config = self._read.get(file)
+        config = self._by_file.get(file)
         if config is None:
             files = None if file is None else ([] if file == "none" else [(file, True)])
-            config = self._read[file] = SshConfig(files)
+            config = self._by_file[file] = SshConfig(files)
         return config
 
 
-def _holds(block: Block, host: str, answers: HostSettings, *, final: bool) -> bool:
+def _block_applies(block: ConfigBlock, host: str, settings: HostSettings, *, final: bool) -> bool:
     if block.kind == "":
         return True
     if block.kind == "host":
         return matches(host, block.words)
-    return _match(block, host, answers, final=final)
+    return _match_line_applies(block, host, settings, final=final)
 
 
 def matches(name: str, patterns: Sequence[str]) -> bool:
@@ -204,27 +218,27 @@ def matches(name: str, patterns: Sequence[str]) -> bool:
     matched = False
     for pattern in patterns:
         if pattern.startswith("!"):
-            if fnmatchcase(name.lower(), _plain(pattern[1:])):
+            if fnmatchcase(name.lower(), _escape_brackets(pattern[1:])):
                 return False
-        elif fnmatchcase(name.lower(), _plain(pattern)):
+        elif fnmatchcase(name.lower(), _escape_brackets(pattern)):
             matched = True
     return matched
 
 
-def _plain(pattern: str) -> str:
+def _escape_brackets(pattern: str) -> str:
     """Escape brackets, because ssh patterns support only `*` and `?`."""
     return pattern.lower().replace("[", "[[]")
 
 
-def _match(block: Block, host: str, answers: HostSettings, *, final: bool) -> bool:
-    """Evaluate the criteria of a Match line. Raises NeedsSsh for those that only ssh knows."""
-    values = answers.values
-    local = getpass.getuser()
+def _match_line_applies(block: ConfigBlock, host: str, settings: HostSettings, *, final: bool) -> bool:
+    """Whether all criteria of a `Match` line hold. Raises NeedsSsh for a criterion that is not implemented."""
+    values = settings.values
+    local_user = getpass.getuser()
     subjects: dict[str, Callable[[], str]] = {
-        "host": lambda: host_name(host, answers),
+        "host": lambda: host_name(host, settings),
         "originalhost": lambda: host,
-        "user": lambda: unquoted(values.get("user", local)),
-        "localuser": lambda: local,
+        "user": lambda: unquoted(values.get("user", local_user)),
+        "localuser": lambda: local_user,
         "tagged": lambda: unquoted(values.get("tag", "")),
     }
     rest = list(block.words)
@@ -234,21 +248,21 @@ def _match(block: Block, host: str, answers: HostSettings, *, final: bool) -> bo
         name, equals, value = criterion.lstrip("!").partition("=")
         name = name.lower()
         if name in ("all", "final", "canonical"):
-            held = name == "all" or (name == "final" and final)
+            is_met = name == "all" or (name == "final" and final)
         else:
             argument = value if equals else (rest.pop(0) if rest else "")
             if name == "exec":
-                held = _runs(expand(argument, host, answers))
+                is_met = _command_succeeds(expand(argument, host, settings))
             elif name in subjects:
-                held = matches(subjects[name](), argument.split(","))
+                is_met = matches(subjects[name](), argument.split(","))
             else:
                 raise NeedsSsh(f"{block.place}: `Match {name}`")
-        if held is negated:
+        if is_met is negated:
             return False
     return True
 
 
-def _runs(command: str) -> bool:
+def _command_succeeds(command: str) -> bool:
     return (
         subprocess.run(
             ["/bin/sh", "-c", command], stdin=subprocess.DEVNULL, capture_output=True, check=False
@@ -257,36 +271,36 @@ def _runs(command: str) -> bool:
     )
 
 
-def host_name(host: str, answers: HostSettings) -> str:
+def host_name(host: str, settings: HostSettings) -> str:
     """Return the HostName for `host`, in which only the tokens %h and %% are allowed."""
-    name = unquoted(answers.values.get("hostname", host))
+    name = unquoted(settings.values.get("hostname", host))
     unknown = re.search(r"%(?![h%]).?", name.replace("%%", ""))
-    if unknown and "hostname" in answers.values:
+    if unknown and "hostname" in settings.values:
         raise SshConfigError(f"unknown token {unknown.group()} in HostName {name}")
-    return name.replace("%h", host).replace("%%", "%") if "hostname" in answers.values else name
+    return name.replace("%h", host).replace("%%", "%") if "hostname" in settings.values else name
 
 
-_IN_TOKENS = frozenset({"port", "user", "proxyjump", "hostkeyalias"})
+_TOKEN_KEYWORDS = frozenset({"port", "user", "proxyjump", "hostkeyalias"})
 
 
-def expand(text: str, host: str, answers: HostSettings) -> str:
-    """Replace the tokens of ssh_config(5) in `text`. Raises SshConfigError for one that is not known."""
+def expand(text: str, host: str, settings: HostSettings) -> str:
+    """Replace tokens such as `%h` and `%p` in `text`. Raises SshConfigError for an unknown token."""
     if "%" not in text:
         return text
-    values = {keyword: unquoted(value) for keyword, value in answers.values.items() if keyword in _IN_TOKENS}
-    local = getpass.getuser()
-    name = host_name(host, answers)
-    port, user, jump = values.get("port", "22"), values.get("user", local), values.get("proxyjump", "")
-    whole = hashlib.sha1(f"{socket.gethostname()}{name}{port}{user}{jump}".encode(), usedforsecurity=False)
+    values = {keyword: unquoted(value) for keyword, value in settings.values.items() if keyword in _TOKEN_KEYWORDS}
+    local_user = getpass.getuser()
+    name = host_name(host, settings)
+    port, user, jump = values.get("port", "22"), values.get("user", local_user), values.get("proxyjump", "")
+    connection_hash = hashlib.sha1(f"{socket.gethostname()}{name}{port}{user}{jump}".encode(), usedforsecurity=False)
     tokens = {
         "%": "%",
-        "C": whole.hexdigest(),
+        "C": connection_hash.hexdigest(),
         "h": name,
         "n": host,
         "k": values.get("hostkeyalias", host),
         "p": port,
         "r": user,
-        "u": local,
+        "u": local_user,
         "d": str(Path.home()),
         "i": str(os.getuid()),
         "l": socket.gethostname(),

@@ -21,7 +21,7 @@ class HostKeyQuestion:
     fingerprint: str  # SHA256:…
 
 
-def unknown_key(target: SshTarget, key: str) -> str:
+def unknown_key_message(target: SshTarget, key: str) -> str:
     """Return the message for an unknown host key, and how to add it. `key` is its type and fingerprint."""
     port = f"-p {target.port} " if target.port != 22 else ""
     file = target.known_hosts_file
@@ -30,8 +30,8 @@ def unknown_key(target: SshTarget, key: str) -> str:
     return f"the host key is not known{shown}. If you trust it, run: ssh-keyscan {port}{target.address} >> {file}"
 
 
-def changed_key(target: SshTarget, place: str, key: str) -> str:
-    """Return the message for a key that differs from the one at `place` (file:line), and how to remove that one."""
+def changed_key_message(target: SshTarget, place: str, key: str) -> str:
+    """Return the message for a key that differs from the known one at `place` (file:line), with advice."""
     name = target.key_name if target.key_port == 22 else f"[{target.key_name}]:{target.key_port}"
     file = place.rpartition(":")[0] or target.known_hosts_file
     return (

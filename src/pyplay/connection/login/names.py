@@ -1,6 +1,7 @@
 """Reject addresses and user names that a program or shell would misinterpret.
 
-Both may be untrusted data, so that a new machine can be reached at an address that a task returned.
+Both may come from a host. For example, a playbook can create a machine and connect to the address that the task
+returned.
 """
 
 from __future__ import annotations
@@ -8,18 +9,18 @@ from __future__ import annotations
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.startup.patterns import late_pattern
 
-_NOT_IN_ADDRESSES = late_pattern(r"""\A-|[\s'`"$\\;&<>|(){}\x00-\x1f\x7f]""")
-_NOT_IN_USERS = late_pattern(r"""\A-|[\n'`";&<>|(){}\x00-\x1f\x7f]""")
+_UNSAFE_IN_ADDRESS = late_pattern(r"""\A-|[\s'`"$\\;&<>|(){}\x00-\x1f\x7f]""")
+_UNSAFE_IN_USER = late_pattern(r"""\A-|[\n'`";&<>|(){}\x00-\x1f\x7f]""")
 
 
 def check_login(host: str, address: str, user: str | None) -> None:
-    """Raise OptionsError for an address or user that a shell or a program would read as something else.
+    """Raise OptionsError if the address or user contains shell syntax or looks like an option.
 
-    Proxy commands and configurations hand both to shells (`%h`, `%r`). Source: what ssh itself refuses on its command
-    line since OpenSSH 9.6.
+    ssh_config passes both to a shell, as `%h` and `%r` in ProxyCommand or `Match exec`. Source: OpenSSH refuses the
+    same characters on its command line since 9.6.
     """
-    for what, word, wrong in (("address", address, _NOT_IN_ADDRESSES), ("user", user, _NOT_IN_USERS)):
-        if word is not None and wrong.search(word):
+    for what, word, unsafe in (("address", address, _UNSAFE_IN_ADDRESS), ("user", user, _UNSAFE_IN_USER)):
+        if word is not None and unsafe.search(word):
             raise OptionsError.of(
                 "bad-login", f"{host}: {word!r} is not a valid {what}: it contains shell syntax or starts with '-'",
                 help=f"correct ansible_{'host' if what == 'address' else 'user'}",

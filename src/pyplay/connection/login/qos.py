@@ -1,4 +1,4 @@
-"""IPQoS: the class of service that packets ask for. Source: ssh_config(5), IPQoS; RFC 2474, 2597, 3246, 5865, 8622."""
+"""IPQoS: the class of service (DSCP) to mark packets with. Source: ssh_config(5); RFC 2474, 2597, 3246, 5865, 8622."""
 
 from __future__ import annotations
 
@@ -19,9 +19,10 @@ CLASSES = {
 
 
 def read_class(value: str, place: str) -> int | None:
-    """Return the class for sessions without a terminal: the last of one or two names. None means no class.
+    """Parse an IPQoS value, and return the class for non-interactive sessions, or None for no class.
 
-    Raises SshConfigError for a name that is not known.
+    The value has one name for all sessions, or two, of which the second is for non-interactive ones. Raises
+    SshConfigError for an unknown name.
     """
     name = (value.lower().split() or ["none"])[:2][-1]
     if name == "none":
@@ -35,11 +36,11 @@ def read_class(value: str, place: str) -> int | None:
     return number
 
 
-def set_class(sock: socket.socket, wanted: int | None) -> None:
+def set_class(sock: socket.socket, service_class: int | None) -> None:
     """Set the class of service of a socket's packets."""
-    if wanted is None:
+    if service_class is None:
         return
     if sock.family == socket.AF_INET6:
-        sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_TCLASS, wanted)
+        sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_TCLASS, service_class)
     else:
-        sock.setsockopt(socket.IPPROTO_IP, socket.IP_TOS, wanted)
+        sock.setsockopt(socket.IPPROTO_IP, socket.IP_TOS, service_class)

@@ -1,7 +1,9 @@
 """Handle servers that drop new connections while too many logins are in progress (sshd's MaxStartups).
 
-They close the connection before sending their banner. The rejected login waits and retries, and from then on this
-worker logs in to that server one host at a time. Source: sshd_config(5), MaxStartups.
+Such a server closes the connection before sending its banner. The dropped login waits and retries. From then on, this
+worker makes only one login at a time to that server, which matters when many hosts share a server or a jump host.
+
+Source: sshd_config(5), MaxStartups.
 """
 
 from __future__ import annotations
@@ -17,13 +19,13 @@ if TYPE_CHECKING:
 
     from pyplay.connection.login.target import SshTarget
 
-PAUSES = (0.25, 0.5, 1.0, 2.0, 2.0, 2.0)
+RETRY_DELAYS = (0.25, 0.5, 1.0, 2.0, 2.0, 2.0)
 """Seconds between retries, shortened at random so that logins do not retry together."""
 
 T = TypeVar("T")
 
 
-class TurnedAway(ConnectionError):  # noqa: N818  # named like HostUnreachable
+class DroppedBeforeBanner(ConnectionError):  # noqa: N818  # named like HostUnreachable
     """The server closed the connection before sending its banner."""
 
     def __str__(self) -> str:
@@ -36,33 +38,36 @@ class TurnedAway(ConnectionError):  # noqa: N818  # named like HostUnreachable
 class LoginQueues:
     """One worker's login queues, per server and route. A jump host has its own queue."""
 
-    def __init__(self, pauses: tuple[float, ...] = PAUSES) -> None:
+    def __init__(self, pauses: tuple[float, ...] = RETRY_DELAYS) -> None:
         self._pauses = pauses
         self._queues: dict[Hashable, _LoginQueue] = {}
 
-    async def enter(self, door: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
-        """Return the result of `login`. If the server drops it, retry after a pause, and finally raise its error.
+    async def enter(self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
+        """Call `login` and return its result. If the server drops it, retry a few times before raising the error.
 
-        Other logins wait for this one for at most `seconds`.
+        `server` identifies the server. If logins to it are queued, the others wait at most `seconds` for this one.
         """
         for pause in self._pauses:
             try:
-                return await self._one(door, login, seconds)
+                return await self._login_once(server, login, seconds)
             except HostUnreachable as error:
-                if not isinstance(error.__cause__, TurnedAway):
+                if not isinstance(error.__cause__, DroppedBeforeBanner):
                     raise
-            if door not in self._queues or self._queues[door].stalled:
-                self._queues[door] = _LoginQueue()
+            if server not in self._queues or self._queues[server].stalled:
+                self._queues[server] = _LoginQueue()
             await asyncio.sleep(pause * random.uniform(0.5, 1))  # noqa: S311  # jitter, not cryptography
-        return await self._one(door, login, seconds)
+        return await self._login_once(server, login, seconds)
 
-    async def _one(self, door: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
-        queue = self._queues.get(door)
+    async def _login_once(self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
+        queue = self._queues.get(server)
         return await (login() if queue is None else queue.run(login, seconds))
 
 
 class _LoginQueue:
-    """Runs logins one at a time. If one stalls, all start at once, so that their timeouts do not add up."""
+    """Runs logins one at a time.
+
+    If one login stalls, all waiting ones are released at once. Otherwise their timeouts would add up.
+    """
 
     def __init__(self) -> None:
         self._turn = asyncio.Semaphore()
@@ -84,6 +89,6 @@ class _LoginQueue:
         self._turn.release()
 
 
-def door_of(target: SshTarget) -> Hashable:
+def server_key(target: SshTarget) -> Hashable:
     """Return the key that identifies a server and the route to it."""
     return target.address, target.port, target.jumps, target.proxy_command

@@ -1,7 +1,10 @@
 """The table of all ssh_config(5) keywords and ssh(1) flags, and how each is handled.
 
-A keyword is honoured, has no effect here, or needs a feature that asyncssh lacks, in which case the system's `ssh` is
-used. `docs/connections.md` shows the same rows. Source: the man pages of OpenSSH 10, and the names from older releases.
+pyplay normally connects with its built-in client, asyncssh. Each keyword is either honoured by that client, has no
+effect on running modules, or needs a feature that asyncssh lacks. In the last case, pyplay falls back to the system's
+`ssh` for that host. `docs/connections.md` shows the same rows.
+
+Source: the man pages of OpenSSH 10, and the names from older releases.
 """
 
 from __future__ import annotations
@@ -15,48 +18,54 @@ class Handling(StrEnum):
     """How a keyword is handled."""
 
     HONOURED = "honoured"
-    IDLE = "no effect"
+    NO_EFFECT = "no effect"
     SSH = "through ssh"
     REFUSED = "refused"
 
 
 @dataclass(frozen=True, slots=True)
 class SshKeyword:
-    """One keyword as the man page spells it. `how`: how it is honoured, why it has no effect, why ssh is needed.
+    """One ssh_config keyword, spelled as in the man page.
 
-    `harmless` are the values for which `ssh` is not needed after all.
+    `explanation` is the text for the documentation: how the keyword is honoured, why it has no effect, or why it needs
+    `ssh`. `harmless` lists the values that do not need `ssh` after all, such as "no".
     """
 
     name: str
-    way: Handling
-    how: str
+    handling: Handling
+    explanation: str
     harmless: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
-class Flag:
-    """One command-line flag: short for `keyword` with `value` (None: the next argument), or handled as `way`."""
+class SshFlag:
+    """One command-line flag of ssh.
+
+    Most flags are short for a keyword: `-C` sets `keyword` "Compression" to `value` "yes". If `value` is None, the flag
+    takes its value from the command line, as `-p 22` does. For a flag without a keyword, `handling` and `explanation`
+    say how it is handled and why.
+    """
 
     letter: str
     keyword: str = ""
     value: str | None = None
-    way: Handling = Handling.IDLE
-    how: str = ""
+    handling: Handling = Handling.NO_EFFECT
+    explanation: str = ""
 
 
-def _honoured(how: str, *names: str) -> list[SshKeyword]:
-    return [SshKeyword(name, Handling.HONOURED, how) for name in names]
+def _honoured(explanation: str, *names: str) -> list[SshKeyword]:
+    return [SshKeyword(name, Handling.HONOURED, explanation) for name in names]
 
 
-def _idle(how: str, *names: str) -> list[SshKeyword]:
-    return [SshKeyword(name, Handling.IDLE, how) for name in names]
+def _no_effect(explanation: str, *names: str) -> list[SshKeyword]:
+    return [SshKeyword(name, Handling.NO_EFFECT, explanation) for name in names]
 
 
-def _ssh(how: str, *names: str, harmless: str = "") -> list[SshKeyword]:
-    return [SshKeyword(name, Handling.SSH, how, tuple(harmless.split())) for name in names]
+def _needs_ssh(explanation: str, *names: str, harmless: str = "") -> list[SshKeyword]:
+    return [SshKeyword(name, Handling.SSH, explanation, tuple(harmless.split())) for name in names]
 
 
-_WORDS = (
+_KEYWORD_ROWS = (
     # destination
     *_honoured("selects the lines that apply to a host", "Host"),
     *_honoured("`all`, `exec`, `final`, `host`, `localuser`, `originalhost`, `tagged`, `user`; others go through ssh",
@@ -70,11 +79,11 @@ _WORDS = (
     *_honoured("`ansible_ssh_retries` wins if larger; the pause grows with each attempt", "ConnectionAttempts"),
     *_honoured("hosts share the connection to a jump host; chains and tokens work", "ProxyJump"),
     *_honoured("run by /bin/sh with ssh's tokens", "ProxyCommand"),
-    *_ssh("asyncssh cannot receive a socket from a proxy", "ProxyUseFdpass", harmless="no"),
-    *_ssh("the built-in client does not canonicalize names", "CanonicalizeHostname", harmless="no none"),
-    *_idle("part of CanonicalizeHostname", "CanonicalDomains", "CanonicalizeFallbackLocal", "CanonicalizeMaxDots",
-           "CanonicalizePermittedCNAMEs"),
-    *_ssh("asyncssh binds only to addresses", "BindInterface", harmless="none"),
+    *_needs_ssh("asyncssh cannot receive a socket from a proxy", "ProxyUseFdpass", harmless="no"),
+    *_needs_ssh("the built-in client does not canonicalize names", "CanonicalizeHostname", harmless="no none"),
+    *_no_effect("part of CanonicalizeHostname", "CanonicalDomains", "CanonicalizeFallbackLocal", "CanonicalizeMaxDots",
+                "CanonicalizePermittedCNAMEs"),
+    *_needs_ssh("asyncssh binds only to addresses", "BindInterface", harmless="none"),
     *_honoured("uses the non-interactive class; unset by default", "IPQoS"),
     # host keys
     *_honoured("yes, no, off, accept-new, ask (asks at a terminal, refuses elsewhere)", "StrictHostKeyChecking"),
@@ -82,17 +91,16 @@ _WORDS = (
                "GlobalKnownHostsFile"),
     *_honoured("applies to newly saved keys", "HashKnownHosts"),
     *_honoured("the name to look up in known_hosts", "HostKeyAlias"),
-    *_honoured("accepts + - ^ and patterns; uses ssh if asyncssh supports none of the algorithms",
-               "HostKeyAlgorithms", "Ciphers", "MACs", "KexAlgorithms", "PubkeyAcceptedAlgorithms"),
+    *_honoured("accepts + - ^ and patterns; uses ssh if asyncssh supports none of the algorithms", "HostKeyAlgorithms",
+               "Ciphers", "MACs", "KexAlgorithms", "PubkeyAcceptedAlgorithms"),
     *_honoured("smaller RSA keys are neither trusted nor offered", "RequiredRSASize"),
-    *_honoured("uses ssh if the host has an @cert-authority entry; irrelevant otherwise",
-               "CASignatureAlgorithms"),
-    *_ssh("asyncssh does not compare addresses with names", "CheckHostIP", harmless="no"),
-    *_ssh("asyncssh cannot get host keys from a program", "KnownHostsCommand", harmless="none"),
-    *_ssh("asyncssh does not read lists of revoked keys", "RevokedHostKeys", harmless="none"),
-    *_ssh("asyncssh cannot get host keys from DNS", "VerifyHostKeyDNS", harmless="no"),
-    *_ssh("asyncssh makes no exception for localhost", "NoHostAuthenticationForLocalhost", harmless="no"),
-    *_idle("only the keys of new hosts are saved", "UpdateHostKeys"),
+    *_honoured("uses ssh if the host has an @cert-authority entry; irrelevant otherwise", "CASignatureAlgorithms"),
+    *_needs_ssh("asyncssh does not compare addresses with names", "CheckHostIP", harmless="no"),
+    *_needs_ssh("asyncssh cannot get host keys from a program", "KnownHostsCommand", harmless="none"),
+    *_needs_ssh("asyncssh does not read lists of revoked keys", "RevokedHostKeys", harmless="none"),
+    *_needs_ssh("asyncssh cannot get host keys from DNS", "VerifyHostKeyDNS", harmless="no"),
+    *_needs_ssh("asyncssh makes no exception for localhost", "NoHostAuthenticationForLocalhost", harmless="no"),
+    *_no_effect("only the keys of new hosts are saved", "UpdateHostKeys"),
     # logging in
     *_honoured("see Authentication", "IdentityFile", "CertificateFile", "IdentitiesOnly", "IdentityAgent"),
     *_honoured("yes and no; unbound and host-bound mean yes", "PubkeyAuthentication"),
@@ -100,54 +108,53 @@ _WORDS = (
     *_honoured("the order of authentication methods", "PreferredAuthentications"),
     *_honoured("needs python-gssapi; without it, a refused login is retried with ssh if you may have tickets",
                "GSSAPIAuthentication", "GSSAPIDelegateCredentials"),
-    *_ssh("the built-in client lacks this key exchange", "GSSAPIKeyExchange", harmless="no"),
-    *_idle("part of GSSAPIKeyExchange", "GSSAPIKexAlgorithms", "GSSAPIRenewalForcesRekey"),
-    *_ssh("asyncssh uses the name as given", "GSSAPITrustDns", "GSSAPIClientIdentity", "GSSAPIServerIdentity",
-          harmless="no"),
-    *_ssh("the built-in client lacks host-based logins", "HostbasedAuthentication", harmless="no"),
-    *_idle("part of HostbasedAuthentication", "HostbasedAcceptedAlgorithms", "EnableSSHKeysign"),
-    *_ssh("the built-in client cannot use smart cards", "PKCS11Provider", harmless="none"),
-    *_ssh("the built-in client cannot use security keys", "SecurityKeyProvider", harmless="internal"),
-    *_idle("keys are read once and stay in memory", "AddKeysToAgent", "UseKeychain"),
-    *_idle("the password is sent only once", "BatchMode", "NumberOfPasswordPrompts"),
+    *_needs_ssh("the built-in client lacks this key exchange", "GSSAPIKeyExchange", harmless="no"),
+    *_no_effect("part of GSSAPIKeyExchange", "GSSAPIKexAlgorithms", "GSSAPIRenewalForcesRekey"),
+    *_needs_ssh("asyncssh uses the name as given", "GSSAPITrustDns", "GSSAPIClientIdentity", "GSSAPIServerIdentity",
+                harmless="no"),
+    *_needs_ssh("the built-in client lacks host-based logins", "HostbasedAuthentication", harmless="no"),
+    *_no_effect("part of HostbasedAuthentication", "HostbasedAcceptedAlgorithms", "EnableSSHKeysign"),
+    *_needs_ssh("the built-in client cannot use smart cards", "PKCS11Provider", harmless="none"),
+    *_needs_ssh("the built-in client cannot use security keys", "SecurityKeyProvider", harmless="internal"),
+    *_no_effect("keys are read once and stay in memory", "AddKeysToAgent", "UseKeychain"),
+    *_no_effect("the password is sent only once", "BatchMode", "NumberOfPasswordPrompts"),
     # the connection
     *_honoured("yes and no; a path or variable needs ssh", "ForwardAgent"),
     *_honoured("off by default", "Compression"),
-    *_honoured("detects dead connections; the default is 3 probes, 30 s apart",
-               "ServerAliveInterval", "ServerAliveCountMax"),
+    *_honoured("detects dead connections; the default is 3 probes, 30 s apart", "ServerAliveInterval",
+               "ServerAliveCountMax"),
     *_honoured("bytes and seconds", "RekeyLimit"),
     *_honoured("accepts patterns; a leading `-` removes names", "SendEnv"),
     *_honoured("the first value wins", "SetEnv"),
-    *_idle("connections stay open anyway; a refused login is retried with ssh if a master is open",
-           "ControlMaster", "ControlPath", "ControlPersist"),
-    *_ssh("the built-in client cannot create tunnels", "Tunnel", harmless="no"),
-    *_idle("part of Tunnel", "TunnelDevice"),
-    *_ssh("only ssh forwards ports; ClearAllForwardings cancels this", "LocalForward", "RemoteForward",
-          "DynamicForward"),
+    *_no_effect("connections stay open anyway; a refused login is retried with ssh if a master is open",
+                "ControlMaster", "ControlPath", "ControlPersist"),
+    *_needs_ssh("the built-in client cannot create tunnels", "Tunnel", harmless="no"),
+    *_no_effect("part of Tunnel", "TunnelDevice"),
+    *_needs_ssh("only ssh forwards ports; ClearAllForwardings cancels this", "LocalForward", "RemoteForward",
+                "DynamicForward"),
     *_honoured("yes cancels all forwardings", "ClearAllForwardings"),
-    *_idle("part of forwarding", "ExitOnForwardFailure", "GatewayPorts", "PermitRemoteOpen", "StreamLocalBindMask",
-           "StreamLocalBindUnlink"),
-    *_ssh("ssh reports the refusal", "RefuseConnection"),
-    *_ssh("asyncssh cannot run a local command", "PermitLocalCommand", harmless="no"),
-    *_idle("runs only with PermitLocalCommand", "LocalCommand"),
+    *_no_effect("part of forwarding", "ExitOnForwardFailure", "GatewayPorts", "PermitRemoteOpen", "StreamLocalBindMask",
+                "StreamLocalBindUnlink"),
+    *_needs_ssh("ssh reports the refusal", "RefuseConnection"),
+    *_needs_ssh("asyncssh cannot run a local command", "PermitLocalCommand", harmless="no"),
+    *_no_effect("runs only with PermitLocalCommand", "LocalCommand"),
     # irrelevant to running a program on a host
-    *_idle("pyplay runs its own command", "RemoteCommand", "SessionType", "StdinNull",
-           "ForkAfterAuthentication"),
-    *_idle("a terminal is requested only when sudo needs one", "RequestTTY", "EscapeChar", "EnableEscapeCommandline",
-           "ObscureKeystrokeTiming", "ChannelTimeout"),
-    *_idle("modules have no display", "ForwardX11", "ForwardX11Trusted", "ForwardX11Timeout", "XAuthLocation"),
-    *_idle("pyplay prints its own messages", "LogLevel", "LogVerbose", "SyslogFacility",
-           "VisualHostKey", "FingerprintHash", "WarnWeakCrypto", "VersionAddendum"),
-    *_idle("obsolete in OpenSSH", "Protocol", "Cipher", "CompressionLevel", "UseRoaming",
-           "UsePrivilegedPort", "RhostsRSAAuthentication", "RSAAuthentication", "RhostsAuthentication", "FallBackToRsh",
-           "UseRsh", "GlobalKnownHostsFile2", "UserKnownHostsFile2", "KerberosAuthentication", "KerberosTgtPassing",
-           "AFSTokenPassing"),
+    *_no_effect("pyplay runs its own command", "RemoteCommand", "SessionType", "StdinNull", "ForkAfterAuthentication"),
+    *_no_effect("a terminal is requested only when sudo needs one", "RequestTTY", "EscapeChar",
+                "EnableEscapeCommandline", "ObscureKeystrokeTiming", "ChannelTimeout"),
+    *_no_effect("modules have no display", "ForwardX11", "ForwardX11Trusted", "ForwardX11Timeout", "XAuthLocation"),
+    *_no_effect("pyplay prints its own messages", "LogLevel", "LogVerbose", "SyslogFacility", "VisualHostKey",
+                "FingerprintHash", "WarnWeakCrypto", "VersionAddendum"),
+    *_no_effect("obsolete in OpenSSH", "Protocol", "Cipher", "CompressionLevel", "UseRoaming", "UsePrivilegedPort",
+                "RhostsRSAAuthentication", "RSAAuthentication", "RhostsAuthentication", "FallBackToRsh", "UseRsh",
+                "GlobalKnownHostsFile2", "UserKnownHostsFile2", "KerberosAuthentication", "KerberosTgtPassing",
+                "AFSTokenPassing"),
 )  # fmt: skip
 
-WORDS = {word.name.lower(): word for word in _WORDS}
+SSH_KEYWORDS = {word.name.lower(): word for word in _KEYWORD_ROWS}
 """The rows of keywords, by their names in lower case."""
 
-ALIASES = {
+KEYWORD_ALIASES = {
     "challengeresponseauthentication": "kbdinteractiveauthentication",
     "skeyauthentication": "kbdinteractiveauthentication",
     "tisauthentication": "kbdinteractiveauthentication",
@@ -164,63 +171,67 @@ ALIASES = {
 _NO_COMMAND = "it would prevent commands from running"
 _MESSAGES = "pyplay prints its own messages"
 
-FLAGS = {
+SSH_FLAGS = {
     flag.letter: flag
     for flag in (
-        Flag("4", "AddressFamily", "inet"),
-        Flag("6", "AddressFamily", "inet6"),
-        Flag("A", "ForwardAgent", "yes"),
-        Flag("a", "ForwardAgent", "no"),
-        Flag("B", "BindInterface"),
-        Flag("b", "BindAddress"),
-        Flag("C", "Compression", "yes"),
-        Flag("c", "Ciphers"),
-        Flag("D", "DynamicForward"),
-        Flag("E", how=_MESSAGES),
-        Flag("e", "EscapeChar"),
-        Flag("F", way=Handling.HONOURED, how="read only this file; `none` for no file"),
-        Flag("f", "ForkAfterAuthentication", "yes"),
-        Flag("G", value="", how=_NO_COMMAND),
-        Flag("g", "GatewayPorts", "yes"),
-        Flag("I", "PKCS11Provider"),
-        Flag("i", "IdentityFile"),
-        Flag("J", "ProxyJump"),
-        Flag("K", "GSSAPIAuthentication", "yes"),
-        Flag("k", "GSSAPIDelegateCredentials", "no"),
-        Flag("L", "LocalForward"),
-        Flag("l", "User"),
-        Flag("M", "ControlMaster", "yes"),
-        Flag("m", "MACs"),
-        Flag("N", "SessionType", "none"),
-        Flag("n", "StdinNull", "yes"),
-        Flag("O", way=Handling.REFUSED, how="it controls another ssh process instead of running commands"),
-        Flag("o", way=Handling.HONOURED, how="any keyword, as `X=Y` or `X Y`"),
-        Flag("P", "Tag"),
-        Flag("p", "Port"),
-        Flag("Q", way=Handling.REFUSED, how="it lists algorithms instead of running commands"),
-        Flag("q", value="", how=_MESSAGES),
-        Flag("R", "RemoteForward"),
-        Flag("S", "ControlPath"),
-        Flag("s", "SessionType", "subsystem"),
-        Flag("T", "RequestTTY", "no"),
-        Flag("t", "RequestTTY", "yes"),
-        Flag("V", value="", how=_NO_COMMAND),
-        Flag("v", value="", how=_MESSAGES),
-        Flag(
-            "W", way=Handling.REFUSED, how="it forwards a stream instead of running commands; meant for a ProxyCommand"
+        SshFlag("4", "AddressFamily", "inet"),
+        SshFlag("6", "AddressFamily", "inet6"),
+        SshFlag("A", "ForwardAgent", "yes"),
+        SshFlag("a", "ForwardAgent", "no"),
+        SshFlag("B", "BindInterface"),
+        SshFlag("b", "BindAddress"),
+        SshFlag("C", "Compression", "yes"),
+        SshFlag("c", "Ciphers"),
+        SshFlag("D", "DynamicForward"),
+        SshFlag("E", explanation=_MESSAGES),
+        SshFlag("e", "EscapeChar"),
+        SshFlag("F", handling=Handling.HONOURED, explanation="read only this file; `none` for no file"),
+        SshFlag("f", "ForkAfterAuthentication", "yes"),
+        SshFlag("G", value="", explanation=_NO_COMMAND),
+        SshFlag("g", "GatewayPorts", "yes"),
+        SshFlag("I", "PKCS11Provider"),
+        SshFlag("i", "IdentityFile"),
+        SshFlag("J", "ProxyJump"),
+        SshFlag("K", "GSSAPIAuthentication", "yes"),
+        SshFlag("k", "GSSAPIDelegateCredentials", "no"),
+        SshFlag("L", "LocalForward"),
+        SshFlag("l", "User"),
+        SshFlag("M", "ControlMaster", "yes"),
+        SshFlag("m", "MACs"),
+        SshFlag("N", "SessionType", "none"),
+        SshFlag("n", "StdinNull", "yes"),
+        SshFlag(
+            "O", handling=Handling.REFUSED, explanation="it controls another ssh process instead of running commands"
         ),
-        Flag("w", "Tunnel"),
-        Flag("X", "ForwardX11", "yes"),
-        Flag("x", "ForwardX11", "no"),
-        Flag("Y", "ForwardX11Trusted", "yes"),
-        Flag("y", value="", how=_MESSAGES),
+        SshFlag("o", handling=Handling.HONOURED, explanation="any keyword, as `X=Y` or `X Y`"),
+        SshFlag("P", "Tag"),
+        SshFlag("p", "Port"),
+        SshFlag("Q", handling=Handling.REFUSED, explanation="it lists algorithms instead of running commands"),
+        SshFlag("q", value="", explanation=_MESSAGES),
+        SshFlag("R", "RemoteForward"),
+        SshFlag("S", "ControlPath"),
+        SshFlag("s", "SessionType", "subsystem"),
+        SshFlag("T", "RequestTTY", "no"),
+        SshFlag("t", "RequestTTY", "yes"),
+        SshFlag("V", value="", explanation=_NO_COMMAND),
+        SshFlag("v", value="", explanation=_MESSAGES),
+        SshFlag(
+            "W",
+            handling=Handling.REFUSED,
+            explanation="it forwards a stream instead of running commands; meant for a ProxyCommand",
+        ),
+        SshFlag("w", "Tunnel"),
+        SshFlag("X", "ForwardX11", "yes"),
+        SshFlag("x", "ForwardX11", "no"),
+        SshFlag("Y", "ForwardX11Trusted", "yes"),
+        SshFlag("y", value="", explanation=_MESSAGES),
     )
 }
 """The rows of flags, by letter."""
 
 
 class NeedsSsh(Exception):  # noqa: N818  # selects a fallback; not an error
-    """asyncssh lacks a required feature; `reason` names the keyword and its location."""
+    """Raised to fall back from asyncssh to the system's `ssh`. `reason` says which feature is missing."""
 
     def __init__(self, reason: str) -> None:
         self.reason = reason
@@ -229,14 +240,14 @@ class NeedsSsh(Exception):  # noqa: N818  # selects a fallback; not an error
 
 def rows() -> list[tuple[str, str, str]]:
     """Return (keyword, handling, explanation) for the whole table, as the documentation shows it."""
-    table = [(f"-{flag.letter}", *_way_of(flag)) for flag in FLAGS.values()]
-    for word in sorted(_WORDS, key=lambda word: word.name.lower()):
+    table = [(f"-{flag.letter}", *_describe_flag(flag)) for flag in SSH_FLAGS.values()]
+    for word in sorted(_KEYWORD_ROWS, key=lambda word: word.name.lower()):
         unless = f" (unless set to `{'`, `'.join(word.harmless)}`)" if word.harmless else ""
-        table.append((word.name, word.way.value, word.how + unless))
+        table.append((word.name, word.handling.value, word.explanation + unless))
     return table
 
 
-def _way_of(flag: Flag) -> tuple[str, str]:
+def _describe_flag(flag: SshFlag) -> tuple[str, str]:
     if not flag.keyword:
-        return flag.way.value, flag.how
-    return WORDS[flag.keyword.lower()].way.value, f"{flag.keyword} {flag.value or ''}".strip()
+        return flag.handling.value, flag.explanation
+    return SSH_KEYWORDS[flag.keyword.lower()].handling.value, f"{flag.keyword} {flag.value or ''}".strip()

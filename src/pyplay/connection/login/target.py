@@ -1,7 +1,15 @@
-"""Resolve a login's parameters from connection options, ssh arguments and config, in OpenSSH's order of precedence.
+"""Work out all parameters of an SSH login from the connection options, the ssh arguments and ssh_config.
 
-`ssh_args`, `ssh_common_args`, then port, key, user and timeout of the inventory, `ssh_extra_args`, then the files: the
-order of the command line that Ansible builds, in which the first value given wins. Source: ssh(1), ssh_config(5).
+As in OpenSSH, the first value given for a keyword wins. The sources are read in the order of the command line that
+Ansible builds:
+
+1. `ssh_args`
+2. `ssh_common_args`
+3. the inventory's port, key, user and timeout
+4. `ssh_extra_args`
+5. the configuration files
+
+Source: ssh(1), ssh_config(5).
 """
 
 from __future__ import annotations
@@ -12,7 +20,7 @@ import re
 import socket
 from typing import TYPE_CHECKING
 
-from pyplay.connection.login.arguments import SshArguments, judge_keyword, parse_words
+from pyplay.connection.login.arguments import SshArguments, check_keyword, parse_arguments
 from pyplay.connection.login.config import (
     HostSettings,
     SshConfig,
@@ -32,10 +40,10 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import ConnectionOptions
 
-KNOWN_HOSTS = "~/.ssh/known_hosts ~/.ssh/known_hosts2"
+DEFAULT_KNOWN_HOSTS = "~/.ssh/known_hosts ~/.ssh/known_hosts2"
 GLOBAL_KNOWN_HOSTS = "/etc/ssh/ssh_known_hosts /etc/ssh/ssh_known_hosts2"
-FAMILIES = {"any": socket.AF_UNSPEC, "inet": socket.AF_INET, "inet6": socket.AF_INET6}
-CHECKING = {
+ADDRESS_FAMILIES = {"any": socket.AF_UNSPEC, "inet": socket.AF_INET, "inet6": socket.AF_INET6}
+HOST_KEY_CHECKING_MODES = {
     "yes": "yes",
     "no": "no",
     "off": "no",
@@ -59,11 +67,11 @@ class Jump:
 class SshTarget:
     """The fully resolved parameters of one login."""
 
-    name: str  # as in the inventory; known_hosts is searched for `key_name`
+    name: str  # the address from the inventory, before HostName is applied
     address: str
     port: int
     user: str
-    key_name: str
+    key_name: str  # the name to look up in known_hosts: the HostKeyAlias, or else `address`
     key_port: int  # 22 with a HostKeyAlias, which has no port in known_hosts
     checking: str  # yes, no, accept-new, ask
     known_hosts: tuple[str, ...]
@@ -78,7 +86,7 @@ class SshTarget:
     proxy_command: str | None
     family: socket.AddressFamily
     bind_address: str | None
-    service_class: int | None  # of the packets
+    service_class: int | None  # from IPQoS
     connect_timeout: float
     attempts: int
     keepalive: float
@@ -103,74 +111,82 @@ class SshTarget:
     environment: tuple[tuple[str, str], ...]
 
 
-def read_words(options: ConnectionOptions) -> SshArguments:
-    """Return the arguments from the three variables and of the inventory in ssh's order. Raises SshConfigError."""
-    words = SshArguments()
-    words.take(parse_words(options.ssh_args, "ssh_args"))
-    words.take(parse_words(options.ssh_common_args, "ssh_common_args"))
+def collect_arguments(options: ConnectionOptions) -> SshArguments:
+    """Return the ssh arguments from sources 1 to 4 of the module docstring, in order. Raises SshConfigError."""
+    arguments = SshArguments()
+    arguments.extend(parse_arguments(options.ssh_args, "ssh_args"))
+    arguments.extend(parse_arguments(options.ssh_common_args, "ssh_common_args"))
     if options.host_key_checking is False:
-        words.set("StrictHostKeyChecking", "no", "host_key_checking")
+        arguments.set("StrictHostKeyChecking", "no", "host_key_checking")
     if options.port is not None:
-        words.set("Port", str(options.port), "ansible_port")
+        arguments.set("Port", str(options.port), "ansible_port")
     if options.private_key_file:
-        words.set("IdentityFile", options.private_key_file, "ansible_ssh_private_key_file")
+        arguments.set("IdentityFile", options.private_key_file, "ansible_ssh_private_key_file")
     if options.user:
-        words.set("User", options.user, "ansible_user")
-    words.set("ConnectTimeout", f"{options.timeout:g}", "timeout")
-    words.take(parse_words(options.ssh_extra_args, "ssh_extra_args"))
-    return words
+        arguments.set("User", options.user, "ansible_user")
+    arguments.set("ConnectTimeout", f"{options.timeout:g}", "timeout")
+    arguments.extend(parse_arguments(options.ssh_extra_args, "ssh_extra_args"))
+    return arguments
 
 
 @dataclass(frozen=True, slots=True)
 class LoginPlan:
-    """A planned login: `why` the system's ssh is needed, and `warnings` about unknown keywords."""
+    """Everything that is known about a login before it starts.
+
+    Attributes:
+        target: The resolved parameters.
+        fallback_reason: Why the system's ssh is needed, or None if asyncssh can log in.
+        warnings: Warnings about unknown keywords.
+        settings: The raw settings that apply to the host.
+        arguments: The parsed ssh arguments.
+    """
 
     target: SshTarget
-    why: str | None
+    fallback_reason: str | None
     warnings: tuple[str, ...]
-    answers: HostSettings
-    words: SshArguments
+    settings: HostSettings
+    arguments: SshArguments
 
 
 def plan_login(options: ConnectionOptions, config: Callable[[str | None], SshConfig]) -> LoginPlan:
-    """Resolve the login that `options` describe. `config` supplies the files (-F or the default ones).
+    """Resolve the login that `options` describe. Raises SshConfigError for an invalid keyword or value.
 
-    Raises SshConfigError for an invalid keyword or value.
+    `config` returns the configuration for a `-F` file, or the default configuration for None.
     """
-    words = read_words(options)
+    arguments = collect_arguments(options)
     host = options.address or options.host
-    answers = HostSettings()
-    for setting in words.settings:
-        answers.take(setting)
-    why: list[str] = []
+    settings = HostSettings()
+    for setting in arguments.settings:
+        settings.add(setting)
+    fallback_reasons: list[str] = []
     try:
-        config(words.config_file).evaluate(host, answers)
+        config(arguments.config_file).evaluate(host, settings)
     except NeedsSsh as need:
-        why.append(need.reason)
+        fallback_reasons.append(need.reason)
     warnings: list[str] = []
-    ignored = answers.values.get("ignoreunknown", "")
-    for keyword, place in answers.places.items():
+    ignored = settings.values.get("ignoreunknown", "")
+    for keyword, place in settings.places.items():
         try:
-            warning = judge_keyword(keyword, unquoted(answers.values.get(keyword, "")), place, ignored)
+            warning = check_keyword(keyword, unquoted(settings.values.get(keyword, "")), place, ignored)
         except NeedsSsh as need:
-            if not (keyword.endswith("forward") and answers.values.get("clearallforwardings", "").lower() == "yes"):
-                why.append(need.reason)
+            if not (keyword.endswith("forward") and settings.values.get("clearallforwardings", "").lower() == "yes"):
+                fallback_reasons.append(need.reason)
         else:
             warnings += [warning] if warning else []
-    reader = _Reader(host, answers)
-    target = reader.target()
-    why += reader.why
-    return LoginPlan(target, why[0] if why else None, tuple(warnings), answers, words)
+    builder = _TargetBuilder(host, settings)
+    target = builder.target()
+    fallback_reasons += builder.fallback_reasons
+    return LoginPlan(target, fallback_reasons[0] if fallback_reasons else None, tuple(warnings), settings, arguments)
 
 
-class _Reader:
-    """Reads typed values from the collected settings."""
+class _TargetBuilder:
+    """Builds an `SshTarget` from the raw settings of one host, parsing and validating each value."""
 
-    def __init__(self, host: str, answers: HostSettings) -> None:
+    def __init__(self, host: str, settings: HostSettings) -> None:
         self._host = host
-        self._answers = answers
-        self._values = answers.values
-        self.why: list[str] = []  # why asyncssh cannot be used
+        self._settings = settings
+        self._values = settings.values
+        self.fallback_reasons: list[str] = []  # reasons why asyncssh cannot be used
 
     def text(self, keyword: str) -> str | None:
         value = self._values.get(keyword)
@@ -191,51 +207,51 @@ class _Reader:
         if value is None or value.lower() == "none":
             return default
         try:
-            return _seconds(value)
+            return _parse_seconds(value)
         except ValueError:
             raise SshConfigError(f"{self._place(keyword)}: {keyword} is not a number: {value}") from None
 
-    def expanded(self, text: str) -> str:
-        tokens = expand(unquoted(text), self._host, self._answers)
-        return _with_variables(os.path.expanduser(tokens))  # noqa: PTH111  # after the tokens
+    def expand_path(self, text: str) -> str:
+        tokens = expand(unquoted(text), self._host, self._settings)
+        return _expand_variables(os.path.expanduser(tokens))  # noqa: PTH111  # plain strings
 
     def paths(self, keyword: str, default: str) -> tuple[str, ...]:
         text = self.text(keyword)
-        expanded = tuple(self.expanded(word) for word in words_of(text if text is not None else default))
+        expanded = tuple(self.expand_path(word) for word in words_of(text if text is not None else default))
         return () if expanded == ("none",) else expanded
 
     def target(self) -> SshTarget:
         values = self._values
-        user_files = self.paths("userknownhostsfile", KNOWN_HOSTS)
-        checking = CHECKING.get((self.text("stricthostkeychecking") or "ask").lower())
+        user_files = self.paths("userknownhostsfile", DEFAULT_KNOWN_HOSTS)
+        checking = HOST_KEY_CHECKING_MODES.get((self.text("stricthostkeychecking") or "ask").lower())
         if checking is None:
             raise SshConfigError(
                 f"{self._place('stricthostkeychecking')}: unknown value {self.text('stricthostkeychecking')}"
             )
         port = self.number("port", 22)
         values.setdefault("port", f"{port:.0f}")
-        address = host_name(self._host, self._answers)
+        address = host_name(self._host, self._settings)
         proxy = values.get("proxycommand")  # a shell line, so keep its quotes
         return SshTarget(
             name=self._host,
             address=address,
             port=int(port),
             user=self._user(),
-            key_name=self.expanded(values["hostkeyalias"]) if "hostkeyalias" in values else address,
+            key_name=self.expand_path(values["hostkeyalias"]) if "hostkeyalias" in values else address,
             key_port=22 if "hostkeyalias" in values else int(port),
             checking=checking,
             known_hosts=(*user_files, *self.paths("globalknownhostsfile", GLOBAL_KNOWN_HOSTS)),
             known_hosts_file=user_files[0] if user_files else None,
             hash_known_hosts=self.flag("hashknownhosts", default=False),
-            identities=self._gathered("identityfile"),
-            certificates=self._gathered("certificatefile"),
+            identities=self._accumulated_paths("identityfile"),
+            certificates=self._accumulated_paths("certificatefile"),
             identities_only=self.flag("identitiesonly", default=False),
             agent=self._agent("identityagent"),
-            forward_agent=self._forwarded(),
+            forward_agent=self._forwards_agent(),
             jumps=self._jumps(proxy),
             proxy_command=None
             if proxy is None or proxy.lower() == "none"
-            else expand(proxy, self._host, self._answers),
+            else expand(proxy, self._host, self._settings),
             family=self._family(),
             bind_address=self.text("bindaddress"),
             service_class=read_class(" ".join(words_of(values.get("ipqos", ""))), self._place("ipqos")),
@@ -264,10 +280,10 @@ class _Reader:
         )
 
     def _place(self, keyword: str) -> str:
-        return self._answers.places.get(keyword, keyword)
+        return self._settings.places.get(keyword, keyword)
 
-    def _gathered(self, keyword: str) -> tuple[str, ...]:
-        expanded = [self.expanded(value) for value in self._answers.lists.get(keyword, ())]
+    def _accumulated_paths(self, keyword: str) -> tuple[str, ...]:
+        expanded = [self.expand_path(value) for value in self._settings.lists.get(keyword, ())]
         return tuple(path for path in expanded if path.lower() != "none")
 
     def _agent(self, keyword: str) -> str | None:
@@ -276,12 +292,12 @@ class _Reader:
             return os.environ.get("SSH_AUTH_SOCK")
         if value.lower() == "none":
             return None
-        return os.environ.get(value[1:]) if value.startswith("$") and "/" not in value else self.expanded(value)
+        return os.environ.get(value[1:]) if value.startswith("$") and "/" not in value else self.expand_path(value)
 
-    def _forwarded(self) -> bool:
+    def _forwards_agent(self) -> bool:
         value = self.text("forwardagent") or "no"
         if value.startswith(("$", "/", "~")):
-            self.why.append(
+            self.fallback_reasons.append(
                 f"{self._place('forwardagent')}: ForwardAgent {value}: asyncssh can forward only the current agent"
             )
             return False
@@ -289,11 +305,11 @@ class _Reader:
 
     def _user(self) -> str:
         value = self.text("user")
-        return _with_variables(value) if value else getpass.getuser()
+        return _expand_variables(value) if value else getpass.getuser()
 
     def _control_path(self) -> str | None:
         value = self.text("controlpath")
-        return None if value is None or value.lower() == "none" else self.expanded(value)
+        return None if value is None or value.lower() == "none" else self.expand_path(value)
 
     def _jumps(self, proxy: str | None) -> tuple[Jump, ...]:
         value = self.text("proxyjump")
@@ -303,22 +319,22 @@ class _Reader:
             return ()
         if proxy is not None and keywords.index("proxycommand") < keywords.index("proxyjump"):
             return ()
-        hops = expand(value, self._host, self._answers).split(",")
+        hops = expand(value, self._host, self._settings).split(",")
         return tuple(_parse_jump(hop, self._place("proxyjump")) for hop in hops)
 
     def _family(self) -> socket.AddressFamily:
         value = (self.text("addressfamily") or "any").lower()
-        if value not in FAMILIES:
+        if value not in ADDRESS_FAMILIES:
             raise SshConfigError(f"{self._place('addressfamily')}: unknown value {value}")
-        return FAMILIES[value]
+        return ADDRESS_FAMILIES[value]
 
     def _environment(self) -> tuple[tuple[str, str], ...]:
         variables: dict[str, str] = {}
-        for pattern in (word for line in self._answers.lists.get("sendenv", ()) for word in words_of(line)):
+        for pattern in (word for line in self._settings.lists.get("sendenv", ()) for word in words_of(line)):
             if pattern.startswith("-"):
                 variables = {name: value for name, value in variables.items() if not matches(name, [pattern[1:]])}
             elif "*" in pattern or "?" in pattern:
-                variables.update(_environment_like(pattern))
+                variables.update(_matching_environment(pattern))
             elif pattern in os.environ:
                 variables[pattern] = os.environ[pattern]
         for word in words_of(self._values.get("setenv", "")):
@@ -327,14 +343,14 @@ class _Reader:
         return tuple(variables.items())
 
 
-def _environment_like(pattern: str) -> dict[str, str]:
+def _matching_environment(pattern: str) -> dict[str, str]:
     """Return the environment's variables whose names fit a pattern."""
     start = re.split(r"[*?]", pattern, maxsplit=1)[0].lower()
-    likely = [name for name in os.environ if name.lower().startswith(start)]  # a quick prefilter
-    return {name: os.environ[name] for name in likely if matches(name, [pattern])}
+    candidates = [name for name in os.environ if name.lower().startswith(start)]  # a quick prefilter
+    return {name: os.environ[name] for name in candidates if matches(name, [pattern])}
 
 
-def _with_variables(text: str) -> str:
+def _expand_variables(text: str) -> str:
     """Expand `${NAME}` from the environment. Like ssh, raises SshConfigError for an unset variable."""
 
     def replace(match: re.Match[str]) -> str:
@@ -362,8 +378,8 @@ def _parse_jump(text: str, place: str) -> Jump:
     return Jump(address, user or None, int(port) if port else None)
 
 
-def _seconds(text: str) -> float:
-    """Read ssh's times: `90`, `1m30s`, `2h`."""
+def _parse_seconds(text: str) -> float:
+    """Parse a time in ssh's format, such as `90`, `1m30s` or `2h`, into seconds. Raises ValueError."""
     units = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}
     if text[-1:].lower() not in units:
         return float(text)

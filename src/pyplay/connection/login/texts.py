@@ -7,10 +7,10 @@ from collections.abc import Awaitable, Callable
 AskPassphrase = Callable[[str, int], Awaitable[str | None]]
 """Prompts for a key file's passphrase, given the number of earlier attempts. Returns None without an answer."""
 
-ATTEMPTS = 3
+PASSPHRASE_ATTEMPTS = 3
 """How often a passphrase is asked for, as with ssh."""
 
-TOO_MANY = "Too many authentication failures"
+TOO_MANY_FAILURES = "Too many authentication failures"
 """The server's message when more keys were offered than MaxAuthTries allows."""
 
-FEWER_KEYS = "select the right key with ansible_ssh_private_key_file, or offer fewer keys with IdentitiesOnly=yes"
+FEWER_KEYS_HINT = "select the right key with ansible_ssh_private_key_file, or offer fewer keys with IdentitiesOnly=yes"

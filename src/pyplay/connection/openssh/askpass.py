@@ -1,7 +1,10 @@
-"""Answer ssh's login prompts without a terminal: its SSH_ASKPASS program forwards them over a private socket.
+"""Answer the login prompts of the system's ssh, which runs without a terminal.
 
-The program is a few lines in a private directory. A secret is written to the socket only in response to its own prompt,
-and never appears in a command line, environment or file. Source: ssh(1), SSH_ASKPASS.
+ssh passes each prompt to the program in SSH_ASKPASS. Ours is a small script that forwards the prompt to the worker over
+a private Unix socket, and prints the reply. So a secret never appears in a command line, an environment or a file, and
+it is only sent in reply to the prompt that asks for it.
+
+Source: ssh(1), SSH_ASKPASS.
 """
 
 from __future__ import annotations
@@ -16,7 +19,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING
 
 from pyplay.connection.login.host_key_texts import HostKeyQuestion
-from pyplay.connection.login.texts import ATTEMPTS
+from pyplay.connection.login.texts import PASSPHRASE_ATTEMPTS
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -27,8 +30,8 @@ if TYPE_CHECKING:
     from pyplay.connection.login.target import SshTarget
     from pyplay.connection.login.texts import AskPassphrase
 
-SOCKET = "PYPLAY_ASKPASS"
-"""The variable that tells the program where to ask."""
+SOCKET_VARIABLE = "PYPLAY_ASKPASS"
+"""The environment variable that holds the socket's path for the askpass program."""
 
 PROGRAM = """\
 import os, socket, sys
@@ -45,10 +48,10 @@ sys.stdout.buffer.write(answer)
 
 _HOST_KEY = re.compile(r"host '(?:\[?(?P<name>[^\s'\]]+))", re.IGNORECASE)
 _FINGERPRINT = re.compile(r"(?<!\S)(?P<type>\S+) key fingerprint is:?\s+(?P<print>\S+?)\.?\s*$", re.MULTILINE)
-_ASKED_OF = re.compile(r"(?<![^\s@()])[^\s@()]+@(?P<host>[^\s@()]+?)(?:'s|\))")
+_PROMPT_HOST = re.compile(r"(?<![^\s@()])[^\s@()]+@(?P<host>[^\s@()]+?)(?:'s|\))")
 
 
-LONGEST = 4096
+MAX_PROMPT_LENGTH = 4096
 """The maximum prompt length to read, since a host may control the whole prompt."""
 
 
@@ -72,43 +75,50 @@ def write_program(directory: Path) -> Path:
 
 
 @dataclass(slots=True)
-class Answers:
-    """The answers and prompts of one login. Each secret is sent once; a repeated prompt means that it was wrong."""
+class PromptAnswerer:
+    """Answers the prompts of one login, and records them so that a failure can be explained.
+
+    Each secret is sent once. A repeated prompt for it means that it was wrong.
+    """
 
     options: ConnectionOptions
     target: SshTarget
     ask_key: Callable[[HostKeyQuestion], Awaitable[bool]] | None = None
     ask_passphrase: AskPassphrase | None = None
     asked: Counter[str] = field(default_factory=Counter[str])  # the number of passphrase prompts per key
-    answered: set[str] = field(default_factory=set[str])
-    wrong: set[str] = field(default_factory=set[str])
+    answered: set[str] = field(default_factory=set[str])  # the secrets that were sent: "password", "PIN" …
+    wrong: set[str] = field(default_factory=set[str])  # the secrets that were asked for again
     unanswered: str = ""  # the last unanswered prompt
     key: str = ""  # kind and fingerprint of a host key that was asked about
 
     async def answer(self, kind: str, prompt: str) -> str | None:
-        """Return the line that answers `prompt`, None for a refusal. `kind` is SSH_ASKPASS_PROMPT's."""
-        of_server = prompt.startswith("(")  # since 8.5, ssh prefixes server prompts with `(user@host)`
-        if "(yes/no" in prompt and not of_server:
-            return await self._host_key(prompt)
-        if kind or self._is_elsewhere(prompt):
+        """Return the reply to `prompt`, or None to refuse it.
+
+        `kind` is the value of SSH_ASKPASS_PROMPT. ssh sets it only for confirmations and notices, which are refused.
+        """
+        from_server = prompt.startswith("(")  # since 8.5, ssh prefixes server prompts with `(user@host)`
+        if "(yes/no" in prompt and not from_server:
+            return await self._answer_host_key(prompt)
+        if kind or self._is_from_other_host(prompt):
             self.unanswered = prompt
             return None
-        if of_server:  # regardless of the prompt: a key's passphrase and a card's PIN never leave the controller
+        # Whatever a server asks for, it only gets the password, never a key's passphrase or a card's PIN.
+        if from_server:
             password = None if re.search(r"\bPIN\b", prompt) else self._password(pin=False)
-            return self._once("password", password, prompt)
+            return self._send_once("password", password, prompt)
         if "passphrase" in prompt.lower():
             return await self._passphrase(prompt)
         pin = re.search(r"\bPIN\b", prompt) is not None
-        return self._once("PIN" if pin else "password", self._password(pin=pin), prompt)
+        return self._send_once("PIN" if pin else "password", self._password(pin=pin), prompt)
 
     async def _passphrase(self, prompt: str) -> str | None:
         """Return the configured passphrase, or else prompt the user."""
         path = key_path(prompt)
         if self.options.passphrase is not None or self.ask_passphrase is None or path is None:
-            return self._once("passphrase", self.options.passphrase, prompt)
-        times = self.asked[path]
+            return self._send_once("passphrase", self.options.passphrase, prompt)
+        earlier_attempts = self.asked[path]
         self.asked[path] += 1
-        typed = await self.ask_passphrase(path, times) if times < ATTEMPTS else None
+        typed = await self.ask_passphrase(path, earlier_attempts) if earlier_attempts < PASSPHRASE_ATTEMPTS else None
         if typed is None:
             self.unanswered = prompt
         return typed
@@ -117,7 +127,7 @@ class Answers:
         """Return the password; with a smart card it is used only as the PIN."""
         return self.options.password if pin == bool(self.options.pkcs11_provider) else None
 
-    def _once(self, name: str, secret: str | None, prompt: str) -> str | None:
+    def _send_once(self, name: str, secret: str | None, prompt: str) -> str | None:
         if secret is None:
             self.unanswered = prompt
         elif name in self.answered:
@@ -127,27 +137,27 @@ class Answers:
             return secret
         return None
 
-    def _is_elsewhere(self, prompt: str) -> bool:
+    def _is_from_other_host(self, prompt: str) -> bool:
         """Whether the prompt comes from another host (a jump host), which must not get our password."""
-        match = _ASKED_OF.search(prompt)
-        ours = (self.target.address, self.target.name, self.target.key_name)
-        return match is not None and not any(name[:100] == match["host"][:100] for name in ours)
+        match = _PROMPT_HOST.search(prompt)
+        own_names = (self.target.address, self.target.name, self.target.key_name)
+        return match is not None and not any(name[:100] == match["host"][:100] for name in own_names)
 
-    async def _host_key(self, prompt: str) -> str:
-        named, shown = _HOST_KEY.search(prompt), _FINGERPRINT.search(prompt)
-        kind, fingerprint = (shown["type"], shown["print"]) if shown else ("", "")
+    async def _answer_host_key(self, prompt: str) -> str:
+        host_match, key_match = _HOST_KEY.search(prompt), _FINGERPRINT.search(prompt)
+        kind, fingerprint = (key_match["type"], key_match["print"]) if key_match else ("", "")
         self.key = f"{kind} {fingerprint}".strip()
         if self.ask_key is None:
             return "no"
-        address = named["name"] if named else self.target.address
+        address = host_match["name"] if host_match else self.target.address
         question = HostKeyQuestion(self.options.host, address, self.target.port, kind, fingerprint)
         return "yes" if await self.ask_key(question) else "no"
 
 
 class Askpass:
-    """Listens on a socket of one login."""
+    """Listens on the socket of one login, and answers the prompts that the askpass program forwards."""
 
-    def __init__(self, path: Path, answers: Answers) -> None:
+    def __init__(self, path: Path, answers: PromptAnswerer) -> None:
         self._path, self._answers = path, answers
         self._server: asyncio.Server | None = None
 
@@ -164,18 +174,21 @@ class Askpass:
             self._path.unlink(missing_ok=True)
 
     def environment(self, program: Path) -> dict[str, str]:
-        """Return the environment in which ssh asks here and nowhere else; older releases ask for a DISPLAY, too."""
+        """Return the environment that makes ssh send all its prompts to `program`.
+
+        Older releases of ssh use SSH_ASKPASS only if DISPLAY is set.
+        """
         return {
             "DISPLAY": "-",
             **os.environ,
             "SSH_ASKPASS": str(program),
             "SSH_ASKPASS_REQUIRE": "force",
-            SOCKET: str(self._path),
+            SOCKET_VARIABLE: str(self._path),
         }
 
     async def _serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         kind, _, prompt = (await reader.read()).decode("utf-8", "replace").partition("\n")
-        line = await self._answers.answer(kind, prompt[:LONGEST])
+        line = await self._answers.answer(kind, prompt[:MAX_PROMPT_LENGTH])
         if line is not None:
             writer.write(line.encode("utf-8", "surrogateescape") + b"\n")
         writer.close()

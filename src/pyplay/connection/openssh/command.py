@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.connection.login.table import WORDS
-from pyplay.connection.login.texts import ATTEMPTS
+from pyplay.connection.login.table import SSH_KEYWORDS
+from pyplay.connection.login.texts import PASSPHRASE_ATTEMPTS
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -17,9 +17,9 @@ if TYPE_CHECKING:
     from pyplay.connection.login.target import LoginPlan
 
 # Always set, so that no master process stays behind. An existing master is still used.
-_ALWAYS = ("ControlMaster=no", "ControlPersist=no", "EscapeChar=none")
+_FORCED_OPTIONS = ("ControlMaster=no", "ControlPersist=no", "EscapeChar=none")
 # Set only if the user's arguments or files use the keyword, because older releases reject it.
-_WHERE_KNOWN = {
+_OVERRIDES = {
     "remotecommand": "RemoteCommand=none",
     "sessiontype": "SessionType=default",
     "stdinnull": "StdinNull=no",
@@ -35,39 +35,48 @@ def ssh_command(
     command: str,
     *,
     pty: bool,
-    asks: bool = False,
+    can_prompt: bool = False,
     level: str = "VERBOSE",
 ) -> list[str]:
-    """Return the argv that runs the shell line `command` on the host, with ssh's own messages in `log`.
+    """Return the argv that runs the shell line `command` on the host.
 
-    `asks`: the user can be asked for passphrases. `level` is the level of the log, which distinguishes ssh failures
-    from a normal exit.
+    ssh writes its own messages to `log` at the LogLevel `level`. The caller needs them to distinguish a failure of ssh
+    from a command that exits with 255. `can_prompt` is whether the user can be prompted for passphrases.
     """
-    settings = [f"LogLevel={level}", *_ALWAYS, *_prompts(options, asks=asks), f"RequestTTY={'force' if pty else 'no'}"]
-    known = plan.answers.places
-    settings += [ours for keyword, ours in _WHERE_KNOWN.items() if keyword in known]
+    settings = [
+        f"LogLevel={level}",
+        *_FORCED_OPTIONS,
+        *_prompt_options(options, can_prompt=can_prompt),
+        f"RequestTTY={'force' if pty else 'no'}",
+    ]
+    set_keywords = plan.settings.places
+    settings += [override for keyword, override in _OVERRIDES.items() if keyword in set_keywords]
     if options.pkcs11_provider:
         settings += ["KbdInteractiveAuthentication=no", "PreferredAuthentications=publickey"]
         settings += ["PasswordAuthentication=no", f"PKCS11Provider={options.pkcs11_provider}"]
-    unknown = ",".join(sorted(known.keys() - WORDS.keys()))
-    if unknown:  # already warned about; ssh would stop at those that it does not know
-        settings.append(f"IgnoreUnknown={unknown},{plan.answers.values.get('ignoreunknown', unknown)}")
+    unknown = ",".join(sorted(set_keywords.keys() - SSH_KEYWORDS.keys()))
+    if unknown:  # The user was already warned. Without IgnoreUnknown, ssh would refuse to run.
+        settings.append(f"IgnoreUnknown={unknown},{plan.settings.values.get('ignoreunknown', unknown)}")
     words = [options.ssh_executable, "-E", str(log)]
     for setting in settings:
         words += ["-o", setting]
-    words += ["-F", plan.words.config_file] if plan.words.config_file else []
-    words += plan.words.argv
+    words += ["-F", plan.arguments.config_file] if plan.arguments.config_file else []
+    words += plan.arguments.argv
     for keyword, value in (
         ("ServerAliveInterval", plan.target.keepalive),
         ("ServerAliveCountMax", plan.target.keepalive_count),
     ):
-        if keyword.lower() not in known:
+        if keyword.lower() not in set_keywords:
             words += ["-o", f"{keyword}={value:.0f}"]
     return [*words, "--", options.address or options.host, command]
 
 
-def _prompts(options: ConnectionOptions, *, asks: bool) -> tuple[str, ...]:
+def _prompt_options(options: ConnectionOptions, *, can_prompt: bool) -> tuple[str, ...]:
     """Return the options that limit prompts: one attempt for a configured secret, ssh's default for a typed one."""
-    if options.password is not None or options.passphrase is not None or not asks:
+    if options.password is not None or options.passphrase is not None or not can_prompt:
         return ("NumberOfPasswordPrompts=1",)
-    return (f"NumberOfPasswordPrompts={ATTEMPTS}", "PasswordAuthentication=no", "KbdInteractiveAuthentication=no")
+    return (
+        f"NumberOfPasswordPrompts={PASSPHRASE_ATTEMPTS}",
+        "PasswordAuthentication=no",
+        "KbdInteractiveAuthentication=no",
+    )

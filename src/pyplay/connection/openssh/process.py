@@ -1,4 +1,4 @@
-"""One program on a host behind one process of the system's ssh."""
+"""A program on a host, run by its own process of the system's ssh."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import tty
 from typing import TYPE_CHECKING
 
 from pyplay.connection.local import LocalProcess
-from pyplay.connection.openssh.faults import FAILED, relevant_lines
+from pyplay.connection.openssh.failures import SSH_ERROR_STATUS, relevant_lines
 from pyplay.connection.relayed import RelayedProcess
 
 if TYPE_CHECKING:
@@ -19,19 +19,22 @@ if TYPE_CHECKING:
     from pyplay.connection.openssh.log import SshLog
     from pyplay.diagnostics.errors import HostUnreachable
 
-PARTING = 1.0  # seconds that ssh gets to exit after its output ends
+EXIT_SECONDS = 1.0  # seconds that ssh gets to exit after its output ends
 
 
 async def spawn(argv: Sequence[str], environment: Mapping[str, str], *, pty: bool) -> LocalProcess:
-    """Start ssh, away from our terminal. With `pty` its input is a raw terminal: ssh asks for the same one there."""
-    near, far = os.openpty() if pty else (-1, -1)
+    """Start ssh in a new session, so that it cannot use our terminal.
+
+    With `pty`, its stdin and stdout are a raw terminal, because ssh copies that terminal's modes to the host.
+    """
+    master, slave = os.openpty() if pty else (-1, -1)
     try:
         if pty:
-            tty.setraw(far)
+            tty.setraw(slave)
         child = subprocess.Popen(  # noqa: ASYNC220  # forking is too quick to need a thread
             list(argv),
-            stdin=far if pty else subprocess.PIPE,
-            stdout=far if pty else subprocess.PIPE,
+            stdin=slave if pty else subprocess.PIPE,
+            stdout=slave if pty else subprocess.PIPE,
             stderr=subprocess.PIPE,
             env=dict(environment),
             start_new_session=True,
@@ -39,27 +42,33 @@ async def spawn(argv: Sequence[str], environment: Mapping[str, str], *, pty: boo
         )
     except BaseException:
         if pty:
-            os.close(near)
+            os.close(master)
         raise
     finally:
         if pty:
-            os.close(far)
-    stdin, stdout = (os.dup(near), near) if pty else (_taken(child.stdin), _taken(child.stdout))
+            os.close(slave)
+    stdin, stdout = (
+        (os.dup(master), master) if pty else (_detach_descriptor(child.stdin), _detach_descriptor(child.stdout))
+    )
     process = LocalProcess(child)
-    await process.connect(stdin, stdout, _taken(child.stderr))
+    await process.connect(stdin, stdout, _detach_descriptor(child.stderr))
     return process
 
 
-def _taken(stream: object) -> int:
+def _detach_descriptor(stream: object) -> int:
     """Duplicate the descriptor of a Popen stream, and close the stream."""
     assert hasattr(stream, "fileno") and hasattr(stream, "close")  # noqa: PT018, S101  # PIPE was asked for
-    descriptor = os.dup(stream.fileno())  # pyright: ignore[reportUnknownMemberType, reportUnknownArgumentType, reportAttributeAccessIssue]  # as above
-    stream.close()  # pyright: ignore[reportUnknownMemberType, reportAttributeAccessIssue]  # as above
+    descriptor = os.dup(stream.fileno())  # pyright: ignore[reportUnknownMemberType, reportUnknownArgumentType, reportAttributeAccessIssue]  # checked by the assert
+    stream.close()  # pyright: ignore[reportUnknownMemberType, reportAttributeAccessIssue]  # checked by the assert
     return descriptor
 
 
 class OpensshProcess(RelayedProcess):
-    """A program on the host. `first` and `said` hold the standard output and error read while ssh logged in."""
+    """A program on the host, whose streams are those of the local ssh process.
+
+    `first` is a read of standard output that was started during the login. `early_errors` is the standard error that
+    was read during the login. `lost` builds the exception for a lost connection from ssh's messages.
+    """
 
     def __init__(
         self,
@@ -71,11 +80,11 @@ class OpensshProcess(RelayedProcess):
     ) -> None:
         super().__init__(local, early_errors)
         self._log, self._lost = log, lost
-        self._first: asyncio.Future[bytes] | None = first
-        self._ahead = b""
-        self._tail = b""  # the tail of standard error, which holds ssh's final message
+        self._first_read: asyncio.Future[bytes] | None = first
+        self._buffered = b""
+        self._stderr_tail = b""  # the tail of standard error, which holds ssh's final message
         self._closed = False
-        self._ending = asyncio.ensure_future(self._end())
+        self._exit_task = asyncio.ensure_future(self._wait_for_exit())
 
     @property
     def ended(self) -> bool:
@@ -86,30 +95,30 @@ class OpensshProcess(RelayedProcess):
         """Read up to `size` bytes of standard output, b"" at its end. Raises HostUnreachable if ssh lost the host."""
         data = await self._read(size)
         if not data and not self._closed:
-            await self._take_leave()
+            await self._check_ssh_exit()
         return data
 
     async def _read(self, size: int) -> bytes:
-        if self._first is not None:
-            self._ahead = await asyncio.shield(self._first)
-            self._first = None
-        if not self._ahead:
+        if self._first_read is not None:
+            self._buffered = await asyncio.shield(self._first_read)
+            self._first_read = None
+        if not self._buffered:
             return await self._local.read(size)
-        data, self._ahead = self._ahead[:size], self._ahead[size:]
+        data, self._buffered = self._buffered[:size], self._buffered[size:]
         return data
 
-    async def _take_leave(self) -> None:
-        """Distinguish the program's exit from an ssh failure, for which it raises HostUnreachable with ssh's reason."""
+    async def _check_ssh_exit(self) -> None:
+        """Raise HostUnreachable if the output ended because ssh failed, not because the program exited."""
         try:
-            async with asyncio.timeout(PARTING):
-                status = await asyncio.shield(self._ending)
+            async with asyncio.timeout(EXIT_SECONDS):
+                status = await asyncio.shield(self._exit_task)
         except TimeoutError:
             return
-        if status != FAILED:
+        if status != SSH_ERROR_STATUS:
             return
-        gone = re.search(rb"Connection to \S+ closed by remote host\.\s*$", self._tail)
+        closed_message = re.search(rb"Connection to \S+ closed by remote host\.\s*$", self._stderr_tail)
         messages = relevant_lines(self._log.after_login()) + (
-            [gone[0].decode("utf-8", "replace").strip()] if gone else []
+            [closed_message[0].decode("utf-8", "replace").strip()] if closed_message else []
         )
         if messages:
             raise self._lost(messages)
@@ -117,7 +126,7 @@ class OpensshProcess(RelayedProcess):
     async def read_error(self, size: int) -> bytes:
         """Read up to `size` bytes of standard error, b"" at its end."""
         data = await super().read_error(size)
-        self._tail = (self._tail + data)[-1024:]
+        self._stderr_tail = (self._stderr_tail + data)[-1024:]
         return data
 
     def close(self) -> None:
@@ -128,11 +137,11 @@ class OpensshProcess(RelayedProcess):
     async def reap(self) -> None:
         """Wait a little for ssh to end."""
         await self._local.reap()
-        self._ending.cancel()
-        await asyncio.gather(self._ending, return_exceptions=True)
+        self._exit_task.cancel()
+        await asyncio.gather(self._exit_task, return_exceptions=True)
         await self._log.close()
 
-    async def _end(self) -> int:
+    async def _wait_for_exit(self) -> int:
         """Wait for ssh, read the rest of its log, and return its exit status."""
         status = await self._local.wait()
         await self._log.close()

@@ -1,7 +1,7 @@
 """Reach a host through the system's ssh, with one ssh process and login per program.
 
 Used if asyncssh cannot reach a host, or if the user selects this connection. ssh itself handles arguments, files, keys,
-agents and known hosts. `askpass` answers its prompts, and `faults` interprets its errors.
+agents and known hosts. `askpass` answers its prompts, and `failures` interprets its errors.
 """
 
 from __future__ import annotations
@@ -16,15 +16,15 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.connection.login.config import SshConfigError
-from pyplay.connection.login.queues import LoginQueues, TurnedAway, door_of
+from pyplay.connection.login.queues import DroppedBeforeBanner, LoginQueues, server_key
 from pyplay.connection.login.shells import command_line
 from pyplay.connection.login.target import plan_login
-from pyplay.connection.openssh.askpass import Answers, Askpass, write_program
+from pyplay.connection.openssh.askpass import Askpass, PromptAnswerer, write_program
 from pyplay.connection.openssh.command import ssh_command
-from pyplay.connection.openssh.faults import FAILED, LAST, LoginFailure, explain_end, relevant_lines
+from pyplay.connection.openssh.failures import SHOWN_LINES, SSH_ERROR_STATUS, LoginFailure, explain_exit, relevant_lines
 from pyplay.connection.openssh.log import SshLog
 from pyplay.connection.openssh.process import OpensshProcess, spawn
-from pyplay.connection.stream import GREETING
+from pyplay.connection.stream import MAX_STARTUP_OUTPUT
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.source.paths import is_socket
 
@@ -39,16 +39,19 @@ if TYPE_CHECKING:
     from pyplay.connection.login.texts import AskPassphrase
     from pyplay.connection.login_trace import LoginTrace
 
-LOGINS = 20  # at once per worker
-LOGIN_TIMEOUT = 60.0  # beyond the time for connecting
-LONGEST_DIRECTORY = 60  # a socket path is limited to about a hundred bytes
+MAX_CONCURRENT_LOGINS = 20  # per worker
+LOGIN_TIMEOUT = 60.0  # seconds, in addition to the connect timeout
+MAX_DIRECTORY_LENGTH = 60  # a socket path is limited to about a hundred bytes
 
 
-_HINT = "install the OpenSSH client, or set ansible_ssh_executable"
+_INSTALL_HINT = "install the OpenSSH client, or set ansible_ssh_executable"
 
 
 class OpensshTransport:
-    """Starts ssh for the hosts of one worker; their shared files are in a private directory."""
+    """Creates the ssh connections of one worker.
+
+    It owns a private directory for the askpass program and for each login's socket and log.
+    """
 
     def __init__(
         self,
@@ -62,22 +65,24 @@ class OpensshTransport:
         self._config, self._warn = config, warn
         self.ask, self.ask_passphrase = ask, ask_passphrase
         self.trace = trace
-        self.slots = asyncio.Semaphore(LOGINS)
+        self.slots = asyncio.Semaphore(MAX_CONCURRENT_LOGINS)
         self.login_queues = LoginQueues()
         self._directory: Path | None = None
         self._numbers = count(1)
 
-    def connect(self, options: ConnectionOptions, why: str = "") -> OpensshConnection:
-        """Return a connection without starting anything. `why` explains in messages why ssh is used.
+    def connect(self, options: ConnectionOptions, fallback_reason: str = "") -> OpensshConnection:
+        """Return a connection without starting anything. `fallback_reason` explains in messages why ssh is used.
 
         Raises HostUnreachable if ssh is not installed or the options are unsupported.
         """
         if options.private_key:
             reason = "ansible_private_key cannot be passed to ssh: use ansible_private_key_file or an agent"
-            raise HostUnreachable(options.host, options.address, f"{reason} ({why})" if why else reason)
+            raise HostUnreachable(
+                options.host, options.address, f"{reason} ({fallback_reason})" if fallback_reason else reason
+            )
         if shutil.which(options.ssh_executable) is None:
-            needed = f" (it is needed: {why})" if why else ""
-            reason = f"the program `{options.ssh_executable}` was not found on the controller{needed}; {_HINT}"
+            needed = f" (it is needed: {fallback_reason})" if fallback_reason else ""
+            reason = f"the program `{options.ssh_executable}` was not found on the controller{needed}; {_INSTALL_HINT}"
             raise HostUnreachable(options.host, options.address, reason)
         try:
             plan = plan_login(options, self._config)
@@ -85,18 +90,18 @@ class OpensshTransport:
             raise HostUnreachable(options.host, options.address, str(error)) from error
         for warning in plan.warnings:
             self._warn(warning)
-        return OpensshConnection(options, plan, self, why)
+        return OpensshConnection(options, plan, self, fallback_reason)
 
-    def place(self, kind: str) -> Path:
+    def new_path(self, kind: str) -> Path:
         """Return a new path in the private directory."""
         return self.directory() / f"{next(self._numbers)}.{kind}"
 
     def directory(self) -> Path:
         """Return the private directory, made when it is first needed."""
         if self._directory is None:
-            usual = tempfile.gettempdir()
-            where = usual if len(usual) <= LONGEST_DIRECTORY else "/tmp"  # noqa: S108  # mkdtemp makes it private
-            self._directory = Path(tempfile.mkdtemp(prefix="pyplay-ssh-", dir=where))
+            default = tempfile.gettempdir()
+            parent = default if len(default) <= MAX_DIRECTORY_LENGTH else "/tmp"  # noqa: S108  # mkdtemp makes it private
+            self._directory = Path(tempfile.mkdtemp(prefix="pyplay-ssh-", dir=parent))
             write_program(self._directory)
         return self._directory
 
@@ -110,8 +115,10 @@ class OpensshTransport:
 class OpensshConnection:
     """Starts programs on one host, each through its own ssh process."""
 
-    def __init__(self, options: ConnectionOptions, plan: LoginPlan, transport: OpensshTransport, why: str) -> None:
-        self._options, self._plan, self._transport, self._why = options, plan, transport, why
+    def __init__(
+        self, options: ConnectionOptions, plan: LoginPlan, transport: OpensshTransport, fallback_reason: str
+    ) -> None:
+        self._options, self._plan, self._transport, self._fallback_reason = options, plan, transport, fallback_reason
         self._running: set[OpensshProcess] = set()
         self._closed = False
 
@@ -126,27 +133,38 @@ class OpensshConnection:
             raise self._unreachable("the connection was closed")
         command = command_line(argv, self._options.shell_type)
         for attempt in range(self._options.retries + 1):
-            logged_in = await self._transport.login_queues.enter(
-                door_of(self._plan.target), partial(self._log_in, command, pty=pty), self._plan.target.connect_timeout
+            outcome = await self._transport.login_queues.enter(
+                server_key(self._plan.target),
+                partial(self._log_in, command, pty=pty),
+                self._plan.target.connect_timeout,
             )
-            if isinstance(logged_in, OpensshProcess):
+            if isinstance(outcome, OpensshProcess):
                 self._running = {process for process in self._running if not process.ended}
-                self._running.add(logged_in)
-                return logged_in
-            if not logged_in.passing or attempt == self._options.retries:
-                raise self._unreachable(logged_in.reason)
+                self._running.add(outcome)
+                return outcome
+            if not outcome.transient or attempt == self._options.retries:
+                raise self._unreachable(outcome.reason)
             await asyncio.sleep(min(2**attempt, 30) * random.uniform(0.5, 1))  # noqa: S311  # jitter, not cryptography
         raise AssertionError
 
     async def _log_in(self, command: str, *, pty: bool) -> OpensshProcess | LoginFailure:
-        """Log in once. Raises HostUnreachable with TurnedAway as its cause."""
+        """Try to log in once, and return the running program or the reason for the failure.
+
+        If the server dropped the connection before its banner, this raises HostUnreachable instead, with
+        DroppedBeforeBanner as its cause. The login queue then retries.
+        """
         async with self._transport.slots:
-            logged_in = await _Login(self._options, self._plan, self._transport, self._lost).run(command, pty=pty)
+            outcome = await _Login(self._options, self._plan, self._transport, self._lost).run(command, pty=pty)
         target = self._plan.target
-        if isinstance(logged_in, LoginFailure) and logged_in.early and not target.jumps and not target.proxy_command:
-            turned = TurnedAway()
-            raise self._unreachable(f"port {target.port}: {turned}") from turned
-        return logged_in
+        if (
+            isinstance(outcome, LoginFailure)
+            and outcome.before_banner
+            and not target.jumps
+            and not target.proxy_command
+        ):
+            cause = DroppedBeforeBanner()
+            raise self._unreachable(f"port {target.port}: {cause}") from cause
+        return outcome
 
     @property
     def far(self) -> bool:
@@ -154,7 +172,7 @@ class OpensshConnection:
         return True
 
     async def close(self) -> None:
-        """Hang up on all that was started."""
+        """Close the streams of all started programs, and wait briefly for their ssh processes to exit."""
         self._closed = True
         running, self._running = self._running, set()
         for process in running:
@@ -162,15 +180,15 @@ class OpensshConnection:
         await asyncio.gather(*(process.reap() for process in running))
 
     def _lost(self, lines: Sequence[str]) -> HostUnreachable:
-        return self._unreachable(f"the connection was lost: {'; '.join(lines[-LAST:])}")
+        return self._unreachable(f"the connection was lost: {'; '.join(lines[-SHOWN_LINES:])}")
 
     def _unreachable(self, reason: str) -> HostUnreachable:
-        because = f" (through ssh, since {self._why})" if self._why else ""
+        because = f" (through ssh, since {self._fallback_reason})" if self._fallback_reason else ""
         return HostUnreachable(self._options.host, self._plan.target.address, reason + because)
 
 
 class _Login:
-    """One start of ssh, until it has logged in or given up."""
+    """One ssh process, from its start until it has logged in or failed."""
 
     def __init__(
         self,
@@ -180,74 +198,76 @@ class _Login:
         lost: Callable[[Sequence[str]], HostUnreachable],
     ) -> None:
         self._options, self._plan, self._transport, self._lost = options, plan, transport, lost
-        self._answers = Answers(options, plan.target, transport.ask, transport.ask_passphrase)
+        self._answers = PromptAnswerer(options, plan.target, transport.ask, transport.ask_passphrase)
         self._early_errors = b""
 
     async def run(self, command: str, *, pty: bool) -> OpensshProcess | LoginFailure:
-        """Return the program once ssh has logged in, else why it did not."""
+        """Start ssh. Return the running program once ssh has logged in, or else the reason for the failure."""
         trace = self._transport.trace
         level = "VERBOSE" if trace is None else "DEBUG3" if trace.protocol else "DEBUG1"
-        log = SshLog(self._transport.place("log"), partial(trace.openssh_record, self._options) if trace else None)
-        askpass = Askpass(self._transport.place("ask"), self._answers)
+        log = SshLog(self._transport.new_path("log"), partial(trace.openssh_record, self._options) if trace else None)
+        askpass = Askpass(self._transport.new_path("ask"), self._answers)
         await log.open()
         await askpass.open()
         try:
-            asks = self._answers.ask_passphrase is not None
-            argv = ssh_command(self._options, self._plan, log.path, command, pty=pty, asks=asks, level=level)
+            can_prompt = self._answers.ask_passphrase is not None
+            argv = ssh_command(
+                self._options, self._plan, log.path, command, pty=pty, can_prompt=can_prompt, level=level
+            )
             environment = askpass.environment(self._transport.directory() / "askpass")
             local = await spawn(argv, environment, pty=pty)
-            return await self._logged_in(local, log)
+            return await self._wait_for_login(local, log)
         finally:
             await askpass.close()
 
-    async def _logged_in(self, local: LocalProcess, log: SshLog) -> OpensshProcess | LoginFailure:
+    async def _wait_for_login(self, local: LocalProcess, log: SshLog) -> OpensshProcess | LoginFailure:
         """Wait until ssh says that it has logged in, until the program produces output, or until ssh ends."""
-        if self._shared():
+        if self._has_control_master():
             log.authenticated.set()  # ssh reuses an open connection, so it reports no login
         first = asyncio.ensure_future(local.read(65536))
-        hearing = asyncio.ensure_future(self._hear(local))
-        ended, known = asyncio.ensure_future(local.wait()), asyncio.ensure_future(log.authenticated.wait())
+        stderr_task = asyncio.ensure_future(self._collect_stderr(local))
+        ended, authenticated = asyncio.ensure_future(local.wait()), asyncio.ensure_future(log.authenticated.wait())
         limit = self._plan.target.connect_timeout * max(1, self._plan.target.attempts) + LOGIN_TIMEOUT
         try:
             async with asyncio.timeout(limit):
-                await asyncio.wait({first, ended, known}, return_when=asyncio.FIRST_COMPLETED)
-                if not known.done() and not (first.done() and first.result()):
+                await asyncio.wait({first, ended, authenticated}, return_when=asyncio.FIRST_COMPLETED)
+                if not authenticated.done() and not (first.done() and first.result()):
                     await ended
                     await log.drain()
         except TimeoutError:
-            return await self._given_up(local, log, first, limit)
+            return await self._fail_timed_out(local, log, first, limit)
         except BaseException:
-            await _let_go(local, log, first)
+            await _abort_login(local, log, first)
             raise
         finally:
-            for task in (hearing, ended, known):
+            for task in (stderr_task, ended, authenticated):
                 task.cancel()
-            await asyncio.gather(hearing, return_exceptions=True)
-        if log.authenticated.is_set() or not ended.done() or ended.result() != FAILED:
+            await asyncio.gather(stderr_task, return_exceptions=True)
+        if log.authenticated.is_set() or not ended.done() or ended.result() != SSH_ERROR_STATUS:
             return OpensshProcess(local, log, first, self._early_errors, self._lost)
-        await _let_go(local, log, first)
-        return explain_end(self._lines(log), FAILED, self._answers)
+        await _abort_login(local, log, first)
+        return explain_exit(self._lines(log), SSH_ERROR_STATUS, self._answers)
 
-    async def _given_up(
+    async def _fail_timed_out(
         self, local: LocalProcess, log: SshLog, first: asyncio.Future[bytes], limit: float
     ) -> LoginFailure:
-        await _let_go(local, log, first)
-        last = "; ".join(relevant_lines(self._lines(log))[-LAST:])
+        await _abort_login(local, log, first)
+        last = "; ".join(relevant_lines(self._lines(log))[-SHOWN_LINES:])
         return LoginFailure(f"the login did not finish within {limit:g} s" + (f"; last output: {last}" if last else ""))
 
-    async def _hear(self, local: LocalProcess) -> None:
-        while len(self._early_errors) < GREETING and (data := await local.read_error(65536)):
+    async def _collect_stderr(self, local: LocalProcess) -> None:
+        while len(self._early_errors) < MAX_STARTUP_OUTPUT and (data := await local.read_error(65536)):
             self._early_errors += data  # later output is left for the program's reader
 
     def _lines(self, log: SshLog) -> list[str]:
         return [*log.lines, *self._early_errors.decode("utf-8", "replace").splitlines()]
 
-    def _shared(self) -> bool:
+    def _has_control_master(self) -> bool:
         path = self._plan.target.control_path
         return path is not None and is_socket(path)
 
 
-async def _let_go(local: LocalProcess, log: SshLog, first: asyncio.Future[bytes]) -> None:
+async def _abort_login(local: LocalProcess, log: SshLog, first: asyncio.Future[bytes]) -> None:
     first.cancel()
     local.close()
     await local.reap()

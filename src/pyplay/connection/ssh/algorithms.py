@@ -22,7 +22,7 @@ from pyplay.connection.login.table import NeedsSsh
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-KNOWN: Mapping[str, Callable[[], list[bytes]]] = {
+SUPPORTED: Mapping[str, Callable[[], list[bytes]]] = {
     "Ciphers": get_encryption_algs,
     "MACs": get_mac_algs,
     "KexAlgorithms": get_kex_algs,
@@ -45,13 +45,13 @@ def list_algorithms(keyword: str, text: str | None) -> tuple[str, ...]:
 
     Raises NeedsSsh if there are none that asyncssh knows.
     """
-    fitted = fit_algorithms(keyword, text)
-    if fitted is None:
+    usable_text = fit_algorithms(keyword, text)
+    if usable_text is None:
         return ()
-    mark, names = _parts(fitted)
-    known, default = ([name.decode() for name in table[keyword]()] for table in (KNOWN, DEFAULT))
-    matched = [each for name in names for each in known if matches(each, [name])]
-    match mark:
+    modifier, names = _split_list(usable_text)
+    supported, default = ([name.decode() for name in table[keyword]()] for table in (SUPPORTED, DEFAULT))
+    matched = [algorithm for name in names for algorithm in supported if matches(algorithm, [name])]
+    match modifier:
         case "+":
             algorithms = [*default, *matched]
         case "^":
@@ -72,17 +72,17 @@ def fit_algorithms(keyword: str, text: str | None) -> str | None:
     """
     if not text:
         return None
-    known = [name.decode() for name in KNOWN[keyword]()]
-    mark, names = _parts(text)
-    kept = [name for name in names if any(matches(each, [name]) for each in known)]
-    if kept:
-        return mark + ",".join(kept)
-    if mark:
+    supported = [name.decode() for name in SUPPORTED[keyword]()]
+    modifier, names = _split_list(text)
+    usable = [name for name in names if any(matches(algorithm, [name]) for algorithm in supported)]
+    if usable:
+        return modifier + ",".join(usable)
+    if modifier:
         return None
     raise NeedsSsh(f"{keyword} {text}: asyncssh supports none of them")
 
 
-def _parts(text: str) -> tuple[str, list[str]]:
-    """Return the mark before a list, "" for none, and its names."""
-    mark = text[0] if text[0] in "+-^" else ""
-    return mark, text[len(mark) :].split(",")
+def _split_list(text: str) -> tuple[str, list[str]]:
+    """Split a list such as `+a,b` into its leading `+`, `-` or `^` ("" if it has none) and its names."""
+    modifier = text[0] if text[0] in "+-^" else ""
+    return modifier, text[len(modifier) :].split(",")

@@ -22,58 +22,58 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import ConnectionOptions
     from pyplay.connection.login.target import SshTarget
-    from pyplay.connection.ssh.keys import Offered
+    from pyplay.connection.ssh.keys import OfferedKeys
 
-FEW = 3
-"""The maximum number of keys to try before `none`. With more, a server may disconnect before its method is tried."""
+MAX_KEYS_FIRST = 3
+"""The most keys to try before `none`. With more, a server may disconnect before other methods are tried."""
 
 # asyncssh has no hooks for the order of methods. These are its private names; if they disappear, its default applies.
-_METHODS = "_auth_methods"  # a connection's remaining methods, initially only `none`
+_METHODS_ATTRIBUTE = "_auth_methods"  # a connection's remaining methods, initially only `none`
 _HANDLERS: Any = getattr(auth, "_client_auth_handlers", {})
 _BY_KEY, _NONE = b"publickey", b"none"
 _KEYS_FIRST = "keys_first"
-_Asking: Any = getattr(auth, "_ClientPublicKeyAuth", object)
+_QueryingAuth: Any = getattr(auth, "_ClientPublicKeyAuth", object)
 
 
-class SigningAuth(_Asking):
+class SigningAuth(_QueryingAuth):
     """Public key authentication that signs at once if the private key is in memory."""
 
     async def send_request(self, *args: bytes, key: Any = None, trivial: bool = True) -> None:
         """Send a request, replacing the query for an in-memory key with the signed request."""
-        if key is None and _at_hand(self._keypair):
+        if key is None and _is_in_memory(self._keypair):
             await self._send_signed_request()
         else:
-            await _Asking.send_request(self, *args, key=key, trivial=trivial)
+            await _QueryingAuth.send_request(self, *args, key=key, trivial=trivial)
 
     def auth_failed(self) -> None:
         """Append `none` to the methods that the server listed, unless it was already tried."""
         if self._conn.get_extra_info(_KEYS_FIRST):
-            getattr(self._conn, _METHODS).append(_NONE)
+            getattr(self._conn, _METHODS_ATTRIBUTE).append(_NONE)
 
 
 def sign_at_once() -> None:
     """Make this process's asyncssh clients sign with in-memory keys without querying first."""
-    if _HANDLERS.get(_BY_KEY) is _Asking:
+    if _HANDLERS.get(_BY_KEY) is _QueryingAuth:
         _HANDLERS[_BY_KEY] = SigningAuth
 
 
-def begins_with_keys(target: SshTarget, offered: Offered, options: ConnectionOptions) -> bool:
+def begins_with_keys(target: SshTarget, offered: OfferedKeys, options: ConnectionOptions) -> bool:
     """Whether keys are the expected login method, so that listing the methods can be skipped.
 
     Debian enables GSSAPI by default, but it does not count unless its library is installed.
     """
-    tickets = target.gssapi and has_gssapi()
-    other_ways = options.password is not None or tickets or target.preferred
-    return target.public_key and not other_ways and 0 < len(offered.keys) <= FEW
+    may_use_gssapi = target.gssapi and has_gssapi()
+    has_other_methods = options.password is not None or may_use_gssapi or target.preferred
+    return target.public_key and not has_other_methods and 0 < len(offered.keys) <= MAX_KEYS_FIRST
 
 
 def try_keys_first(connection: asyncssh.SSHClientConnection) -> None:
     """Try keys first and `none` after them. Call right after connecting."""
-    if getattr(connection, _METHODS, None) == [_NONE]:
-        setattr(connection, _METHODS, [_BY_KEY, _NONE])
+    if getattr(connection, _METHODS_ATTRIBUTE, None) == [_NONE]:
+        setattr(connection, _METHODS_ATTRIBUTE, [_BY_KEY, _NONE])
         connection.set_extra_info(**{_KEYS_FIRST: True})
 
 
-def _at_hand(pair: Any) -> bool:
+def _is_in_memory(pair: Any) -> bool:
     """Whether a key is decrypted and in memory. Other keys sign externally and may require a touch."""
     return pair.get_key_type() == "local" and not pair.use_executor

@@ -1,8 +1,8 @@
-"""Fewer, larger writes: what is written to a transport in one turn of the loop leaves in one system call.
+"""Combine all writes to a transport from one iteration of the event loop into one system call.
 
-asyncssh puts an empty MSG_IGNORE packet before every packet it sends (a measure against attacks on CBC ciphers), each
-with a `send` of its own: two system calls and, with TCP_NODELAY, two segments per frame. Collected, a frame is one of
-each, and the calls of several tasks that start in the same turn share them.
+asyncssh sends an empty MSG_IGNORE packet before every packet, to protect CBC ciphers, and calls `send` for each. So one
+message costs two system calls and, with TCP_NODELAY, two TCP segments. Combined, it costs one of each, and messages of
+tasks that start in the same iteration share even those.
 """
 
 from __future__ import annotations
@@ -10,20 +10,20 @@ from __future__ import annotations
 import asyncio
 from typing import Any
 
-UNSENT = 1 << 28
-"""The most bytes that may wait for a server. One that sends requests and never reads the answers is dropped."""
+MAX_UNSENT_BYTES = 1 << 28
+"""The most bytes to buffer for a server. A server that keeps requesting but never reads is disconnected."""
 
 
 class CoalescingTransport:
     """Wraps a transport, buffering writes and delegating everything else."""
 
-    def __init__(self, transport: asyncio.Transport, limit: int = UNSENT) -> None:
+    def __init__(self, transport: asyncio.Transport, limit: int = MAX_UNSENT_BYTES) -> None:
         self._transport, self._limit = transport, limit
         self._pieces: list[bytes] = []
         self._loop = asyncio.get_running_loop()
 
     def write(self, data: bytes) -> None:
-        """Queue `data` for the end of this turn."""
+        """Queue `data`, to be sent in the next iteration of the event loop."""
         if not self._pieces:
             self._loop.call_soon(self._flush)
         self._pieces.append(data)

@@ -1,4 +1,4 @@
-"""One host that is logged in to over SSH."""
+"""The asyncssh connection to one host, after the login. Each program runs in a session of its own."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ import asyncssh
 from pyplay.connection.login.shells import command_line
 from pyplay.connection.ssh.acks import acknowledge_as_usual
 from pyplay.connection.ssh.distance import is_far
-from pyplay.connection.ssh.faults import text_of
-from pyplay.connection.ssh.process import RAW, SshProcess
+from pyplay.connection.ssh.failures import text_of
+from pyplay.connection.ssh.process import RAW_TERMINAL_MODES, SshProcess
 from pyplay.diagnostics.errors import HostUnreachable
 
 if TYPE_CHECKING:
@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from pyplay.connection.base import ConnectionOptions
 
 SESSION_TIMEOUT = 30.0
-"""Seconds that a server has to open a session: it only has to start a process."""
-MAX_CONNECTIONS = 8  # to one host, where the server allows few sessions on each
+"""Seconds that a server gets to open a session. That is generous, as it only has to start a process."""
+MAX_CONNECTIONS = 8  # per host; more than one is needed only if the server limits sessions (MaxSessions)
 
 
 class SshConnection:
@@ -36,7 +36,7 @@ class SshConnection:
         self._options = options
         self._connections = [first]
         self._login = login
-        self._growing = asyncio.Lock()
+        self._login_lock = asyncio.Lock()
         self._failure: HostUnreachable | None = None  # from the last failed additional login
         self._closed = False
 
@@ -55,19 +55,22 @@ class SshConnection:
                 if process is not None:
                     return process
                 tried += 1
-            await self._grow(tried)
+            await self._add_connection(tried)
 
-    async def _grow(self, tried: int) -> None:
-        """Log in once more unless another task has. Tasks that wait for a login share its failure."""
-        earlier = self._failure
-        async with self._growing:
+    async def _add_connection(self, tried: int) -> None:
+        """Open another connection, after the first `tried` ones refused a session. Raises HostUnreachable.
+
+        Nothing is opened if another task has just done so. If that task's login failed, its error is raised here too.
+        """
+        earlier_failure = self._failure
+        async with self._login_lock:
             if tried == MAX_CONNECTIONS:
                 raise self._lost(
                     None, "the server refuses to open a session (MaxSessions, or the user's process limit?)"
                 )
             if tried < len(self._connections):
                 return
-            if self._failure is not None and self._failure is not earlier:
+            if self._failure is not None and self._failure is not earlier_failure:
                 raise self._failure
             try:
                 self._connections.append(await self._login())
@@ -77,7 +80,7 @@ class SshConnection:
 
     @property
     def far(self) -> bool:
-        """Whether a round trip takes long, or may."""
+        """Whether the round-trip time is long or unknown."""
         return is_far(self._connections[0])
 
     async def close(self) -> None:
@@ -85,7 +88,7 @@ class SshConnection:
         self._closed = True
         for connection in self._connections:
             connection.close()
-        await asyncio.gather(*(_closed(connection) for connection in self._connections))
+        await asyncio.gather(*(_wait_closed(connection) for connection in self._connections))
 
     async def _session(self, connection: asyncssh.SSHClientConnection, command: str, *, pty: bool) -> SshProcess | None:
         """Open a session; None if this connection takes no more of them."""
@@ -93,11 +96,13 @@ class SshConnection:
             raise self._lost(None)
         if connection.is_closed():
             return None
-        more: dict[str, Any] = {"request_pty": "force", "term_type": "dumb", "term_modes": RAW} if pty else {}
+        pty_options: dict[str, Any] = (
+            {"request_pty": "force", "term_type": "dumb", "term_modes": RAW_TERMINAL_MODES} if pty else {}
+        )
         open_session: Any = getattr(connection, "create_session")  # noqa: B009  # its type is only partly known
         try:
             async with asyncio.timeout(SESSION_TIMEOUT):
-                _, process = await open_session(lambda: SshProcess(self._lost), command, encoding=None, **more)
+                _, process = await open_session(lambda: SshProcess(self._lost), command, encoding=None, **pty_options)
         except TimeoutError as error:
             connection.abort()
             raise self._lost(None, f"no answer for {SESSION_TIMEOUT:g} s while starting a program") from error
@@ -116,7 +121,7 @@ class SshConnection:
         return HostUnreachable(self._options.host, self._options.address, reason)
 
 
-async def _closed(connection: asyncssh.SSHClientConnection) -> None:
+async def _wait_closed(connection: asyncssh.SSHClientConnection) -> None:
     """Wait a little for a connection to close; a dead peer never answers."""
     try:
         async with asyncio.timeout(1):

@@ -1,6 +1,7 @@
-"""known_hosts(5): which keys a host may show. Files are read once per worker and looked up by name, not searched.
+"""Read known_hosts files, and look up the keys that a host may present. Source: sshd(8).
 
-Keys are decoded when a connection asks for them: a file may list thousands of hosts.
+Each worker reads the files once and indexes them by host name. A key is decoded only when its host is looked up,
+because a file may list thousands of hosts.
 """
 
 from __future__ import annotations
@@ -53,7 +54,7 @@ def is_small(key: asyncssh.SSHKey, bits: int) -> bool:
 
 
 class KnownHosts:
-    """The lines of some known_hosts files by name."""
+    """The lines of a list of known_hosts files, indexed by host name."""
 
     def __init__(self, paths: Sequence[str]) -> None:
         self._exact: dict[str, list[KeyLine]] = {}
@@ -63,11 +64,14 @@ class KnownHosts:
             self._read(Path(path).expanduser())
 
     def lookup(self, name: str, port: int) -> KnownKeys:
-        """Return the keys for a host; one on another port than 22 is first looked up as `[name]:port`."""
-        plain = name.lower()
-        lines = list(self._lines(plain if port == 22 else f"[{plain}]:{port}"))
+        """Return the keys for a host. With a port other than 22, the host is looked up as `[name]:port`.
+
+        If that finds nothing, the certificate authorities of the plain name still apply.
+        """
+        lower_name = name.lower()
+        lines = list(self._lines(lower_name if port == 22 else f"[{lower_name}]:{port}"))
         if not lines and port != 22:
-            lines = [line for line in self._lines(plain) if line.marker == "@cert-authority"]
+            lines = [line for line in self._lines(lower_name) if line.marker == "@cert-authority"]
         keys = KnownKeys()
         for line in lines:
             try:
@@ -89,10 +93,10 @@ class KnownHosts:
             return
         file = Path(path).expanduser()
         file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-        shown = _hash_name(entry) if hashed else entry
+        written_name = _hash_name(entry) if hashed else entry
         descriptor = os.open(file, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
         with os.fdopen(descriptor, "ab") as stream:
-            stream.write(f"{shown} {line}\n".encode())
+            stream.write(f"{written_name} {line}\n".encode())
 
     def _lines(self, entry: str) -> Iterable[KeyLine]:
         yield from self._exact.get(entry, ())

@@ -1,4 +1,4 @@
-"""Connections to jump hosts, shared by all hosts behind them; each carries a limited number of hosts."""
+"""Connections to jump hosts. Hosts behind the same jump host share a connection to it, up to a limit."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import ConnectionOptions
 
-CARRIED = 200  # hosts per connection: sshd needs a descriptor for each, and has about a thousand
+MAX_HOSTS_PER_JUMP = 200  # sshd needs a descriptor for each host, and usually has about a thousand
 
 
 @dataclass(eq=False, slots=True)
@@ -24,7 +24,7 @@ class SharedJump:
     """One connection to a jump host, or its pending login, and the number of hosts that use it."""
 
     login: asyncio.Task[asyncssh.SSHClientConnection]
-    carried: int = 0
+    host_count: int = 0
 
     @property
     def lost(self) -> bool:
@@ -35,54 +35,54 @@ class SharedJump:
 
 @dataclass(slots=True)
 class JumpSlot:
-    """One host's slot on a jump connection; it is released only once."""
+    """One host's share of a jump connection. Releasing it more than once has no effect."""
 
     connection: asyncssh.SSHClientConnection
     jump: SharedJump
-    over: bool = False
+    released: bool = False
 
     @contextmanager
-    def kept(self) -> Generator[None]:
+    def release_on_error(self) -> Generator[None]:
         """Release the slot only if the enclosed code fails."""
         try:
             yield
         except BaseException:
-            self.end()
+            self.release()
             raise
 
-    def end(self) -> None:
+    def release(self) -> None:
         """Release the slot."""
-        if not self.over:
-            self.over = True
-            self.jump.carried -= 1
+        if not self.released:
+            self.released = True
+            self.jump.host_count -= 1
 
 
 @dataclass(slots=True)
 class JumpPool:
-    """The jump connections of one worker, keyed by their options. `login` logs in to one."""
+    """The jump host connections of one worker, by their options. `login` opens a new one."""
 
     login: Callable[[ConnectionOptions], Awaitable[asyncssh.SSHClientConnection]]
-    capacity: int = CARRIED
+    capacity: int = MAX_HOSTS_PER_JUMP
     _jumps: dict[ConnectionOptions, list[SharedJump]] = field(
         default_factory=dict["ConnectionOptions", "list[SharedJump]"]
     )
 
-    async def ride(self, way: ConnectionOptions) -> JumpSlot:
-        """Return a slot on a connection to the jump host `way`. Errors from `login` propagate."""
-        jumps = self._jumps[way] = [jump for jump in self._jumps.get(way, ()) if not jump.lost]
-        jump = next((jump for jump in jumps if jump.carried < self.capacity), None)
+    async def acquire(self, options: ConnectionOptions) -> JumpSlot:
+        """Return a slot on a connection to the jump host `options`. Errors from `login` propagate."""
+        jumps = self._jumps[options] = [jump for jump in self._jumps.get(options, ()) if not jump.lost]
+        jump = next((jump for jump in jumps if jump.host_count < self.capacity), None)
         if jump is None:
-            jump = SharedJump(asyncio.ensure_future(self.login(way)))
+            jump = SharedJump(asyncio.ensure_future(self.login(options)))
             jumps.append(jump)
-        jump.carried += 1
+        jump.host_count += 1
         try:
             return JumpSlot(await asyncio.shield(jump.login), jump)
         except BaseException:
-            jump.carried -= 1
+            jump.host_count -= 1
             raise
 
     def close(self) -> None:
-        """Close all of them."""
+        """Close all connections, and cancel pending logins."""
         for jump in (jump for jumps in self._jumps.values() for jump in jumps):
             jump.login.cancel()
             if not jump.lost and jump.login.done():

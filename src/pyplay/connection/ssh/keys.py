@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 import asyncssh
 
 from pyplay.connection.login.table import NeedsSsh
-from pyplay.connection.login.texts import ATTEMPTS
+from pyplay.connection.login.texts import PASSPHRASE_ATTEMPTS
 from pyplay.connection.ssh.host_keys import is_small
 from pyplay.source.paths import is_file
 from pyplay.startup.dataclass import dataclass
@@ -26,24 +26,24 @@ DEFAULT_IDENTITIES = ("~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa", "
 
 @dataclass(slots=True)
 class KeyFile:
-    """One identity file: its key (with a certificate, if there is one beside it), or why there is none."""
+    """One identity file: its key (paired with the `-cert.pub` file next to it, if any), or why it cannot be used."""
 
     key: Any = None
     public: bytes | None = None
-    fault: str = ""
-    token: bool = False  # it needs a security key, and the library for those is not installed
-    locked: bool = False  # it is encrypted, and no passphrase was given
-    sealed: bool = False  # it is encrypted and a passphrase was given, but bcrypt is not installed to decrypt it
+    problem: str = ""
+    needs_security_key: bool = False  # it is a FIDO key, and the fido2 library is not installed
+    needs_passphrase: bool = False  # it is encrypted, and no passphrase was given
+    needs_bcrypt: bool = False  # it is encrypted and a passphrase was given, but bcrypt is not installed to decrypt it
 
-    def take(self, key: asyncssh.SSHKey) -> None:
-        """Remember what kind of key it is."""
+    def set_public_key(self, key: asyncssh.SSHKey) -> None:
+        """Record the public half of `key`, and whether using it needs an unsupported security key."""
         self.public = key.public_data
-        self.token = key.get_algorithm().startswith("sk-") and importlib.util.find_spec("fido2") is None
+        self.needs_security_key = key.get_algorithm().startswith("sk-") and importlib.util.find_spec("fido2") is None
 
 
 @dataclass(slots=True)
-class Offered:
-    """The keys to offer to one host, in order, and their descriptions in case it rejects them."""
+class OfferedKeys:
+    """The keys to offer to one host, in order. `tried` describes them, for the message if the host rejects them."""
 
     keys: list[Any] = field(default_factory=list[Any])
     tried: list[str] = field(default_factory=list[str])
@@ -51,47 +51,49 @@ class Offered:
 
 
 class KeyStore:
-    """Keys by file, agents by socket."""
+    """One worker's cache of key files and agent connections."""
 
     def __init__(self, ask: AskPassphrase | None = None) -> None:
         self._ask = ask
-        self._asking = asyncio.Lock()
+        self._prompt_lock = asyncio.Lock()
         self._files: dict[tuple[str, str | None], KeyFile] = {}
         self._agents: dict[str, Any] = {}
         self._refused: set[str] = set()  # files for which no passphrase was entered
 
-    async def offer(self, target: SshTarget, options: ConnectionOptions) -> Offered:
-        """Return the keys for a host. Without configured identities, the default ones are used.
+    async def offer(self, target: SshTarget, options: ConnectionOptions) -> OfferedKeys:
+        """Return the keys to offer to a host. If no identities are configured, the default files are used.
 
-        Configured identities come first: each from its file, or from the agent if the file cannot be used. The agent's
-        other keys come after them, because a server hangs up after too many keys; `identities_only` leaves them out.
+        Configured identities come first. Each is read from its file, or taken from the agent if the file cannot be
+        used. The agent's other keys come last, because a server disconnects after too many keys. `identities_only`
+        omits them.
+
         Raises NeedsSsh if a configured identity needs a security key or bcrypt, and the agent does not hold it.
         """
-        offered = Offered()
+        offered = OfferedKeys()
         if options.private_key:
-            _offer_text(offered, options.private_key, options.passphrase)
-        named = [self._file(path, options.passphrase) for path in target.identities]
+            _offer_inline_key(offered, options.private_key, options.passphrase)
+        configured_files = [self._file(path, options.passphrase) for path in target.identities]
         agent_keys = await self._agent_keys(target.agent)
-        wanted = {file.public for file in named if file.public}
-        for path, file in zip(target.identities, named, strict=True):
-            held = [key for key in agent_keys if key.public_data == file.public]
-            if file.locked and not held:
-                file = await self._unlocked(path, file)  # noqa: PLW2901  # the same file, decrypted
-            if file.token and not held:
+        configured_public_keys = {file.public for file in configured_files if file.public}
+        for path, file in zip(target.identities, configured_files, strict=True):
+            in_agent = [key for key in agent_keys if key.public_data == file.public]
+            if file.needs_passphrase and not in_agent:
+                file = await self._unlock(path, file)  # noqa: PLW2901  # the same file, decrypted
+            if file.needs_security_key and not in_agent:
                 raise NeedsSsh(f"{path} needs a security key, which the built-in client does not support")
-            if file.sealed and not held:
+            if file.needs_bcrypt and not in_agent:
                 raise NeedsSsh(f"{path} has a passphrase, but the bcrypt library is not installed")
-            if file.key is not None and not file.token:
+            if file.key is not None and not file.needs_security_key:
                 offered.keys += [(file.key, cert) for cert in target.certificates]
                 offered.keys.append(file.key)
                 offered.tried.append(path)
-            elif held:
-                offered.keys += held
+            elif in_agent:
+                offered.keys += in_agent
                 offered.tried.append(f"{path} (agent)")
             else:
-                offered.tried.append(f"{path} ({file.fault})")
-        only_named = target.identities_only and target.identities
-        rest = [] if only_named else [key for key in agent_keys if key.public_data not in wanted]
+                offered.tried.append(f"{path} ({file.problem})")
+        only_configured = target.identities_only and target.identities
+        rest = [] if only_configured else [key for key in agent_keys if key.public_data not in configured_public_keys]
         if rest:
             offered.keys += rest
             offered.tried.append(f"{len(rest)} keys from the agent")
@@ -100,41 +102,43 @@ class KeyStore:
         offered.keys = [key for key in offered.keys if not _is_small(key, target.rsa_size)]
         return offered
 
-    async def _offer_defaults(self, offered: Offered, options: ConnectionOptions) -> None:
+    async def _offer_defaults(self, offered: OfferedKeys, options: ConnectionOptions) -> None:
         """Offer the default files. Those with a passphrase are offered only if there is nothing else."""
         files = {path: self._file(path, options.passphrase) for path in DEFAULT_IDENTITIES}
         if not offered.keys and options.password is None and not any(file.key for file in files.values()):
-            files = {path: await self._unlocked(path, file) if file.locked else file for path, file in files.items()}
+            files = {
+                path: await self._unlock(path, file) if file.needs_passphrase else file for path, file in files.items()
+            }
         for path, file in files.items():
-            if file.token:
+            if file.needs_security_key:
                 offered.token = path
             elif file.key is not None:
                 offered.keys.append(file.key)
                 offered.tried.append(path)
-            elif file.locked:
-                offered.tried.append(f"{path} ({file.fault})")
+            elif file.needs_passphrase:
+                offered.tried.append(f"{path} ({file.problem})")
 
-    async def _unlocked(self, path: str, file: KeyFile) -> KeyFile:
+    async def _unlock(self, path: str, file: KeyFile) -> KeyFile:
         """Decrypt a key file with a passphrase from the user, or return it unchanged. Raises NeedsSsh.
 
         Each passphrase is requested once for all hosts.
         """
         if self._ask is None:
             return file
-        async with self._asking:
-            known = self._files[path, None]
-            if known is not file or path in self._refused:
-                return known
-            if _read_key(path, "-").sealed:  # any passphrase reveals whether bcrypt is missing
+        async with self._prompt_lock:
+            current = self._files[path, None]
+            if current is not file or path in self._refused:
+                return current
+            if _read_key(path, "-").needs_bcrypt:  # any passphrase reveals whether bcrypt is missing
                 raise NeedsSsh(f"{path} has a passphrase, but the bcrypt library is not installed")
-            for times in range(ATTEMPTS):
-                typed = await self._ask(path, times)
+            for earlier_attempts in range(PASSPHRASE_ATTEMPTS):
+                typed = await self._ask(path, earlier_attempts)
                 if not typed:
                     break
-                opened = _read_key(path, typed)
-                if opened.key is not None:
-                    self._files[path, None] = opened
-                    return opened
+                decrypted = _read_key(path, typed)
+                if decrypted.key is not None:
+                    self._files[path, None] = decrypted
+                    return decrypted
             self._refused.add(path)
             return file
 
@@ -169,7 +173,7 @@ class KeyStore:
             return []
 
 
-def _offer_text(offered: Offered, text: str, passphrase: str | None) -> None:
+def _offer_inline_key(offered: OfferedKeys, text: str, passphrase: str | None) -> None:
     """Offer a key that was given as text in a variable, not as a file."""
     try:
         offered.keys.append(asyncssh.import_private_key(text.strip() + "\n", passphrase))
@@ -184,22 +188,22 @@ def _read_key(name: str, passphrase: str | None) -> KeyFile:
     public = path.with_name(path.name + ".pub")
     if is_file(public):
         try:
-            file.take(asyncssh.read_public_key(public))
+            file.set_public_key(asyncssh.read_public_key(public))
         except (OSError, asyncssh.KeyImportError):
             file.public = None
     try:
         key = _read_private(path, passphrase)
     except FileNotFoundError:
-        file.fault = "no such file"
+        file.problem = "no such file"
     except OSError as error:
-        file.fault = error.strerror or str(error)
+        file.problem = error.strerror or str(error)
     except (asyncssh.KeyEncryptionError, asyncssh.KeyImportError) as error:
-        file.fault = _explain_key(str(error), passphrase)
-        file.sealed = passphrase is not None and "bcrypt" in str(error)
-        file.locked = passphrase is None and "passphrase" in str(error).lower()
+        file.problem = _explain_key(str(error), passphrase)
+        file.needs_bcrypt = passphrase is not None and "bcrypt" in str(error)
+        file.needs_passphrase = passphrase is None and "passphrase" in str(error).lower()
     else:
         certificate = path.with_name(path.name + "-cert.pub")
-        file.take(key)
+        file.set_public_key(key)
         file.key = (key, str(certificate)) if is_file(certificate) else key
     return file
 
@@ -224,5 +228,5 @@ def _explain_key(error: str, passphrase: str | None) -> str:
 
 def _is_small(key: Any, bits: int) -> bool:
     """Whether an offered key (plain, with a certificate, or from an agent) is an RSA key that is too short."""
-    own = key[0] if isinstance(key, tuple) else key  # pyright: ignore[reportUnknownVariableType]  # as offered
-    return isinstance(own, asyncssh.SSHKey) and is_small(own, bits)
+    private_key = key[0] if isinstance(key, tuple) else key  # pyright: ignore[reportUnknownVariableType]  # as offered
+    return isinstance(private_key, asyncssh.SSHKey) and is_small(private_key, bits)

@@ -1,7 +1,8 @@
-"""Build asyncssh's connection options on the event loop.
+"""Make asyncssh build its connection options directly on the event loop.
 
-asyncssh uses a thread, so that reading keys and configuration does not block other connections. Ours are already read,
-and building the options takes 0.3 ms. The thread would double that and make the loop wait for the GIL.
+asyncssh normally does that in a thread, so that reading keys and configuration files does not block the loop. pyplay
+passes in keys and settings that are already read, so building the options takes only 0.3 ms. A thread would double
+that, and make the loop wait for the GIL.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from asyncssh import SSHClientConnectionOptions
 _Options: Any = SSHClientConnectionOptions
 
 
-def make_options_here() -> None:
+def build_options_on_loop() -> None:
     """Make clients in this process build their options without a thread."""
     _Options.construct = classmethod(_construct)
 

@@ -1,4 +1,4 @@
-"""One program over SSH: a channel's callbacks behind the Process protocol."""
+"""A program started over SSH: adapts the callbacks of an asyncssh channel to the `Process` protocol."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.errors import HostUnreachable
 
-RAW = {
+RAW_TERMINAL_MODES = {
     constants.PTY_ECHO: 0,
     constants.PTY_ICANON: 0,
     constants.PTY_ISIG: 0,
@@ -39,8 +39,8 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
         self._channel: Any = None
         self._out = ByteQueue()
         self._error = ByteQueue()
-        self._room = asyncio.Event()
-        self._room.set()
+        self._writable = asyncio.Event()
+        self._writable.set()
         self._status = -1
         self._ended = asyncio.Event()
 
@@ -49,9 +49,9 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
     def connection_made(self, chan: Any) -> None:
         """The channel is open."""
         self._channel = chan
-        brake = FlowControl(chan.pause_reading, chan.resume_reading)
-        self._out.stop_with(brake)
-        self._error.stop_with(brake)
+        flow_control = FlowControl(chan.pause_reading, chan.resume_reading)
+        self._out.set_flow_control(flow_control)
+        self._error.set_flow_control(flow_control)
 
     def data_received(self, data: bytes, datatype: int | None) -> None:
         """Bytes on one of the two outputs."""
@@ -73,18 +73,18 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
 
     def pause_writing(self) -> None:
         """The channel's window is full."""
-        self._room.clear()
+        self._writable.clear()
 
     def resume_writing(self) -> None:
         """The channel takes bytes again."""
-        self._room.set()
+        self._writable.set()
 
     def connection_lost(self, exc: Exception | None) -> None:
         """The channel closed, either normally or because the connection was lost."""
         error = self._lost(exc) if exc is not None else None
         self._out.end(error)
         self._error.end(error)
-        self._room.set()
+        self._writable.set()
         self._ended.set()
 
     # -- Process ----------------------------------------------------------------------------------------------------
@@ -96,7 +96,7 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
 
     async def drain(self) -> None:
         """Wait until the window has room."""
-        await self._room.wait()
+        await self._writable.wait()
 
     def write_eof(self) -> None:
         """Close standard input."""

@@ -13,7 +13,10 @@ EXIT_SECONDS = 1.0
 
 
 def missing_program(command: str) -> str | None:
-    """Return the program that the shell line `command` starts if it is not installed; None if it is, or may be."""
+    """Return the name of the program that the shell line `command` starts, if that is not installed.
+
+    Returns None if it is installed, or if the line is too complex to tell.
+    """
     word = re.match(r"\s*([\w./][\w./+-]*)(?:\s|$)", command)
     return word[1] if word and shutil.which(word[1]) is None else None
 
@@ -27,18 +30,18 @@ class ProxyCommands:
     def start(self, command: str) -> socket.socket:
         """Start a shell line and return the socket that is its input and output. Its standard error is dropped."""
         self._running = [child for child in self._running if child.poll() is None]
-        near, far = socket.socketpair()
-        with far:
+        our_end, child_end = socket.socketpair()
+        with child_end:
             child = subprocess.Popen(
                 ["/bin/sh", "-c", f"exec {command}"],
-                stdin=far.fileno(),
-                stdout=far.fileno(),
+                stdin=child_end.fileno(),
+                stdout=child_end.fileno(),
                 stderr=subprocess.DEVNULL,
                 start_new_session=True,
             )
         self._running.append(child)
-        near.setblocking(False)  # noqa: FBT003  # the library's signature
-        return near
+        our_end.setblocking(False)  # noqa: FBT003  # the library's signature
+        return our_end
 
     async def close(self) -> None:
         """Wait briefly for the programs, whose sockets are already closed, and kill any that remain."""

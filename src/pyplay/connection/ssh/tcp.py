@@ -1,4 +1,4 @@
-"""The TCP connection below SSH: the first address of a name that answers."""
+"""Open the TCP connection for SSH, trying each address of the host name in turn."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ async def connect_socket(target: SshTarget) -> socket.socket:
     loop = asyncio.get_running_loop()
     async with asyncio.timeout(target.connect_timeout):
         addresses = await _addresses(loop, target)
-        fault: OSError | None = None
+        last_error: OSError | None = None
         for family, kind, protocol, _, address in addresses:
             sock = socket.socket(family, kind, protocol)
             sock.setblocking(False)  # noqa: FBT003  # the library's signature
@@ -27,18 +27,18 @@ async def connect_socket(target: SshTarget) -> socket.socket:
                     sock.bind((target.bind_address, 0))
                 await loop.sock_connect(sock, address)
             except OSError as error:
-                fault = error
+                last_error = error
                 sock.close()
             except BaseException:
                 sock.close()
                 raise
             else:
                 return sock
-    raise fault or OSError(f"no address for {target.address}")
+    raise last_error or OSError(f"no address for {target.address}")
 
 
 async def _addresses(loop: asyncio.AbstractEventLoop, target: SshTarget) -> list[Any]:
-    """Return the addresses of a name; a literal one needs no thread to be resolved."""
+    """Return the target's socket addresses. An IP address is parsed directly, which avoids the resolver's thread."""
     for family in (socket.AF_INET, socket.AF_INET6):
         try:
             socket.inet_pton(family, target.address)

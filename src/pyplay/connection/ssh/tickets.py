@@ -1,4 +1,4 @@
-"""Whether Kerberos could log us in: its library here, and tickets."""
+"""Check whether a Kerberos (GSSAPI) login is possible: whether the library is installed and the user has tickets."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 
 CONFIG = Path("/etc/krb5.conf")
-CACHES = Path("/tmp")  # noqa: S108  # Kerberos' own place
+CACHES = Path("/tmp")  # noqa: S108  # where Kerberos keeps its ticket caches
 
 
 @cache
@@ -19,7 +19,10 @@ def has_gssapi() -> bool:
 
 
 def may_have_tickets(config: Path = CONFIG, caches: Path = CACHES) -> bool:
-    """Whether there may be tickets. Only checks files: KEYRING and KCM caches count where krb5.conf names them."""
+    """Whether the user may have Kerberos tickets, judging only by the environment and by files.
+
+    KEYRING and KCM caches cannot be inspected that way, so they are assumed to hold tickets if krb5.conf names a cache.
+    """
     if os.environ.get("KRB5CCNAME") or os.environ.get("KRB5_CLIENT_KTNAME"):
         return True
     if glob.glob(f"krb5cc_{os.getuid()}*", root_dir=caches):  # noqa: PTH207  # never raises

@@ -1,7 +1,9 @@
-"""Login timeouts. As with ssh, ConnectTimeout ends with the key exchange, and authentication gets longer.
+"""Login timeouts. As in ssh, ConnectTimeout applies only until the key exchange is complete.
 
-sshd may query a directory or name service during a login, which must not be mistaken for a dead host. Source:
-ssh_config(5), ConnectTimeout; sshd_config(5), LoginGraceTime.
+Authentication gets more time. sshd may have to query a directory or name service for it, and that delay must not be
+mistaken for a dead host.
+
+Source: ssh_config(5), ConnectTimeout; sshd_config(5), LoginGraceTime.
 """
 
 from __future__ import annotations
@@ -23,20 +25,23 @@ class SlowLogin(TimeoutError):  # noqa: N818  # named like HostUnreachable
     """The host accepted the connection but the login timed out. The message names the port and the time."""
 
 
-async def in_time(login: Coroutine[Any, Any, T], exchanged: Callable[[], bool], seconds: float) -> T:
-    """Await `login`. Raises TimeoutError unless it finishes, or keys are `exchanged`, within `seconds`."""
-    under_way = asyncio.ensure_future(login)
+async def await_login(login: Coroutine[Any, Any, T], keys_exchanged: Callable[[], bool], seconds: float) -> T:
+    """Await `login`, and return its result.
+
+    Raises TimeoutError if, after `seconds`, the login is still running and `keys_exchanged()` is false.
+    """
+    login_task = asyncio.ensure_future(login)
     try:
-        done, _ = await asyncio.wait({under_way}, timeout=seconds)
-        if done or exchanged():
-            return await under_way
+        done, _ = await asyncio.wait({login_task}, timeout=seconds)
+        if done or keys_exchanged():
+            return await login_task
     except asyncio.CancelledError:
-        await _stopped(under_way)
+        await _cancel_and_wait(login_task)
         raise
-    await _stopped(under_way)
+    await _cancel_and_wait(login_task)
     raise TimeoutError
 
 
-async def _stopped(under_way: asyncio.Future[Any]) -> None:
-    under_way.cancel()
-    await asyncio.gather(under_way, return_exceptions=True)
+async def _cancel_and_wait(login_task: asyncio.Future[Any]) -> None:
+    login_task.cancel()
+    await asyncio.gather(login_task, return_exceptions=True)

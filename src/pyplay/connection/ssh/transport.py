@@ -1,4 +1,8 @@
-"""Logging in over SSH, through asyncssh. One transport per worker holds their shared state."""
+"""Log in to hosts with asyncssh, the built-in SSH client.
+
+Each worker has one `SshTransport`, which `connection.open` creates. If a host needs a feature that asyncssh lacks, the
+login raises NeedsSsh, and the caller falls back to the system's ssh.
+"""
 
 from __future__ import annotations
 
@@ -15,25 +19,25 @@ from asyncssh.public_key import get_default_certificate_algs, get_default_public
 
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.login.config import SshConfig, SshConfigError, SshConfigs
-from pyplay.connection.login.host_key_texts import HostKeyQuestion, changed_key, unknown_key
-from pyplay.connection.login.queues import PAUSES, LoginQueues, TurnedAway, door_of
+from pyplay.connection.login.host_key_texts import HostKeyQuestion, changed_key_message, unknown_key_message
+from pyplay.connection.login.queues import RETRY_DELAYS, DroppedBeforeBanner, LoginQueues, server_key
 from pyplay.connection.login.table import NeedsSsh
-from pyplay.connection.login.target import SshTarget, plan_login, read_words
-from pyplay.connection.login.texts import TOO_MANY
+from pyplay.connection.login.target import SshTarget, collect_arguments, plan_login
+from pyplay.connection.login.texts import TOO_MANY_FAILURES
 from pyplay.connection.ssh.acks import acknowledge_at_once
 from pyplay.connection.ssh.algorithms import fit_algorithms, list_algorithms
 from pyplay.connection.ssh.auth import begins_with_keys, sign_at_once, try_keys_first
 from pyplay.connection.ssh.coalesce import CoalescingTransport
 from pyplay.connection.ssh.connection import SshConnection
-from pyplay.connection.ssh.faults import explain_login, known_place, no_answer, shown_key
+from pyplay.connection.ssh.failures import describe_key, explain_login, known_key_location, timeout_message
 from pyplay.connection.ssh.host_keys import KnownHosts, KnownKeys
-from pyplay.connection.ssh.jumps import CARRIED, JumpPool
+from pyplay.connection.ssh.jumps import MAX_HOSTS_PER_JUMP, JumpPool
 from pyplay.connection.ssh.keys import KeyStore
-from pyplay.connection.ssh.options import make_options_here
+from pyplay.connection.ssh.options import build_options_on_loop
 from pyplay.connection.ssh.proxy_command import ProxyCommands, missing_program
 from pyplay.connection.ssh.tcp import connect_socket
 from pyplay.connection.ssh.tickets import has_gssapi, may_have_tickets
-from pyplay.connection.ssh.time_limits import LOGIN_TIMEOUT, SlowLogin, in_time
+from pyplay.connection.ssh.time_limits import LOGIN_TIMEOUT, SlowLogin, await_login
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.source.paths import is_socket
 
@@ -44,11 +48,11 @@ if TYPE_CHECKING:
     from pyplay.connection.login.texts import AskPassphrase
     from pyplay.connection.login_trace import LoginTrace
     from pyplay.connection.ssh.jumps import JumpSlot
-    from pyplay.connection.ssh.keys import Offered
+    from pyplay.connection.ssh.keys import OfferedKeys
 
-EXPIRED = "Login timeout expired"
+LOGIN_EXPIRED_MESSAGE = "Login timeout expired"
 """asyncssh's message when its `login_timeout` expires."""
-NO_COMMON = "No matching "
+NO_COMMON_ALGORITHM = "No matching "
 """The start of asyncssh's message when the two sides have no algorithm in common."""
 
 # Prefer the cheapest widely offered algorithms; all others that asyncssh supports follow.
@@ -68,18 +72,18 @@ class SshTransport:
         warn: Callable[[str], None] = lambda _: None,
         trace: LoginTrace | None = None,
         login_timeout: float = LOGIN_TIMEOUT,
-        login_pauses: tuple[float, ...] = PAUSES,
-        hosts_per_jump: int = CARRIED,
+        login_pauses: tuple[float, ...] = RETRY_DELAYS,
+        hosts_per_jump: int = MAX_HOSTS_PER_JUMP,
     ) -> None:
         self._login_timeout = login_timeout
-        self._ask, self._warn, self._trace = ask, warn, trace
+        self._ask_host_key, self._warn, self._trace = ask, warn, trace
         self._config = config or SshConfigs().get
-        self._known: dict[tuple[str, ...], KnownHosts] = {}
+        self._known_hosts_cache: dict[tuple[str, ...], KnownHosts] = {}
         self._keys = KeyStore(ask_passphrase)
         self._proxies = ProxyCommands()
         self._jumps = JumpPool(self._login, hosts_per_jump)
         self._login_queues = LoginQueues(login_pauses)
-        self._asking = asyncio.Lock()
+        self._prompt_lock = asyncio.Lock()
         # Failures are reported through exceptions; asyncssh's log would only duplicate them.
         logging.getLogger("asyncssh").setLevel(logging.DEBUG if trace else logging.CRITICAL)
         if trace:
@@ -87,11 +91,11 @@ class SshTransport:
             logging.getLogger("asyncssh").addHandler(trace)
             logging.getLogger("asyncssh").propagate = False
         sign_at_once()
-        make_options_here()
+        build_options_on_loop()
 
     async def connect(self, options: ConnectionOptions) -> SshConnection:
         """Log in. Raises HostUnreachable, with a suggested fix if one is known, and NeedsSsh."""
-        return SshConnection(options, await self._login(options), partial(self._one_more, options))
+        return SshConnection(options, await self._login(options), partial(self._login_again, options))
 
     async def close(self) -> None:
         """Close jump hosts and agents."""
@@ -110,16 +114,16 @@ class SshTransport:
             try:
                 with self._trace.login(options, target) if self._trace else nullcontext():
                     return await self._login_queues.enter(
-                        door_of(target), lambda: self._attempt(options, target), target.connect_timeout
+                        server_key(target), lambda: self._attempt(options, target), target.connect_timeout
                     )
             except HostUnreachable as error:
-                _try_ssh(error, target)
-                if attempt + 1 == attempts or not isinstance(error.__cause__, _TRANSIENT):
+                _fall_back_if_ssh_may_work(error, target)
+                if attempt + 1 == attempts or not isinstance(error.__cause__, _TRANSIENT_ERRORS):
                     raise
             await asyncio.sleep(min(2**attempt, 30) * random.uniform(0.5, 1))  # noqa: S311  # jitter, not cryptography
         raise AssertionError
 
-    async def _one_more(self, options: ConnectionOptions) -> asyncssh.SSHClientConnection:
+    async def _login_again(self, options: ConnectionOptions) -> asyncssh.SSHClientConnection:
         """Open an additional connection. It is too late to fall back to ssh. Raises HostUnreachable."""
         try:
             return await self._login(options)
@@ -131,8 +135,8 @@ class SshTransport:
             plan = plan_login(options, self._config)
         except SshConfigError as error:
             raise HostUnreachable(options.host, options.address, str(error)) from error
-        if plan.why is not None:
-            raise NeedsSsh(plan.why)
+        if plan.fallback_reason is not None:
+            raise NeedsSsh(plan.fallback_reason)
         for warning in plan.warnings:
             self._warn(warning)
         return plan.target
@@ -142,9 +146,9 @@ class SshTransport:
         try:
             return await self._handshake(options, target)
         except _UnknownKey as unknown:
-            if not await self._trusted(options, target, unknown.key):
+            if not await self._decide_trust(options, target, unknown.key):
                 raise HostUnreachable(
-                    options.host, target.address, unknown_key(target, shown_key(unknown.key))
+                    options.host, target.address, unknown_key_message(target, describe_key(unknown.key))
                 ) from None
         return await self._handshake(options, target)
 
@@ -158,47 +162,53 @@ class SshTransport:
         known.drop_small(target.rsa_size)
         offered = await self._keys.offer(target, options)
         if self._trace:
-            self._trace.step(options, f"Known keys of the host: {', '.join(map(shown_key, known.trusted)) or 'none'}")
+            self._trace.step(
+                options, f"Known keys of the host: {', '.join(map(describe_key, known.trusted)) or 'none'}"
+            )
             self._trace.step(options, f"Keys to offer: {', '.join(offered.tried) or 'none'}")
         keys_first = begins_with_keys(target, offered, options)
-        ride = await self._ride(options, target)
-        arrived: list[_Client] = []
+        jump_slot = await self._acquire_jump_slot(options, target)
+        clients: list[_Client] = []
 
-        def client() -> _Client:
-            arrived.append(_Client(known, target, ride, keys_first=keys_first))
-            return arrived[-1]
+        def client_factory() -> _Client:
+            clients.append(_Client(known, target, jump_slot, keys_first=keys_first))
+            return clients[-1]
 
-        with ride.kept() if ride else nullcontext():
+        with jump_slot.release_on_error() if jump_slot else nullcontext():
             try:
-                login = self._open(options, target, known, offered, ride, client)
-                return await in_time(login, lambda: any(met.exchanged for met in arrived), target.connect_timeout)
+                login = self._open(options, target, known, offered, jump_slot, client_factory)
+                return await await_login(
+                    login, lambda: any(client.keys_exchanged for client in clients), target.connect_timeout
+                )
             except (OSError, asyncssh.Error, ValueError, EOFError) as error:
-                met = arrived[-1] if arrived else None
+                client = clients[-1] if clients else None
                 cause: Exception = error
-                if met and met.parting.startswith(NO_COMMON):  # the server disconnected before we could report it
-                    cause = asyncssh.KeyExchangeFailed(met.parting)
-                elif met and not met.greeted and not target.proxy_command and _hung_up(error):
-                    cause = TurnedAway()
-                elif met and isinstance(error, TimeoutError):
-                    cause = SlowLogin(no_answer(target))
-                elif met and met.exchanged and str(error) == EXPIRED:
+                if client and client.disconnect_reason.startswith(
+                    NO_COMMON_ALGORITHM
+                ):  # the server disconnected before we could report it
+                    cause = asyncssh.KeyExchangeFailed(client.disconnect_reason)
+                elif client and not client.has_banner and not target.proxy_command and _was_closed_by_peer(error):
+                    cause = DroppedBeforeBanner()
+                elif client and isinstance(error, TimeoutError):
+                    cause = SlowLogin(timeout_message(target))
+                elif client and client.keys_exchanged and str(error) == LOGIN_EXPIRED_MESSAGE:
                     cause = SlowLogin(f"port {target.port}: the login did not finish within {self._login_timeout:g} s")
-                elif _ends_at_one_key(error, offered):
+                elif _is_rejection_of_only_key(error, offered):
                     cause = asyncssh.PermissionDenied(str(error))
-                raise _explained(cause, met, target, offered, options) from cause
+                raise _login_error(cause, client, target, offered, options) from cause
 
-    async def _open(  # noqa: PLR0917  # one step, cut out for its length
+    async def _open(  # noqa: PLR0917  # split from `_handshake` only because of its length
         self,
         options: ConnectionOptions,
         target: SshTarget,
         known: KnownKeys,
-        offered: Offered,
-        ride: JumpSlot | None,
-        client: Callable[[], _Client],
+        offered: OfferedKeys,
+        jump_slot: JumpSlot | None,
+        client_factory: Callable[[], _Client],
     ) -> asyncssh.SSHClientConnection:
-        more: dict[str, Any] = {}
-        if ride is not None:
-            more["tunnel"] = ride.connection
+        extra_options: dict[str, Any] = {}
+        if jump_slot is not None:
+            extra_options["tunnel"] = jump_slot.connection
         elif target.proxy_command:
             program = missing_program(target.proxy_command)
             if program:
@@ -207,22 +217,24 @@ class SshTransport:
                     "directory to PATH"
                 )
                 raise HostUnreachable(options.host, target.address, reason)
-            more["sock"] = self._proxies.start(target.proxy_command)
+            extra_options["sock"] = self._proxies.start(target.proxy_command)
         else:
-            more["sock"] = await connect_socket(target)
+            extra_options["sock"] = await connect_socket(target)
         if target.forward_agent and target.agent:
-            more["agent_forwarding"] = target.agent
-        more |= _rekeying(target.rekey)
+            extra_options["agent_forwarding"] = target.agent
+        extra_options |= _rekey_options(target.rekey)
         return await asyncssh.connect(
             target.address,
             target.port,
             config=None,
-            client_factory=client,
+            client_factory=client_factory,
             username=target.user,
             password=options.password,
             client_keys=offered.keys or None,
             agent_path=None,
-            known_hosts=((), (), known.revoked),  # trusted keys would make asyncssh offer only their types: see _Client
+            # Only revoked keys are passed. Given the trusted ones, asyncssh would negotiate only their types, and a
+            # changed key of another type could not be reported. `_Client` checks the key instead.
+            known_hosts=((), (), known.revoked),
             server_host_key_algs=_host_key_algorithms(target, known),
             kex_algs=list_algorithms("KexAlgorithms", target.kex) or list_algorithms("KexAlgorithms", KEX),
             encryption_algs=list_algorithms("Ciphers", target.ciphers) or list_algorithms("Ciphers", CIPHERS),
@@ -244,40 +256,40 @@ class SshTransport:
             keepalive_count_max=target.keepalive_count,
             tcp_keepalive=target.tcp_keepalive,
             env=dict(target.environment) or None,
-            **more,
+            **extra_options,
         )
 
     # -- shared state -----------------------------------------------------------------------------------------------
 
     def _known_hosts(self, target: SshTarget) -> KnownHosts:
-        known = self._known.get(target.known_hosts)
+        known = self._known_hosts_cache.get(target.known_hosts)
         if known is None:
-            known = self._known[target.known_hosts] = KnownHosts(target.known_hosts)
+            known = self._known_hosts_cache[target.known_hosts] = KnownHosts(target.known_hosts)
         return known
 
-    async def _ride(self, options: ConnectionOptions, target: SshTarget) -> JumpSlot | None:
+    async def _acquire_jump_slot(self, options: ConnectionOptions, target: SshTarget) -> JumpSlot | None:
         """Return a slot on the connection to the last jump host, shared by all hosts with the same route."""
         if not target.jumps:
             return None
         try:
-            return await self._jumps.ride(_way(options, target.jumps))
+            return await self._jumps.acquire(_jump_host_options(options, target.jumps))
         except HostUnreachable as error:
             raise HostUnreachable(options.host, target.address, f"jump host {error.address}: {error.reason}") from error
 
     # -- host keys --------------------------------------------------------------------------------------------------
 
-    async def _trusted(self, options: ConnectionOptions, target: SshTarget, key: asyncssh.SSHKey) -> bool:
-        """Decide on a key that is not known, and remember it if it is to be trusted."""
+    async def _decide_trust(self, options: ConnectionOptions, target: SshTarget, key: asyncssh.SSHKey) -> bool:
+        """Return whether to trust an unknown host key, asking the user if needed. Save it if it is trusted."""
         known = self._known_hosts(target)
-        async with self._asking:
+        async with self._prompt_lock:
             if key in known.lookup(target.key_name, target.key_port).trusted:
                 return True
-            if target.checking == "yes" or (target.checking == "ask" and self._ask is None):
+            if target.checking == "yes" or (target.checking == "ask" and self._ask_host_key is None):
                 return False
-            if target.checking == "ask" and self._ask is not None:
+            if target.checking == "ask" and self._ask_host_key is not None:
                 fingerprint = key.get_fingerprint()
                 question = HostKeyQuestion(options.host, target.address, target.port, key.get_algorithm(), fingerprint)
-                if not await self._ask(question):
+                if not await self._ask_host_key(question):
                     return False
             try:
                 known.remember(
@@ -288,7 +300,7 @@ class SshTransport:
             return True
 
 
-class _UnknownKey(Exception):  # noqa: N818  # a question, not a fault
+class _UnknownKey(Exception):  # noqa: N818  # leads to a prompt, and is not an error yet
     """The host presented an unknown key."""
 
     def __init__(self, key: asyncssh.SSHKey) -> None:
@@ -299,20 +311,20 @@ class _UnknownKey(Exception):  # noqa: N818  # a question, not a fault
 class _Client(asyncssh.SSHClient):
     """Checks the host's key or certificate, and records why a key was rejected."""
 
-    def __init__(self, known: KnownKeys, target: SshTarget, ride: JumpSlot | None, *, keys_first: bool) -> None:
-        self._known, self._target, self._ride = known, target, ride
+    def __init__(self, known: KnownKeys, target: SshTarget, jump_slot: JumpSlot | None, *, keys_first: bool) -> None:
+        self._known, self._target, self._jump_slot = known, target, jump_slot
         self._keys_first = keys_first
-        self.fault: Exception | None = None
-        self.parting = ""  # why we hung up
+        self.key_error: Exception | None = None
+        self.disconnect_reason = ""  # the reason that our side sent when it disconnected
         self._connection: asyncssh.SSHClientConnection | None = None
 
     @property
-    def greeted(self) -> bool:
+    def has_banner(self) -> bool:
         """Whether the server has sent its version banner."""
         return self._connection is not None and bool(self._connection.get_extra_info("server_version"))
 
     @property
-    def exchanged(self) -> bool:
+    def keys_exchanged(self) -> bool:
         """Whether the key exchange is complete."""
         return self._connection is not None and bool(self._connection.get_extra_info("send_cipher"))
 
@@ -327,11 +339,11 @@ class _Client(asyncssh.SSHClient):
         send: Any = getattr(conn, "_send_disconnect", None)
 
         def hang_up(code: int, reason: str, lang: str) -> None:
-            self.parting = reason
+            self.disconnect_reason = reason
             send(code, reason, lang)
 
         if send is not None:
-            setattr(conn, "_send_disconnect", hang_up)  # noqa: B010  # as above
+            setattr(conn, "_send_disconnect", hang_up)  # noqa: B010  # a private method of asyncssh
         if self._keys_first:
             try_keys_first(conn)
 
@@ -346,67 +358,79 @@ class _Client(asyncssh.SSHClient):
         if key in self._known.trusted:
             return True
         if not self._known.trusted:
-            self.fault = _UnknownKey(key)
+            self.key_error = _UnknownKey(key)
             return False
         if self._target.checking == "no":
             return True
-        self.fault = SshConfigError(changed_key(self._target, known_place(self._known, key), shown_key(key)))
+        self.key_error = SshConfigError(
+            changed_key_message(self._target, known_key_location(self._known, key), describe_key(key))
+        )
         return False
 
-    def validate_host_ca_key(self, host: str, addr: str, port: int, key: asyncssh.SSHKey) -> bool:  # noqa: ARG002  # as above
+    def validate_host_ca_key(self, host: str, addr: str, port: int, key: asyncssh.SSHKey) -> bool:  # noqa: ARG002  # asyncssh's names
         """Whether to accept a host certificate that this key has signed."""
         return key in self._known.authorities
 
     def connection_lost(self, exc: Exception | None) -> None:  # noqa: ARG002  # asyncssh's names
         """Release the jump host slot. The reason is reported by the exception that connect raises."""
-        if self._ride is not None:
-            self._ride.end()
+        if self._jump_slot is not None:
+            self._jump_slot.release()
 
 
-def _explained(
-    error: Exception, met: _Client | None, target: SshTarget, offered: Offered, options: ConnectionOptions
+def _login_error(
+    error: Exception, client: _Client | None, target: SshTarget, offered: OfferedKeys, options: ConnectionOptions
 ) -> Exception:
-    """Return the exception to raise for a login that failed with `error`; `met` is its client, if any."""
-    if met and isinstance(met.fault, _UnknownKey):
-        return met.fault
+    """Return the exception to raise for a login that failed with `error`.
+
+    `client` is None if the TCP connection was never made.
+    """
+    if client and isinstance(client.key_error, _UnknownKey):
+        return client.key_error
     if isinstance(error, asyncssh.PermissionDenied) and offered.token:
         return NeedsSsh(f"{offered.token} needs a security key, which the built-in client does not support")
-    reason = str(met.fault) if met and met.fault else explain_login(error, target, offered, options)
+    reason = str(client.key_error) if client and client.key_error else explain_login(error, target, offered, options)
     return HostUnreachable(options.host, target.address, reason)
 
 
-_TRANSIENT = (OSError, TimeoutError, asyncssh.ConnectionLost, asyncssh.DisconnectError, asyncssh.KeyExchangeFailed)
+_TRANSIENT_ERRORS = (
+    OSError,
+    TimeoutError,
+    asyncssh.ConnectionLost,
+    asyncssh.DisconnectError,
+    asyncssh.KeyExchangeFailed,
+)
 
 
-def _ends_at_one_key(error: Exception, offered: Offered) -> bool:
-    """Whether the server disconnected because it allows only one failed attempt, which means a rejection."""
-    return len(offered.keys) == 1 and isinstance(error, asyncssh.DisconnectError) and TOO_MANY in error.reason
+def _is_rejection_of_only_key(error: Exception, offered: OfferedKeys) -> bool:
+    """Whether the server disconnected with "too many failures" after our only key, and so rejected it."""
+    return len(offered.keys) == 1 and isinstance(error, asyncssh.DisconnectError) and TOO_MANY_FAILURES in error.reason
 
 
-def _hung_up(error: BaseException) -> bool:
+def _was_closed_by_peer(error: BaseException) -> bool:
     """Whether the peer closed the connection, as opposed to not answering."""
     return isinstance(error, ConnectionError) or (
-        isinstance(error, asyncssh.ConnectionLost) and str(error) not in ("", EXPIRED)
+        isinstance(error, asyncssh.ConnectionLost) and str(error) not in ("", LOGIN_EXPIRED_MESSAGE)
     )
 
 
 def _host_key_algorithms(target: SshTarget, known: KnownKeys) -> Any:
     """Prefer the host's known key types, but accept others so that a changed key is detected."""
-    wanted = fit_algorithms("HostKeyAlgorithms", target.host_key_algorithms)
-    if wanted:
-        return wanted
-    ours = [name.decode() for key in known.trusted for name in key.sig_algorithms]
+    configured = fit_algorithms("HostKeyAlgorithms", target.host_key_algorithms)
+    if configured:
+        return configured
+    known_types = [name.decode() for key in known.trusted for name in key.sig_algorithms]
     certificates = get_default_certificate_algs() if known.authorities else []
     names = [name.decode() for name in (*certificates, *get_default_public_key_algs())]
-    return list(dict.fromkeys([*names[: len(certificates)], *ours, *names]))
+    return list(dict.fromkeys([*names[: len(certificates)], *known_types, *names]))
 
 
-def _way(options: ConnectionOptions, jumps: tuple[Jump, ...]) -> ConnectionOptions:
-    """Return the options for the last of `jumps`. As with ssh, they come from its config, not the host's arguments.
+def _jump_host_options(options: ConnectionOptions, jumps: tuple[Jump, ...]) -> ConnectionOptions:
+    """Return the options for connecting to the last of `jumps`, through the earlier ones.
 
-    They do not contain the host's name, so they are equal for all hosts with the same route.
+    As in ssh, the target host's arguments do not apply to a jump host, except for the `-F` file. So the result is equal
+    for all hosts with the same route, which lets them share the connection.
     """
-    last, file = jumps[-1], read_words(options).config_file
+    last, file = jumps[-1], collect_arguments(options).config_file
     before = ",".join(_jump_text(jump) for jump in jumps[:-1])
     words = [*(["-F", shlex.quote(file)] if file else []), *(["-J", before] if before else [])]
     return ConnectionOptions(
@@ -424,18 +448,18 @@ def _jump_text(jump: Jump) -> str:
     return f"{jump.user + '@' if jump.user else ''}{address}{f':{jump.port}' if jump.port else ''}"
 
 
-def _rekeying(limit: str | None) -> dict[str, Any]:
+def _rekey_options(limit: str | None) -> dict[str, Any]:
     """Read RekeyLimit: an amount of data and a time, each of which may be `default` or `none`."""
     size, seconds = [*(limit or "").split(), "none", "none"][:2]
     limits = {} if size.lower() in ("default", "none") else {"rekey_bytes": size}
     return limits if seconds.lower() in ("default", "none") else {**limits, "rekey_seconds": seconds}
 
 
-def _try_ssh(error: HostUnreachable, target: SshTarget) -> None:
-    """Raise NeedsSsh if ssh may get in although asyncssh did not."""
+def _fall_back_if_ssh_may_work(error: HostUnreachable, target: SshTarget) -> None:
+    """Raise NeedsSsh if the system's ssh may be able to log in although asyncssh could not."""
     cause = error.__cause__
-    if isinstance(cause, asyncssh.KeyExchangeFailed) and cause.reason.startswith(NO_COMMON):
-        kind, _, offer = cause.reason.removeprefix(NO_COMMON).partition(" algorithm")
+    if isinstance(cause, asyncssh.KeyExchangeFailed) and cause.reason.startswith(NO_COMMON_ALGORITHM):
+        kind, _, offer = cause.reason.removeprefix(NO_COMMON_ALGORITHM).partition(" algorithm")
         offer = offer.rpartition("received ")[2]
         raise NeedsSsh(
             f"asyncssh supports none of the {kind.strip()} algorithms that the host offers: {offer}"

@@ -71,7 +71,7 @@ class HostAccess:
         connector = Connector(
             ask_host_key=host_key_asker(self._prompter),
             ask_passphrase=passphrase_asker(self._prompter),
-            tell=self._warn,
+            report=self._warn,
             trace=trace,
         )
         return Connections(connector, partial(start_runner, share=self._settings.share_process))

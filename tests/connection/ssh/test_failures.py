@@ -6,7 +6,7 @@ import errno
 
 import pytest
 
-from pyplay.connection.ssh.faults import system_words
+from pyplay.connection.ssh.failures import os_error_text
 
 
 @pytest.mark.parametrize(
@@ -19,4 +19,4 @@ from pyplay.connection.ssh.faults import system_words
     ],
 )  # fmt: skip
 def test_the_message_of_the_system_is_kept(error: OSError, said: str) -> None:
-    assert system_words(error) == said
+    assert os_error_text(error) == said

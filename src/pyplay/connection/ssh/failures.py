@@ -10,60 +10,60 @@ from typing import TYPE_CHECKING
 
 import asyncssh
 
-from pyplay.connection.login.queues import TurnedAway
-from pyplay.connection.login.texts import FEWER_KEYS, TOO_MANY
+from pyplay.connection.login.queues import DroppedBeforeBanner
+from pyplay.connection.login.texts import FEWER_KEYS_HINT, TOO_MANY_FAILURES
 from pyplay.connection.ssh.time_limits import SlowLogin
 
 if TYPE_CHECKING:
     from pyplay.connection.base import ConnectionOptions
     from pyplay.connection.login.target import SshTarget
     from pyplay.connection.ssh.host_keys import KnownKeys
-    from pyplay.connection.ssh.keys import Offered
+    from pyplay.connection.ssh.keys import OfferedKeys
 
 
-def shown_key(key: asyncssh.SSHKey) -> str:
+def describe_key(key: asyncssh.SSHKey) -> str:
     """Return a key's kind and fingerprint."""
     return f"{key.get_algorithm()} {key.get_fingerprint()}"
 
 
-def known_place(known: KnownKeys, key: asyncssh.SSHKey) -> str:
+def known_key_location(known: KnownKeys, key: asyncssh.SSHKey) -> str:
     """Return the location (file:line) of the known key that conflicts with `key`."""
     return known.places.get(key.get_algorithm()) or next(iter(known.places.values()), "")
 
 
-def explain_login(error: Exception, target: SshTarget, offered: Offered, options: ConnectionOptions) -> str:
+def explain_login(error: Exception, target: SshTarget, offered: OfferedKeys, options: ConnectionOptions) -> str:
     """Explain why the login failed."""
     if isinstance(error, asyncssh.PermissionDenied):
         tried = [*offered.tried, *(["the password"] if options.password else [])]
         return f"login as {target.user} was refused (tried: {', '.join(tried) or 'no key, no password'})"
-    if isinstance(error, TurnedAway):
+    if isinstance(error, DroppedBeforeBanner):
         return f"port {target.port}: {error}"
-    if isinstance(error, asyncssh.DisconnectError) and TOO_MANY in error.reason:
-        return f"port {target.port}: {error.reason} (offered: {', '.join(offered.tried)}); {FEWER_KEYS}"
+    if isinstance(error, asyncssh.DisconnectError) and TOO_MANY_FAILURES in error.reason:
+        return f"port {target.port}: {error.reason} (offered: {', '.join(offered.tried)}); {FEWER_KEYS_HINT}"
     if isinstance(error, SlowLogin):
         return str(error)
-    silent = isinstance(error, asyncssh.ConnectionLost) and not str(error).strip()
-    if silent or isinstance(error, TimeoutError):
-        return no_answer(target)
+    has_no_message = isinstance(error, asyncssh.ConnectionLost) and not str(error).strip()
+    if has_no_message or isinstance(error, TimeoutError):
+        return timeout_message(target)
     if isinstance(error, socket.gaierror):
         return f"the name {target.address} cannot be resolved: {error.strerror}"
     if _is_unscoped(target.address):
         return f"port {target.port}: {target.address} is a link-local address and needs a scope: append %INTERFACE"
     if isinstance(error, OSError):
-        return f"port {target.port}: {system_words(error)}"
+        return f"port {target.port}: {os_error_text(error)}"
     return f"port {target.port}: {text_of(error)}"
 
 
-def system_words(error: OSError) -> str:
+def os_error_text(error: OSError) -> str:
     """Return the operating system's message for a failed connection, which asyncio omits."""
     text = str(error.strerror or error)
     numbers = dict.fromkeys(map(int, re.findall(r"\[Errno (\d+)\] Connect call failed", str(error))))
-    if "Connect call failed" in text and (known := [*numbers, *([error.errno] if error.errno else [])]):
-        return " and ".join(dict.fromkeys(os.strerror(number) for number in known))
+    if "Connect call failed" in text and (error_numbers := [*numbers, *([error.errno] if error.errno else [])]):
+        return " and ".join(dict.fromkeys(os.strerror(number) for number in error_numbers))
     return text
 
 
-def no_answer(target: SshTarget) -> str:
+def timeout_message(target: SshTarget) -> str:
     """Return the message for a connect timeout, which a jump host may also have caused."""
     through = f" through the jump host {target.jumps[-1].address}" if target.jumps else ""
     return f"no answer from port {target.port} within {target.connect_timeout:g} s{through}"
