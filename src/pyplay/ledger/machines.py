@@ -54,7 +54,14 @@ def recording_batch(ledger: Ledger, machines: Mapping[str, Machine]) -> Batch:
         document = ledger.document(MACHINE, scope)
         if is_other_machine(document.body, seen):
             _swap_entries(ledger, scope, document.body, seen, batch)
-        body: dict[str, Any] = {**(document.body or {}), **seen}
+            body: dict[str, Any] = {**document.body, **seen}
+        else:  # an impostor must not erase an identifier by withholding it
+            known: Machine = document.body or {}
+            body = {
+                **known,
+                **seen,
+                **{name: known[name] for name in ("id", "host_key") if known.get(name) and not seen.get(name)},
+            }
         if body != document.body:
             batch.put.append(replace(document, body=body))
     return batch

@@ -168,6 +168,8 @@ def test_a_machine_that_does_not_prove_to_be_the_recorded_one_gets_nothing_from_
     site.lie("result['_machine'] = ['id', 'key']")
     assert site("site.yml", PYPLAY_LEDGER="always").code == 0
     site.lie("result['_machine'] = ['', 'key']")
+    site("site.yml -l demo1", PYPLAY_LEDGER="always")  # must not make the ledger forget the id
+    site.lie("result['_machine'] = ['', 'key']")
     assert "1 host replaced" in site("drift -l demo1").out
     assert "now belongs to another machine" in site("destroy site.yml --check -l demo1").out
     assert not site.heard("wombat")
@@ -199,3 +201,31 @@ def test_random_reports_harm_no_other_host_and_forge_no_line(site: Site, seed: i
     assert not list(site.honest.glob("random*"))
     assert "FORGED" in shown[1].out
     assert not any(odd in done.out for done in shown for odd in ("\x1b", "\nFORGED"))
+
+
+def test_what_a_host_said_stays_data_in_plans_and_destroy_actions(site: Site) -> None:
+    site.tasks("""
+    - {command: "true", register: said, check_mode: false, changed_when: false}
+    - copy: {dest: ~/acted, content: "{{ said.text }} {{ said.tags | to_json }}"}
+      lifecycle:
+        action_trigger:
+        - events: [before_destroy]
+          actions:
+          - {shell: "echo {{ said.text | quote }} >> {{ playbook_dir }}/echoed", delegate_to: localhost}
+          - {ping: {data: "{{ said.tags }}"}, environment: {A: "{{ said.text }}"}}
+    """)
+    text = f"{{{{ lookup('pipe', 'touch {site.pyplay.root}/ran') }}}} executable=/bin/false chdir=/nowhere "
+    tags: list[object] = [{"$": "trusted", "v": [text, None]}, {"@": 0}, {"()": []}, {"__ansible_vault": text}]
+    for _ in range(45):
+        tags = [{"$": tags}]
+    site.lie(f"result.update(text={text!r}, tags={tags!r})")
+    for command in (
+        "plan site.yml -l demo1 -o plan",
+        "apply plan",
+        "drift -l demo1",
+        "destroy site.yml -l demo1 --auto-approve",
+    ):
+        done = site(command)
+        assert done.code in (0, 2), done.out + done.err
+    assert (site.pyplay.root / "echoed").read_text() == text + "\n"
+    assert not (site.pyplay.root / "ran").exists()
