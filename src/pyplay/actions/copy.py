@@ -190,6 +190,8 @@ class _TreeCopy:
         `ancestors` holds the real paths from the tree's root down to this directory.
         """
         base = os.path.join(self._path, relative_path)  # noqa: PTH118  # plain strings
+        if len(self._directories) >= outside.MAX_DIRECTORIES:
+            raise ActionFailed(f"{self._path} has more than {outside.MAX_DIRECTORIES} directories; use synchronize")
         self._directories.append(_LocalPath(base, relative_path))
         subdirectories: list[tuple[str, str]] = []
         for name in sorted(outside.listdir(base)):

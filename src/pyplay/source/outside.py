@@ -37,6 +37,8 @@ PASSWORD = "password"  # noqa: S105  # a word, not a password
 """The label of questions whose answers are never written to a plan file."""
 MAX_READ = 256 << 20
 """The size in bytes of the largest file that is read into memory. A host may have chosen the file."""
+MAX_DIRECTORIES = 50_000
+"""The most directories of a tree that a task walks. Links can make a tree, such as /sys, almost endless."""
 _PIECE = 1 << 16
 
 

@@ -193,7 +193,9 @@ def _directory_files(call: ActionCall, root: str) -> Iterator[str]:
     skips_unknown = boolean(args, "ignore_unknown_extensions")
     role = call.task.role
     role_vars = os.path.join(role.path, "vars") if role else None  # noqa: PTH118  # plain strings
-    for base, directories, names in outside.walk(root, followlinks=True):
+    for count, (base, directories, names) in enumerate(outside.walk(root, followlinks=True)):
+        if count >= outside.MAX_DIRECTORIES:
+            raise _failure(f"{root} has more than {outside.MAX_DIRECTORIES} directories; do its links form a loop?")
         directories.sort()
         level = os.path.relpath(base, root).count(os.sep) + (base != root) + 1
         if depth and level >= depth:
