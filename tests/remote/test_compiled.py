@@ -55,7 +55,7 @@ os.execv(sys.executable, [sys.executable, *(word.replace(".cache_tag", ".name") 
 
 
 class FarConnection(LocalConnection):
-    far = True
+    has_high_latency = True
 
 
 @asynccontextmanager

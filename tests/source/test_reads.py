@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyplay.connection.engines.registry import ALL
+from pyplay.connection.engines.registry import ALL_ENGINES
 from pyplay.connection.kinds import BECOME_METHODS
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.source import reads
@@ -140,7 +140,7 @@ def option_names() -> Iterator[str]:
     yield from CONNECTION_VARIABLES
     for names_of_paramiko in _PARAMIKO_OVERRIDES.values():
         yield from names_of_paramiko
-    for engine in ALL:
+    for engine in ALL_ENGINES:
         yield from (*engine.hosts, *engine.users, *engine.shells)
         for row in engine.options:
             yield from row.variables

@@ -65,18 +65,18 @@ async def _run_through_engine(
     call: ActionCall, args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None
 ) -> dict[str, Any]:
     """Make rsync start its remote side in a container, pod or chroot."""
-    from pyplay.connection.engines.connection import entry_of  # noqa: PLC0415  # few hosts are reached that way
+    from pyplay.connection.engines.connection import command_prefix_for  # noqa: PLC0415  # few hosts are reached that way
 
     if connection.plugin is not None:
         raise ActionFailed(f"rsync cannot run over the connection plugin {connection.kind}: use copy or fetch")
-    entry = entry_of(connection)
-    if entry.private is not None:
+    prefix = command_prefix_for(connection)
+    if prefix.private is not None:
         raise ActionFailed("synchronize cannot log in to the engine with a token or password: use its configuration")
     # rsync appends a host name, which the engine does not need, and a shell command
-    words = [*entry.words, connection.shell_executable, "-c", 'shift; eval "exec $*"', "sh"]
+    words = [*prefix.words, connection.shell_executable, "-c", 'shift; eval "exec $*"', "sh"]
     module_args = _remote_args_with_become(args, {"host": connection.kind}, become)
     module_args["rsync_opts"] = ["--rsh=" + shlex.join(words), *(module_args.get("rsync_opts") or ())]
-    return await _run_on_controller(call, module_args, entry.environment)
+    return await _run_on_controller(call, module_args, prefix.environment)
 
 
 async def _run_on_controller(

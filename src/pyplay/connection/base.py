@@ -69,7 +69,7 @@ class Connection(Protocol):
         ...
 
     @property
-    def far(self) -> bool:
+    def has_high_latency(self) -> bool:
         """Whether the host may have high latency. The caller then keeps its first message to the host short."""
         ...
 
@@ -126,7 +126,7 @@ class BecomePlugin(Protocol):
         ...
 
 
-PLAIN_SHELL = "/bin/sh"
+DEFAULT_SHELL = "/bin/sh"
 """The default shell."""
 
 
@@ -151,7 +151,7 @@ class ConnectionOptions:
     host_key_checking: bool | None = None  # None leaves it to ssh_config, and is strict by default
     timeout: float = field(default=10.0, compare=False)  # different timeouts still share a connection
     retries: int = 0
-    shell_executable: str = PLAIN_SHELL
+    shell_executable: str = DEFAULT_SHELL
     shell_type: str = "sh"  # the family of the login shell
     plugin: ConnectionPlugin | None = None  # if set, `kind` is the plugin's name
     directory: str | None = None  # working directory of a local connection; None keeps the current one

@@ -191,7 +191,7 @@ class LocalConnection:
         return not self._closed
 
     @property
-    def far(self) -> bool:
+    def has_high_latency(self) -> bool:
         """False, because the host is the controller itself."""
         return False
 

@@ -273,7 +273,7 @@ class RunnerClient:
         self.marker = marker = new_marker()
         argv = interpreter_command(self._requested_interpreter, marker, self._candidates)
         # On a distant host, send the Runner's source at once. Waiting for its bytecode version would cost a round trip.
-        far = self._connection.far
+        far = self._connection.has_high_latency
         early_payload = runner_payload() if far else b""
         try:
             started = await start_program(

@@ -235,7 +235,7 @@ def test_command_lines(options: BecomeOptions, expected: str) -> None:
 )
 def test_messages_of_each_method(method: str, said: str, *, asks: bool, refused: bool) -> None:
     known = METHODS[method]
-    assert known.asks(said.encode(), "KEY") is asks
+    assert known.has_prompt(said.encode(), "KEY") is asks
     assert (known.refusal(said.encode()) is not None) is refused
 
 

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 def test_this_machine_is_near(tmp_path: Path) -> None:
     async def go() -> bool:
         async with embedded(tmp_path) as (fleet, connector):
-            return (await connector.open(ssh_options(fleet, fleet.hosts[0]))).far
+            return (await connector.open(ssh_options(fleet, fleet.hosts[0]))).has_high_latency
 
     assert asyncio.run(go()) is False
 

@@ -13,8 +13,8 @@ import pytest
 from bench import Bench, make_task
 from standins import stand_in
 
-from pyplay.connection.engines.base import PRIVATE, Target
-from pyplay.connection.engines.registry import ALL, ENGINES
+from pyplay.connection.engines.base import PRIVATE_FILE, EngineTarget
+from pyplay.connection.engines.registry import ALL_ENGINES, ENGINES
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.options import RunOptions
 from pyplay.workers.hosts.connection_options import OptionReader
@@ -52,7 +52,9 @@ def read(bench: Bench, text: str = "ping:", options: RunOptions | None = None, *
 
 def enter(options: ConnectionOptions, *, pty: bool = False) -> CommandPrefix:
     given = dict(options.engine_options)
-    return ENGINES[options.kind].entry(Target(address=options.address, user=options.user, options=given, pty=pty))
+    return ENGINES[options.kind].prefix_for(
+        EngineTarget(address=options.address, user=options.user, options=given, pty=pty)
+    )
 
 
 NSPAWN = "systemd-nspawn --quiet --as-pid2 --register=no --keep-unit --console=pipe"
@@ -152,7 +154,7 @@ def test_command_lines(
     program, *rest = found.words
     if program.startswith("/"):
         return
-    environment = {name: value for name, value in found.environment.items() if PRIVATE not in value}
+    environment = {name: value for name, value in found.environment.items() if PRIVATE_FILE not in value}
     stand_in(tmp_path / "bin", program, rest, environment=environment)
     monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=os.pathsep)
     bench.variables = {**bench.variables, "ansible_connection": kind, "ansible_python_interpreter": "/usr/bin/python3"}
@@ -297,7 +299,7 @@ def named() -> list[Any]:
 
 
 def test_the_names_cover_every_supported_plugin_of_ansible() -> None:
-    assert {engine_of(row).name for row in KNOWN} == {engine.name for engine in ALL} - {"nspawn", "machinectl"}
+    assert {engine_of(row).name for row in KNOWN} == {engine.name for engine in ALL_ENGINES} - {"nspawn", "machinectl"}
 
 
 @pytest.mark.parametrize(("plugin", "way", "name"), named())

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.engines.registry import hint_for
+from pyplay.connection.engines.registry import unsupported_kind_hint
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.playbook.action_table import traits_of
@@ -55,7 +55,7 @@ class RouteCheck:
         except AuthorError:
             return None
         connection = _first_defined(connection, task.connection, options.connection, settings.transport)
-        if self._is_refused("connection", connection, task) and (hint := hint_for(connection)):
+        if self._is_refused("connection", connection, task) and (hint := unsupported_kind_hint(connection)):
             message = f"{host}: connection '{connection}' is not supported"
             return Diagnostic("connection-unknown", message, origin_of(connection) or play.origin, help=hint)
         become = _first_defined(become, task.become, options.become or None, settings.become)

@@ -27,7 +27,7 @@ class Doas:
             flags.append("-n")
         return [*shlex.split(options.exe or "doas"), *flags, "-u", options.user, *argv]
 
-    def asks(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # doas has its own prompt
+    def has_prompt(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # doas has its own prompt
         """Whether `output` ends in a prompt such as `doas (user@host) password:`, or in one from PAM."""
         return re.search(rb"(?i)password: *$", output) is not None
 
@@ -40,6 +40,6 @@ class Doas:
         match = re.search(rb"(?im)^doas: (?:unknown user|operation not permitted|doas is not enabled)[^\n]*", output)
         return match.group().decode("utf-8", "replace").strip() if match else None
 
-    def wants_pty(self, output: bytes) -> bool:
+    def needs_pty(self, output: bytes) -> bool:
         """Whether doas complained that it has no terminal. This is unlikely, because it is always given one."""
         return b"a tty is required" in output

@@ -48,7 +48,7 @@ class BecomeMethod(Protocol):
         """Return the command that runs `argv` as the user. `key` is random text to make the prompt unique."""
         ...
 
-    def asks(self, output: bytes, key: str) -> bool:
+    def has_prompt(self, output: bytes, key: str) -> bool:
         """Whether the output since the last answer ends in a password prompt."""
         ...
 
@@ -56,7 +56,7 @@ class BecomeMethod(Protocol):
         """Return the reason if `output` contains a refusal, otherwise None."""
         ...
 
-    def wants_pty(self, output: bytes) -> bool:
+    def needs_pty(self, output: bytes) -> bool:
         """Whether it refused because it needs a terminal."""
         ...
 
@@ -275,12 +275,12 @@ def _handle_method_output(
 ) -> None:
     """Handle the method's output: a prompt, a refusal, or a demand for a terminal."""
     output = bytes(transcript.unanswered)
-    if not pty and method.wants_pty(output):
+    if not pty and method.needs_pty(output):
         raise _NeedsTerminal
     reason = method.refusal(output)
     if reason is not None:
         raise BecomeError(method.name, options.user, _elide_command(reason, transcript.words))
-    if not method.asks(output, key) and not _ends_in_custom_prompt(options.prompts, output):
+    if not method.has_prompt(output, key) and not _ends_in_custom_prompt(options.prompts, output):
         return
     if transcript.answered:
         raise BecomeError(method.name, options.user, wrong_password(method.name))

@@ -40,7 +40,7 @@ class Su:
         shell = [] if {"-s", "--shell", "-", "-l", "--login"} & set(flags) else ["-s", "/bin/sh"]
         return [*shlex.split(options.exe or "su"), *flags, *shell, options.user, "-c", "exec " + shlex.join(argv)]
 
-    def asks(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # su has its own prompt
+    def has_prompt(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # su has its own prompt
         """Whether `output` ends in a translation of "Password" and a colon."""
         return PROMPT.search(output.decode("utf-8", "replace").rstrip()[-MAX_PROMPT_LENGTH:].lower()) is not None
 
@@ -52,6 +52,6 @@ class Su:
             return f"{wrong_password(self.name)}; or su does not allow it"
         return None
 
-    def wants_pty(self, output: bytes) -> bool:
+    def needs_pty(self, output: bytes) -> bool:
         """Whether su complained that it has no terminal, as older versions do."""
         return re.search(rb"(?i)must be run from a terminal|not a tty|standard in must be a tty", output) is not None

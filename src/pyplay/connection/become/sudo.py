@@ -55,7 +55,7 @@ class Sudo:
         sudo_argv = [*shlex.split(options.exe or "sudo"), *flags, "-u", options.user, "--", *words]
         return sudo_argv if options.chdir is None else ["/bin/sh", "-c", CHDIR_SCRIPT, "sh", options.chdir, *sudo_argv]
 
-    def asks(self, output: bytes, key: str) -> bool:
+    def has_prompt(self, output: bytes, key: str) -> bool:
         """Whether `output` contains the prompt that we passed with -p, or ends in a prompt from PAM."""
         return prompt(key).encode() in output or _ends_in_prompt(output)
 
@@ -73,7 +73,7 @@ class Sudo:
                 return f"{reason}: {line_around(output, match.start()).decode('utf-8', 'replace').strip()}"
         return None
 
-    def wants_pty(self, output: bytes) -> bool:
+    def needs_pty(self, output: bytes) -> bool:
         """Whether sudo complained that it has no terminal, as it does with `Defaults requiretty`."""
         return re.search(rb"you must have a tty|must be run from a terminal|a terminal is required", output) is not None
 

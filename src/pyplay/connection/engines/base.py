@@ -67,7 +67,7 @@ class Engine:
     Attributes:
         name: The short name, for messages.
         names: The values of `ansible_connection` that select it.
-        entry: Returns the command prefix for a target.
+        prefix_for: Returns the command prefix for a target.
         hosts: The variables that take precedence over `ansible_host`.
         users: The variables that take precedence over `ansible_user`.
         shells: The variables that name the shell inside the target.
@@ -80,7 +80,7 @@ class Engine:
 
     name: str
     names: frozenset[str]
-    entry: Callable[[EngineTarget], CommandPrefix]
+    prefix_for: Callable[[EngineTarget], CommandPrefix]
     hosts: tuple[str, ...] = ()
     users: tuple[str, ...] = ()
     shells: tuple[str, ...] = ()

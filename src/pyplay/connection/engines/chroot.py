@@ -42,7 +42,7 @@ def enter_nspawn(target: EngineTarget) -> CommandPrefix:
 CHROOT = Engine(
     name="chroot",
     names=frozenset({"chroot", "community.general.chroot"}),
-    entry=enter_chroot,
+    prefix_for=enter_chroot,
     shells=("ansible_executable",),
     takes_user=False,
     default_user=ROOT,
@@ -59,7 +59,7 @@ CHROOT = Engine(
 NSPAWN = Engine(
     name="nspawn",
     names=frozenset({"nspawn"}),
-    entry=enter_nspawn,
+    prefix_for=enter_nspawn,
     hosts=("ansible_nspawn_host",),
     users=("ansible_nspawn_user",),
     default_user=ROOT,

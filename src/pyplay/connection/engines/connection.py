@@ -39,10 +39,10 @@ MARKER_SCRIPT = 'echo "$1"; shift; exec "$@"'
 MARKER_SCRIPT_FOR_PTY = f"stty raw -echo; {MARKER_SCRIPT}"  # a raw terminal without echo
 
 
-def entry_of(options: ConnectionOptions, *, pty: bool = False) -> CommandPrefix:
+def command_prefix_for(options: ConnectionOptions, *, pty: bool = False) -> CommandPrefix:
     """Return the command prefix for the engine and target in `options`."""
     engine_options = dict(options.engine_options)
-    return ENGINES[options.kind].entry(
+    return ENGINES[options.kind].prefix_for(
         EngineTarget(address=options.address, user=options.user, options=engine_options, pty=pty)
     )
 
@@ -63,7 +63,7 @@ class EngineConnection:
         """Start `argv` in the target. Raises HostUnreachable with the engine's message if it cannot be entered."""
         if not self.alive:
             raise self._unreachable("the connection was closed")
-        prefix = entry_of(self._options, pty=pty)
+        prefix = command_prefix_for(self._options, pty=pty)
         if shutil.which(prefix.words[0]) is None:
             problem = (
                 f"{self._options.kind} needs the program `{prefix.words[0]}`, which was not found on the controller"
@@ -75,7 +75,7 @@ class EngineConnection:
         return await self._wait_for_marker(process, marker.encode())
 
     @property
-    def far(self) -> bool:
+    def has_high_latency(self) -> bool:
         """False, because engines are usually local or nearby."""
         return False
 

@@ -47,7 +47,7 @@ def enter(target: EngineTarget) -> CommandPrefix:
 DOCKER = Engine(
     name="docker",
     names=frozenset({"docker", "community.docker.docker", "community.docker.docker_api"}),
-    entry=enter,
+    prefix_for=enter,
     hosts=("ansible_docker_host",),
     users=("ansible_docker_user",),
     mappings=frozenset({"extra_env"}),

@@ -18,7 +18,7 @@ def enter_iocage(target: EngineTarget) -> CommandPrefix:
 JAIL = Engine(
     name="jail",
     names=frozenset({"jail", "community.general.jail"}),
-    entry=enter_jail,
+    prefix_for=enter_jail,
     hosts=("ansible_jail_host",),
     users=("ansible_jail_user",),
     default_user=ROOT,
@@ -26,7 +26,7 @@ JAIL = Engine(
 IOCAGE = Engine(
     name="iocage",
     names=frozenset({"iocage", "community.general.iocage"}),
-    entry=enter_iocage,
+    prefix_for=enter_iocage,
     hosts=("ansible_iocage_host",),
     users=("ansible_iocage_user",),
     default_user=ROOT,

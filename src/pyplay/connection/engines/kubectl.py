@@ -69,7 +69,7 @@ def _engine(name: str, names: str, *, password: bool) -> Engine:
     return Engine(
         name=name,
         names=frozenset(names.split()),
-        entry=partial(enter, program=name),
+        prefix_for=partial(enter, program=name),
         mappings=frozenset({"local_env_vars"}),
         takes_user=False,
         options=(

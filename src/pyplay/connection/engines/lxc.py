@@ -23,7 +23,7 @@ def enter_libvirt(target: EngineTarget) -> CommandPrefix:
 LXC = Engine(
     name="lxc",
     names=frozenset({"lxc", "community.general.lxc"}),
-    entry=enter_lxc,
+    prefix_for=enter_lxc,
     hosts=("ansible_lxc_host",),
     shells=("ansible_executable", "ansible_lxc_executable"),
     takes_user=False,
@@ -32,7 +32,7 @@ LXC = Engine(
 LIBVIRT_LXC = Engine(
     name="libvirt_lxc",
     names=frozenset({"libvirt_lxc", "community.libvirt.libvirt_lxc"}),
-    entry=enter_libvirt,
+    prefix_for=enter_libvirt,
     hosts=("ansible_libvirt_lxc_host",),
     takes_user=False,
     default_user=ROOT,

@@ -38,7 +38,7 @@ def _engine(name: str, program: str) -> Engine:
     return Engine(
         name=name,
         names=frozenset({name, f"community.general.{name}"}),
-        entry=partial(enter, program=program),
+        prefix_for=partial(enter, program=program),
         hosts=(f"ansible_{name}_host",),
         shells=("ansible_executable", f"ansible_{name}_executable"),
         default_user=ROOT,

@@ -31,7 +31,7 @@ def enter(target: EngineTarget) -> CommandPrefix:
 MACHINECTL = Engine(
     name="machinectl",
     names=frozenset({"machinectl"}),
-    entry=enter,
+    prefix_for=enter,
     hosts=("ansible_machinectl_host",),
     users=("ansible_machinectl_user",),
     default_user=ROOT,

@@ -16,7 +16,7 @@ def enter(target: EngineTarget) -> CommandPrefix:
 NSENTER = Engine(
     name="nsenter",
     names=frozenset({"nsenter", "community.docker.nsenter"}),
-    entry=enter,
+    prefix_for=enter,
     takes_user=False,
     default_user=ROOT,
     options=(

@@ -42,7 +42,7 @@ def enter_buildah(target: EngineTarget) -> CommandPrefix:
 PODMAN = Engine(
     name="podman",
     names=frozenset({"podman", "containers.podman.podman"}),
-    entry=enter_podman,
+    prefix_for=enter_podman,
     hosts=("ansible_podman_host",),
     options=(
         option("executable", "ansible_podman_executable", "The program to run.", env="ANSIBLE_PODMAN_EXECUTABLE"),
@@ -55,4 +55,4 @@ PODMAN = Engine(
         ),
     ),
 )
-BUILDAH = Engine(name="buildah", names=frozenset({"buildah", "containers.podman.buildah"}), entry=enter_buildah)
+BUILDAH = Engine(name="buildah", names=frozenset({"buildah", "containers.podman.buildah"}), prefix_for=enter_buildah)

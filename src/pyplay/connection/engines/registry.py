@@ -20,11 +20,11 @@ if TYPE_CHECKING:
 
     from pyplay.connection.engines.base import Engine
 
-ALL: tuple[Engine, ...] = (
+ALL_ENGINES: tuple[Engine, ...] = (
     BUILDAH, CHROOT, DOCKER, INCUS, IOCAGE, JAIL, KUBECTL, LIBVIRT_LXC, LXC, LXD, MACHINECTL, NSENTER, NSPAWN, OC,
     PODMAN,
 )  # fmt: skip
-ENGINES: Mapping[str, Engine] = {name: engine for engine in ALL for name in engine.names}
+ENGINES: Mapping[str, Engine] = {name: engine for engine in ALL_ENGINES for name in engine.names}
 
 _WINDOWS_MESSAGE = "Windows hosts are not supported"
 _NETWORK_MESSAGE = "network devices are not supported, because they cannot run modules"
@@ -37,6 +37,6 @@ _HINTS: Mapping[str, str] = {
 }
 
 
-def hint_for(kind: str) -> str | None:
+def unsupported_kind_hint(kind: str) -> str | None:
     """Return advice for an Ansible connection that pyplay does not support, or None for an unknown name."""
     return _HINTS.get(kind.rpartition(".")[2])

@@ -167,7 +167,7 @@ class OpensshConnection:
         return outcome
 
     @property
-    def far(self) -> bool:
+    def has_high_latency(self) -> bool:
         """True, because ssh does not report the latency."""
         return True
 

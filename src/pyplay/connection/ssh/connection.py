@@ -79,7 +79,7 @@ class SshConnection:
                 raise
 
     @property
-    def far(self) -> bool:
+    def has_high_latency(self) -> bool:
         """Whether the round-trip time is long or unknown."""
         return is_far(self._connections[0])
 

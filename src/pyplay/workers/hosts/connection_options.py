@@ -14,7 +14,7 @@ import shlex
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.base import PLAIN_SHELL, ConnectionOptions
+from pyplay.connection.base import DEFAULT_SHELL, ConnectionOptions
 from pyplay.connection.become.start import method_of
 from pyplay.connection.kinds import BECOME_METHODS, KINDS, PARAMIKO_NAMES
 from pyplay.connection.login.names import check_login
@@ -136,7 +136,7 @@ class OptionReader:
         configured = self._connection_name()
         kind, self._is_paramiko = KINDS.get(str(configured)), configured in PARAMIKO_NAMES
         self.is_uncacheable = self._is_paramiko or kind is None
-        shell = str(self.sources.variable("ansible_shell_executable") or self._settings.executable or PLAIN_SHELL)
+        shell = str(self.sources.variable("ansible_shell_executable") or self._settings.executable or DEFAULT_SHELL)
         if kind == "local":
             directory = self.sources.templar.basedir or None  # as core: the playbook's directory
             return ConnectionOptions(

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.base import ConnectionOptions
-from pyplay.connection.engines.registry import ALL, ENGINES, hint_for
+from pyplay.connection.engines.registry import ALL_ENGINES, ENGINES, unsupported_kind_hint
 from pyplay.connection.login.names import check_no_option
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
@@ -31,7 +31,7 @@ _NON_ENGINE_KINDS = ("ssh", "openssh", "local")
 
 def may_be_plugin(kind: str) -> bool:
     """Whether a plugin may provide the connection `kind`. Engines and unsupported network connections are excluded."""
-    return kind not in ENGINES and not (network_hint(kind) and hint_for(kind))
+    return kind not in ENGINES and not (network_hint(kind) and unsupported_kind_hint(kind))
 
 
 def engine_name(kind: str, host: str, origin: Origin | None) -> str:
@@ -40,9 +40,9 @@ def engine_name(kind: str, host: str, origin: Origin | None) -> str:
     if engine is not None:
         return engine.name
     problem = "was not found" if may_be_plugin(kind) and home_hint("connection", kind) else "is not supported"
-    kinds = sorted((*_NON_ENGINE_KINDS, *(engine.name for engine in ALL)))
+    kinds = sorted((*_NON_ENGINE_KINDS, *(engine.name for engine in ALL_ENGINES)))
     hint = (
-        hint_for(kind)
+        unsupported_kind_hint(kind)
         or home_hint("connection", kind)
         or did_you_mean(kind, kinds)
         or f"choose from {', '.join(kinds)}"

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.base import PLAIN_SHELL, BecomeOptions, missing_password, wrong_password
+from pyplay.connection.base import DEFAULT_SHELL, BecomeOptions, missing_password, wrong_password
 from pyplay.connection.become.sudo import for_login_shell
 from pyplay.diagnostics.errors import AuthorError, BecomeError, OptionsError
 from pyplay.startup.dataclass import dataclass, replace
@@ -85,7 +85,7 @@ class _PluginMethod:
     def __init__(self, configured: _ConfiguredBecome, become: BecomeOptions, argv: Sequence[str]) -> None:
         self.name, self._become = become.method, become
         code, seconds = configured.plugin, configured.seconds
-        inner = for_login_shell([PLAIN_SHELL, "-c", f"{_RAW_TERMINAL}exec {shlex.join(argv)}"])[-1]
+        inner = for_login_shell([DEFAULT_SHELL, "-c", f"{_RAW_TERMINAL}exec {shlex.join(argv)}"])[-1]
         with self._as_become_error():
             self._process = PluginProcess(code.file, code.plugin_env, lambda _: _Guest(code), session=True)
             arguments = configured.values, inner, seconds
@@ -93,9 +93,9 @@ class _PluginMethod:
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:
         del options, argv, key
-        return [PLAIN_SHELL, "-c", self._line]
+        return [DEFAULT_SHELL, "-c", self._line]
 
-    def asks(self, output: bytes, key: str) -> bool:
+    def has_prompt(self, output: bytes, key: str) -> bool:
         del key
         last_line = _COLORS.sub(b"", output).rstrip(b"\r\n").rpartition(b"\n")[2]
         return self._check("check_password_prompt", last_line)
@@ -105,7 +105,7 @@ class _PluginMethod:
             return None
         return missing_password(self.name) if self._become.password is None else wrong_password(self.name)
 
-    def wants_pty(self, output: bytes) -> bool:
+    def needs_pty(self, output: bytes) -> bool:
         return _WANTS_TERMINAL.search(output) is not None
 
     def _check(self, method: str, output: bytes) -> bool:

@@ -18,7 +18,7 @@ from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.connection.base import PLAIN_SHELL, BecomeOptions, Completed, ConnectionOptions
+from pyplay.connection.base import DEFAULT_SHELL, BecomeOptions, Completed, ConnectionOptions
 from pyplay.connection.become.start import BecomeMethod, method_for
 from pyplay.connection.local import LocalProcess
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, PyplayError, RunnerError
@@ -86,8 +86,8 @@ class _WorkerCallbacks:
         self.warning = warning
         self.method: Any = None
 
-    def asks(self, output: bytes, key: str) -> bool:
-        return self.method.asks(output, key)
+    def has_prompt(self, output: bytes, key: str) -> bool:
+        return self.method.has_prompt(output, key)
 
     def is_refused(self, output: bytes) -> bool:
         return self.method.refusal(output) is not None
@@ -114,7 +114,7 @@ class _Program:
 class PluginConnection:
     """Implements `CommandConnection` with one plugin object in its own process, which gets one call at a time."""
 
-    far = True
+    has_high_latency = True
 
     def __init__(self, options: ConnectionOptions, code: PluginCode, threads: PluginThreads) -> None:
         self._options, self._code, self._threads = options, code, threads
@@ -156,7 +156,7 @@ class PluginConnection:
         file = await self._upload(stdin, None if plain else become) if stdin and not pipes else ""
         redirect = f" < {file or os.devnull}" if file or not stdin else ""
         inside, outside = ("", redirect) if plain else (redirect, "")  # become may read the password from its input
-        words = [PLAIN_SHELL, "-c", f"echo; echo {marker(key)}; exec {shlex.join(argv)}{inside}"]
+        words = [DEFAULT_SHELL, "-c", f"echo; echo {marker(key)}; exec {shlex.join(argv)}{inside}"]
         method, prompts = None, None
         if become is not None:
             method = await method_for(become, words)

@@ -10,7 +10,7 @@ import threading
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.connection.base import PLAIN_SHELL, Completed, ConnectionOptions
+from pyplay.connection.base import DEFAULT_SHELL, Completed, ConnectionOptions
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.shipping.session import MAX_OUTPUT
@@ -100,7 +100,7 @@ class Guest:
     def execute(self, line: str, stdin: bytes = b"", prompts: Prompts | None = None) -> Completed:
         """Run a shell line to its end."""
         self._plugin.set_become_plugin(prompts and _Become(self._parent, prompts))
-        command = shlex.join([PLAIN_SHELL, "-c", line])
+        command = shlex.join([DEFAULT_SHELL, "-c", line])
         status, out, errors = self._plugin.exec_command(command, in_data=stdin or None, sudoable=prompts is not None)
         done = Completed(int(status or 0), _as_bytes(out), _as_bytes(errors))
         if len(done.out) + len(done.errors) > MAX_OUTPUT:

@@ -11,7 +11,7 @@ import datetime as dt
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
-from pyplay.connection.base import PLAIN_SHELL, CommandConnection
+from pyplay.connection.base import DEFAULT_SHELL, CommandConnection
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.errors import PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
@@ -263,7 +263,7 @@ class TaskRemote:
         family = destination.connection.shell_type if shell is None else "sh"
         command = shells.exports(self._environment, family) + command
         if destination.connection.plugin is not None:
-            shell_argv = [shell or PLAIN_SHELL, "-c", command]
+            shell_argv = [shell or DEFAULT_SHELL, "-c", command]
             done = await cast("CommandConnection", connection).execute(shell_argv, destination.become, stdin)
             return _raw_result(done.status, done.out, done.errors, destination)
         line = f"echo; echo {marker}; {command}"
@@ -408,7 +408,7 @@ def named_shell(destination: Destination) -> str | None:
     """Return the shell for raw lines, or None if it is the login shell of the SSH user."""
     shell = destination.connection.shell_executable
     logs_in = destination.connection.kind in LOGIN_KINDS and destination.become is None
-    return None if logs_in and shell == PLAIN_SHELL else shell
+    return None if logs_in and shell == DEFAULT_SHELL else shell
 
 
 def _add_hint(result: dict[str, Any], destination: Destination) -> None:
