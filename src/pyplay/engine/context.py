@@ -157,9 +157,9 @@ class RunContext:
         read_file: Loads a YAML file, once per run. Raises PlaybookError.
         playbook_ended: Called with each finished playbook and the hosts that have failed or are unreachable.
         has_early_result: Takes a host and a task id, and returns whether the worker has already sent that result. Only
-        look-ahead uses it.
+            look-ahead uses it.
         finishes: Returns whether a task's module is marked `finish`, which means that it must not be interrupted. Only
-        the graph strategy uses it.
+            the graph strategy uses it.
         targeted: Returns whether --target selects a task. None without that option.
         add_vars_plugins: Called with the `vars_plugins` folder of each dynamically included role.
         find_strategy_plugin: Returns the file of the strategy plugin with a given name.

@@ -34,7 +34,7 @@ class ReplacementProgress:
         history: What the tasks changed on each host.
         started: The replacements that have started, by host, task address (see `stable_address`) and loop item.
         failed_hosts: The hosts that became unreachable or had a failed task, even a rescued one. A failure covered by
-        `ignore_errors` does not count if the task manages no resource, as with a command.
+            `ignore_errors` does not count if the task manages no resource, as with a command.
     """
 
     def __init__(self) -> None:

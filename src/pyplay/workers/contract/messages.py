@@ -96,10 +96,10 @@ class TaskResult:
         failed: Whether the task failed, after `failed_when`.
         changed: Whether the task changed something, after `changed_when`.
         ignored: Whether `ignore_errors` or `ignore_unreachable` covers the failure. For add_host and group_by it is set
-        even without a failure, because only the controller can detect that they fail.
+            even without a failure, because only the controller can detect that they fail.
         private: Whether `no_log` is set, so that reporters must not show the result.
         store: New variables, as {layer: {host: {name: value}}}. The layers are `facts`, `set_facts` and `include_vars`.
-        With `delegate_facts`, the host is the delegate.
+            With `delegate_facts`, the host is the delegate.
         notify: The rendered names of the handlers to notify, if the task changed something.
     """
 

@@ -43,10 +43,10 @@ class Terms:
 
     Attributes:
         predicted: During planning, the predicted attributes of the paths that the arguments refer to, or None for a
-        path that will have been removed. The host identifies resources as if these predictions were already true.
+            path that will have been removed. The host identifies resources as if these predictions were already true.
         approved: During an apply, the planned call. The host compares it with its state before it changes anything.
         settled: If true, the kind of change, `before` and `after` must all match `approved`. If false, only the known
-        values of `after` must.
+            values of `after` must.
         allow_newer: Whether values that change by themselves, such as a latest version, may differ from `approved`.
         job: For a call of `async_status`, the `Finding.check` of the call that started the job.
         brief: Whether the host may just confirm that it found the approved resources, instead of listing them.
@@ -72,10 +72,10 @@ class Finding:
         result: The module's result, as a plain run would see it.
         resources: The resources that the host reported.
         contradicted: Whether the host's state differed from the approved call. If so, nothing was changed, and
-        `resources` describes the actual state.
+            `resources` describes the actual state.
         secret_options: The options that the module declares as secret, including their aliases.
         unsure: Whether the real call would first change something that the prediction depends on. For example, apt may
-        refresh its package lists.
+            refresh its package lists.
         check: The function that validates the resources of this call.
         marks: The digests that identify the machine, if `Terms.identify` asked for them.
         is_as_approved: Whether the host just confirmed the approved resources, as `Terms.brief` allows.

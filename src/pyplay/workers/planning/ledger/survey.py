@@ -39,7 +39,7 @@ class SurveyResult:
         marks: The digests of that machine's id and host key.
         observed: The attributes of each resource that could be read, or None if it does not exist.
         unmet: The resources that the recorded call would change. This excludes those with a value that changes by
-        itself, such as `state: latest`.
+            itself, such as `state: latest`.
         unprobed: For each resource that could not be read, the reason.
         versions: The version of each ledger entry at the time of the survey.
     """
