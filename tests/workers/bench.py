@@ -227,7 +227,7 @@ def setup_of(bench: Bench, tasks: dict[int, Task], **more: Any) -> WorkerSetup:
     """Return the set-up that workers inherit, built from a bench."""
     return WorkerSetup(
         options=bench.options, settings=bench.settings, variables=bench, environment=bench.environment,
-        known=SharedTasks(tasks, {1: bench.play}, PickleCodec()), search=bench.builder.search, log=None, **more,
+        shared_tasks=SharedTasks(tasks, {1: bench.play}, PickleCodec()), search=bench.builder.search, log=None, **more,
     )  # fmt: skip
 
 
@@ -237,7 +237,9 @@ def started(setup: WorkerSetup, *, size: int = 2, terminal: Any = None) -> Worke
     setup.interactive = terminal.interactive
     zygote = Zygote(lambda: None, lambda _: partial(run_worker, setup=setup))
     zygote.send_setup([])
-    pool = LookAheadPool(setup.known, setup.environment.secrets, size=size, terminal=terminal, progress=setup.progress)
+    pool = LookAheadPool(
+        setup.shared_tasks, setup.environment.secrets, size=size, terminal=terminal, progress=setup.progress
+    )
     pool.start(zygote)
     return pool
 

@@ -48,7 +48,7 @@ class Run:
         )
         known = SharedTasks(tasks, {1: self.play}, Codec([self.play], [], tasks.values()))
         setup = WorkerSetup(
-            options=bench.options, settings=bench.settings, variables=variables, environment=bench.environment, known=known,
+            options=bench.options, settings=bench.settings, variables=variables, environment=bench.environment, shared_tasks=known,
             search=bench.builder.search, log=self.log.fd,
         )  # fmt: skip
         self.secrets = bench.environment.secrets

@@ -180,7 +180,7 @@ class Batch:
         A failed host is excluded even if it still runs tasks or its error is cleared.
         Source: observed with ansible-core 2.21.
         """
-        gone = self.context.failed_hosts.gone
+        gone = self.context.failed_hosts.out_of_batch
         remaining = without(self.hosts, gone | self._unrescued | self._unlisted)
         if remaining == self._published_hosts:
             return

@@ -26,12 +26,12 @@ class FailedHosts:
     halted: set[str] = field(default_factory=set[str])
 
     @property
-    def out(self) -> set[str]:
+    def out_of_run(self) -> set[str]:
         """The hosts that have failed or are unreachable."""
         return self.failed | self.unreachable
 
     @property
-    def gone(self) -> set[str]:
+    def out_of_batch(self) -> set[str]:
         """The hosts that have failed, are unreachable, or have left the current batch through `meta: end_host`."""
         return self.failed | self.unreachable | self.ended
 
@@ -48,7 +48,7 @@ class FailedHosts:
     @property
     def hosts(self) -> list[str]:
         """The hosts that have failed or are unreachable, sorted by name."""
-        return sorted(self.out)
+        return sorted(self.out_of_run)
 
     @property
     def exit_code(self) -> int:

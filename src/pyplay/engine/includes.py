@@ -178,7 +178,7 @@ class Includes:
         """Whether `error` fails only `hosts` instead of the run. One host's data must not stop the other hosts."""
         if isinstance(error, MissingIncludeError):
             return True
-        if self._batch.context.failed_hosts.out.union(hosts).issuperset(self._batch.hosts):
+        if self._batch.context.failed_hosts.out_of_run.union(hosts).issuperset(self._batch.hosts):
             return False
         is_cycle = error.diagnostics[0].code == "include-cycle"  # a retry that never succeeds, for example
         return is_cycle or self._batch.renderer.reads_data((*task.args.values(), task.loop, task.apply), hosts[0], task)

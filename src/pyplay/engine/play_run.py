@@ -125,7 +125,7 @@ class PlayRun:
             context.reporter.play_started(start_event, play.id)
             context.reporter.no_hosts_matched()
             return True
-        hosts = without(matched, context.failed_hosts.out)
+        hosts = without(matched, context.failed_hosts.out_of_run)
         if not hosts:
             context.reporter.play_started(start_event, play.id)
             return True
@@ -140,7 +140,7 @@ class PlayRun:
         if play.validate_argspec is not None:
             check = argspec.argspec_task(play, renderer, context.loader, context.read_file)
         for batch_hosts in batches(in_order, serial, play.origin):
-            active_hosts = without(batch_hosts, context.failed_hosts.out)
+            active_hosts = without(batch_hosts, context.failed_hosts.out_of_run)
             context.reporter.play_started(replace(start_event, hosts=tuple(active_hosts)), play.id)
             if not active_hosts:
                 continue
@@ -169,13 +169,13 @@ class PlayRun:
         play. As in ansible-core, hosts that failed in earlier plays belong to the batch, but do not count as failing in
         it.
         """
-        active_count = len(without(batch.hosts, self.context.failed_hosts.out))
+        active_count = len(without(batch.hosts, self.context.failed_hosts.out_of_run))
         if self.start_at.seek(batch):
             if check is not None:
                 self._put_first(batch, check, batch.hosts)
             self._gather_first(batch, renderer)
             self._strategy(renderer)(batch).run()
-        failed = active_count - len(without(batch.hosts, self.context.failed_hosts.out))
+        failed = active_count - len(without(batch.hosts, self.context.failed_hosts.out_of_run))
         return not batch.aborted and (batch.ended or failed < batch.size)
 
     def hosts(self, renderer: Renderer, *, warn_of_unknown: bool = True) -> list[str]:

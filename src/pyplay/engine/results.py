@@ -8,7 +8,7 @@ from pyplay.engine.outcome import author_failure, worker_failure
 from pyplay.playbook.keywords import TASK_FIELDS
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import replace
-from pyplay.workers.contract.outcome import public
+from pyplay.workers.contract.outcome import without_internal_keys
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -93,7 +93,7 @@ class Results:
             result = replace(result, delegate=include.delegate, delegate_address=include.delegate_address)
         self.take(task, result, count_as_failed=count_as_failed)
 
-    def lost(self, task: Task, lost: WorkerLost, host: str, sharers: Iterable[str] = ()) -> None:
+    def fail_lost_host(self, task: Task, lost: WorkerLost, host: str, sharers: Iterable[str] = ()) -> None:
         """Handle the death of the worker that was running `task` on `host`."""
         self.take(task, worker_failure(task, host, lost), sharers)
 
@@ -122,7 +122,7 @@ class Results:
             (self._context.stats.failed if count_as_failed else self._context.stats.rescued)(host)
             values = {
                 "ansible_failed_task": _describe_task(task, result),
-                "ansible_failed_result": public(result.result),
+                "ansible_failed_result": without_internal_keys(result.result),
             }
             self._context.recorder.write_all(hosts, "set_facts", values)
         else:
@@ -148,7 +148,7 @@ class Results:
             for host, values in by_host.items():
                 recorder.write_all(hosts if host == result.host else (host,), layer, values)
         if result.register:
-            recorder.write_all(hosts, "set_facts", {result.register: public(result.result)})
+            recorder.write_all(hosts, "set_facts", {result.register: without_internal_keys(result.result)})
         if result.projected:
             recorder.write_all(hosts, "set_facts", result.projected)
         for call in result.stats:

@@ -245,7 +245,7 @@ def test_a_worker_ends_quietly_if_its_answers_are_not_read(tmp_path: Path) -> No
     zygote = Zygote(lambda: None, lambda _: partial(run_worker, setup=setup))
     zygote.send_setup([])
     worker = zygote.fork()
-    worker.socket.sendall(frame(setup.known.codec.encode(RunRound(Round(0, ("h1", "h2"), 0)))))
+    worker.socket.sendall(frame(setup.shared_tasks.codec.encode(RunRound(Round(0, ("h1", "h2"), 0)))))
     assert select.select([worker.socket], [], [], 20)[0]
     worker.socket.close()
     assert zygote.reap(worker.pid) == "exit status 0"

@@ -545,8 +545,8 @@ def test_the_result_of_a_skipped_task_does_not_depend_on_when_it_is_skipped(benc
 
 
 def test_a_failure_without_a_message_gets_one() -> None:
-    assert "Module failed" in outcome.completed({"failed": True})["msg"]
-    assert "msg" not in outcome.completed({"rc": 0})
+    assert "Module failed" in outcome.add_standard_keys({"failed": True})["msg"]
+    assert "msg" not in outcome.add_standard_keys({"rc": 0})
 
 
 def test_a_failure_before_a_break_when_that_cannot_be_evaluated_is_kept(bench: Bench) -> None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING
 
-from pyplay.engine.graph.opening import ExpandedPlay
+from pyplay.engine.graph.expanded_play import ExpandedPlay
 from pyplay.engine.render import flattened
 from pyplay.graph.audit import audit
 from pyplay.graph.build import Draft, Orphan, build

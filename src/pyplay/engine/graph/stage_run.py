@@ -11,9 +11,9 @@ from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.graph.left_out import report_skipped
 from pyplay.engine.graph.locks import Locks
 from pyplay.engine.graph.output import OrderedOutput
+from pyplay.engine.graph.skipped_tasks import report_skipped
 from pyplay.engine.outcome import author_failure, worker_failure
 from pyplay.engine.results import Results
 from pyplay.graph.build import Draft, build

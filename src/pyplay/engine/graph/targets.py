@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.engine.graph.opening import ExpandedPlay
+from pyplay.engine.graph.expanded_play import ExpandedPlay
 from pyplay.graph.profiles import Profiles, loads_variables, names_set_by
 from pyplay.graph.units import is_include, members_of, tasks_of
 from pyplay.plan.approvals import stable_address

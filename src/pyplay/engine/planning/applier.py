@@ -11,7 +11,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pyplay.engine.context import Observer
-from pyplay.engine.planning.unforeseen import UnplannedTasks
+from pyplay.engine.planning.unplanned import UnplannedTasks
 from pyplay.plan.approvals import stable_address
 from pyplay.plan.model import HostStatus, Plan, Step, Verdict
 from pyplay.plan.replacements.history import History

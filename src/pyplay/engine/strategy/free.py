@@ -136,7 +136,7 @@ class Free(BaseStrategy):
 
     def on_lost(self, task: Task, lost: WorkerLost, host: str) -> None:
         """Handle the death of the worker that was running `task` on `host`."""
-        self.results.lost(task, lost, host)
+        self.results.fail_lost_host(task, lost, host)
         self._finish_task(task, host)
 
     def _finish_task(self, task: Task, host: str) -> None:

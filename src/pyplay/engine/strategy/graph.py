@@ -10,7 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.graph.left_out import SkippedTasks, report_skipped
+from pyplay.engine.graph.skipped_tasks import SkippedTasks, report_skipped
 from pyplay.engine.graph.stage_run import StageRun
 from pyplay.engine.graph.stages import advance_past, next_stage, units_after_new_facts
 from pyplay.engine.strategy.linear import Linear

@@ -89,7 +89,7 @@ class Linear(BaseStrategy):
 
     def on_lost(self, task: Task, lost: WorkerLost, host: str) -> None:
         """Handle the death of the worker that was running `task` on `host`."""
-        self.results.lost(task, lost, host, self._sharers)
+        self.results.fail_lost_host(task, lost, host, self._sharers)
         if self._sharers:
             self.results.fatal.add(host)
 

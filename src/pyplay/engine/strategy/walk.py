@@ -61,7 +61,7 @@ class BaseStrategy:
 
     def on_lost(self, task: Task, lost: WorkerLost, host: str) -> None:
         """Handle the death of the worker that was running `task` on `host`."""
-        self.results.lost(task, lost, host)
+        self.results.fail_lost_host(task, lost, host)
 
     def debug_result(self, task: Task, result: TaskResult) -> DebuggerChoice | None:
         """If the debugger applies, show `result` and enter the debugger, which may dispatch the task again.

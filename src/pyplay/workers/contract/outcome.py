@@ -37,7 +37,7 @@ def unreachable(msg: str) -> dict[str, Any]:
     return {"unreachable": True, "failed": False, "changed": False, "msg": msg, "exception": NO_TRACEBACK}
 
 
-def completed(result: dict[str, Any]) -> dict[str, Any]:
+def add_standard_keys(result: dict[str, Any]) -> dict[str, Any]:
     """Add the standard keys to `result` in place: failed, changed, and the lines of stdout and stderr."""
     if "failed" not in result:
         result["failed"] = result.get("rc") not in (None, 0, "0")
@@ -76,7 +76,7 @@ def fail_condition(result: dict[str, Any], keyword: str, problem: str) -> None:
     result.update({"failed": True, f"{keyword}_result": problem, "exception": NO_TRACEBACK})
 
 
-def public(result: Mapping[str, Any]) -> dict[str, Any]:
+def without_internal_keys(result: Mapping[str, Any]) -> dict[str, Any]:
     """Return the part of a result that `register` stores, which excludes the internal `_ansible_*` keys."""
     return {key: value for key, value in result.items() if not key.startswith("_ansible_")}
 
@@ -94,10 +94,10 @@ def empty_loop() -> dict[str, Any]:
     }
 
 
-def combined(results: Sequence[dict[str, Any]]) -> dict[str, Any]:
+def combine_items(results: Sequence[dict[str, Any]]) -> dict[str, Any]:
     """Combine the item results, in order, into the result of the whole loop."""
     loop_result: dict[str, Any] = {
-        "results": [public(result) for result in results],
+        "results": [without_internal_keys(result) for result in results],
         "changed": any(result.get("changed") for result in results),
         "failed": any(result.get("failed") for result in results),
     }

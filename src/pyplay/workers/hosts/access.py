@@ -25,18 +25,18 @@ if TYPE_CHECKING:
 
 
 class HostAccess:
-    """Connections, Runners and built modules of one worker. `tell` receives diagnostics about connections."""
+    """Connections, Runners and built modules of one worker. `warn` receives diagnostics about connections."""
 
     def __init__(
         self,
         search: ModuleSearch,
         settings: Settings,
         prompter: Prompter,
-        tell: Callable[[Diagnostic], None],
+        warn: Callable[[Diagnostic], None],
         verbosity: int,
     ) -> None:
         self._verbosity = verbosity
-        self._search, self._settings, self._prompter, self._warn = search, settings, prompter, tell
+        self._search, self._settings, self._prompter, self._warn = search, settings, prompter, warn
         self.job_facts: dict[str, FactRule] = {}
         self._builder: ModuleBuilder | None = None
         self._connections: Connections | None = None

@@ -104,7 +104,7 @@ class Connections:
         self._interpreter_tasks[host] = task_id
         return True
 
-    async def clear(self, own: Destination, is_blocking_user: Callable[[str], bool]) -> None:
+    async def close_blocking(self, own: Destination, is_blocking_user: Callable[[str], bool]) -> None:
         """Close the idle Runners and logins that would block a call on the destination `own` (see `departures`).
 
         This affects those on the same host for whose user `is_blocking_user` returns true, but never `own` itself. The

@@ -1,7 +1,7 @@
 """Decide whether a task of an apply is exempt from being checked against the plan.
 
 It is exempt if the plan could not see the task, or if the task reads a variable that such a task has set.
-`engine.planning.unforeseen` tracks both, and sends them to the worker in an `OpenRound`.
+`engine.planning.unplanned` tracks both, and sends them to the worker in an `OpenRound`.
 """
 
 from __future__ import annotations

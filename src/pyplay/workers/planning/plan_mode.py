@@ -193,7 +193,7 @@ class _PlannedTask(RecordedTask):
         projected = {finished.register: predicted} if finished.register else finished.projected
         if self._failure_vars:  # ansible_failed_task and ansible_failed_result stay set after the rescue
             projected = self._failure_vars | (projected or {})
-        plain = {**outcome.public(result), MAY_NOT_CHANGE: predicted["changed"] is not True}
+        plain = {**outcome.without_internal_keys(result), MAY_NOT_CHANGE: predicted["changed"] is not True}
         return replace(finished, register=None, projected=projected, result=plain)
 
     def _trim_result(self, result: dict[str, Any]) -> dict[str, Any]:
@@ -207,7 +207,7 @@ class _PlannedTask(RecordedTask):
         items = [
             _with_item(ended.result[PREDICTED_RESULT_KEY], item_vars)
             if PREDICTED_RESULT_KEY in ended.result
-            else outcome.public(ended.result)
+            else outcome.without_internal_keys(ended.result)
             for ended, (_, item_vars) in zip(self._outcomes, self._positions.values(), strict=True)
         ]
         states = {key: any_of([item[key] for item in items]) for key in ("changed", "failed")}
@@ -218,7 +218,7 @@ class _PlannedTask(RecordedTask):
             step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT) for each in self._outcomes for step in each.steps
         ):
             states["skipped"] = unknown.derived()
-        return {**outcome.public(result), **states, "results": items}
+        return {**outcome.without_internal_keys(result), **states, "results": items}
 
 
 def _with_item(predicted: Unknown, item_vars: Mapping[str, Any]) -> Unknown:

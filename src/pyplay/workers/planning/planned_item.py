@@ -207,7 +207,7 @@ class PlannedItem(ProbedItem):
         try:
             if await self._needs_no_probe(call):
                 return self._conclude(args, {"skipped": True}, Judgement(Verdict.ACTION))
-            answer = outcome.completed(await self._probe(call))
+            answer = outcome.add_standard_keys(await self._probe(call))
         except (ActionFailed, HostUnreachable, BecomeError, RunnerError) as error:
             self._defer_if_fixable(error)
             raise
@@ -318,7 +318,7 @@ class PlannedItem(ProbedItem):
             verdict = evaluate_conditions(self.templar(), conditions, keyword)
             if isinstance(verdict, Unknown):
                 result[PREDICTED_RESULT_KEY] = verdict.derived(
-                    members={**outcome.public(result), keyword.removesuffix("_when"): verdict}
+                    members={**outcome.without_internal_keys(result), keyword.removesuffix("_when"): verdict}
                 )
                 result[keyword.removesuffix("_when")] = keyword == "changed_when"
                 return True

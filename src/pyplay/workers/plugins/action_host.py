@@ -134,7 +134,7 @@ class TaskHost:
             self.stop_plan(f"it calls {name} outside check mode")
         job = replace(self._job, seconds=int(task.async_val)) if task.async_val else None
         self._remote.adjust(task.merged_environment(), check_mode=bool(task.check_mode), background=job)
-        result = outcome.completed(self._wait(run))
+        result = outcome.add_standard_keys(self._wait(run))
         if not self._call.settings.inject_invocation:  # a plugin may nest the result where it is not removed
             result.pop("invocation", None)
         if result.get("skipped") and traits_of(name).talks:

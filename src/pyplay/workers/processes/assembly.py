@@ -62,7 +62,7 @@ def assemble(
         settings=setup.settings,
         variables=setup.variables,
         vault=setup.vault,
-        plays=setup.known.plays,
+        plays=setup.shared_tasks.plays,
         evaluator=Evaluator(),
         remote=remote,
         emit=emit,

@@ -28,7 +28,7 @@ class WorkerSetup:
     """The objects that are created once for all workers.
 
     Attributes:
-        known: The plays and tasks. Each worker adds the tasks that are defined later, such as included ones.
+        shared_tasks: The plays and tasks. Each worker adds the tasks that are defined later, such as included ones.
         log: The file descriptor of the log of variable changes (`LogWriter.fd`). If None, variables never change.
         interactive: Whether a user can answer prompts at the controller.
         progress: Whether to report when each host starts a task.
@@ -39,7 +39,7 @@ class WorkerSetup:
     settings: Settings
     variables: VariableManager
     environment: TemplateEnvironment
-    known: SharedTasks
+    shared_tasks: SharedTasks
     search: ModuleSearch
     log: int | None
     vault: VaultSecrets | None = None

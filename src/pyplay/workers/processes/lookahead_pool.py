@@ -23,8 +23,10 @@ if TYPE_CHECKING:
 class LookAheadPool(WorkerPool):
     """A `WorkerPool` that accepts early results. With `progress`, it also emits a `Progress` event for each."""
 
-    def __init__(self, known: SharedTasks, secrets: SecretTexts, *, progress: bool = False, **options: Any) -> None:
-        super().__init__(known, secrets, **options)
+    def __init__(
+        self, shared_tasks: SharedTasks, secrets: SecretTexts, *, progress: bool = False, **options: Any
+    ) -> None:
+        super().__init__(shared_tasks, secrets, **options)
         self._progress = progress
         self._early_results: dict[str, deque[TaskResult]] = {}  # by host
 

@@ -60,20 +60,20 @@ class _Worker:
 class WorkerPool:
     """The pool of workers. Implements `executor.Executor`.
 
-    At most `size` workers are used (by default one per core), each forked when it gets its first host. `known` holds
-    the plays and tasks that the controller and the workers share. The secrets that workers decrypt are added to
-    `secrets`. `terminal` shows the workers' prompts.
+    At most `size` workers are used (by default one per core), each forked when it gets its first host. `shared_tasks`
+    holds the plays and tasks that both the controller and the workers have. The secrets that workers decrypt are added
+    to `secrets`. `terminal` shows the workers' prompts.
     """
 
     def __init__(
         self,
-        known: SharedTasks,
+        shared_tasks: SharedTasks,
         secrets: SecretTexts,
         *,
         size: int | None = None,
         terminal: Terminal | None = None,
     ) -> None:
-        self._shared, self._codec, self._secrets = known, known.codec, secrets
+        self._shared, self._codec, self._secrets = shared_tasks, shared_tasks.codec, secrets
         self._size = max(1, size or len(os.sched_getaffinity(0)))
         self._terminal = terminal or ControllerTerminal()
         self._selector = selectors.DefaultSelector()

@@ -56,7 +56,7 @@ def run_worker(channel: socket.socket, setup: WorkerSetup) -> None:
 
 async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
     reader, writer = await asyncio.open_unix_connection(sock=channel)
-    outbox = Outbox(writer, setup.known.codec, setup.environment.secrets)
+    outbox = Outbox(writer, setup.shared_tasks.codec, setup.environment.secrets)
     prompter = RemotePrompter(outbox.put, interactive=setup.interactive)
     context, access = assemble(setup, outbox.put, prompter)
     worker = Worker(setup, context, access, outbox, prompter)
@@ -64,7 +64,7 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
     try:
         while data := await _receive(reader):
             for payload in frames.feed(data):
-                if not worker.take(setup.known.codec.decode(payload)):
+                if not worker.take(setup.shared_tasks.codec.decode(payload)):
                     await worker.close()
                     await outbox.close()
                     return
@@ -149,7 +149,7 @@ class Worker:
         self._setup, self._context, self._access = setup, context, access
         self._outbox, self._prompter = outbox, prompter
         self._running: dict[asyncio.Task[None], tuple[str, int] | None] = {}
-        self._look_ahead = LookAhead(context, setup.known.tasks, setup.mode)
+        self._look_ahead = LookAhead(context, setup.shared_tasks.tasks, setup.mode)
 
     def take(self, message: Any) -> bool:
         """Handle a message; return False if it asks the worker to exit."""
@@ -157,7 +157,7 @@ class Worker:
             case RunRound(work):
                 self._begin(work)
             case Define():
-                self._setup.known.learn(message)
+                self._setup.shared_tasks.learn(message)
             case Release(hosts):
                 self._look_ahead.release(hosts)
                 self._spawn(self._access.release(hosts))
@@ -183,7 +183,7 @@ class Worker:
     def _begin(self, work: Round) -> None:
         self._setup.follow(work.position)
         self._setup.mode.begin(work)
-        task = self._setup.known.tasks[work.task_id]
+        task = self._setup.shared_tasks.tasks[work.task_id]
         for host in work.hosts:
             if self._setup.progress:
                 self._outbox.put(Progress(host, task.id))

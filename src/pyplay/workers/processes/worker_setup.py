@@ -134,7 +134,7 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         settings=settings,
         variables=variables,
         environment=environment,
-        known=SharedTasks(
+        shared_tasks=SharedTasks(
             tasks,
             plays,
             Codec(plays.values(), roles.values(), tasks.values()),

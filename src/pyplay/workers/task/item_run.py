@@ -335,7 +335,7 @@ class ItemRun:
     def _expose_result(self, result: dict[str, Any]) -> None:
         """Make the result visible to until, changed_when, labels, and the items after this one."""
         if self._register:
-            self._loop_state.overlay[self._register] = outcome.public(result)
+            self._loop_state.overlay[self._register] = outcome.without_internal_keys(result)
         if TASK in self._loop_state.overlay:
             earlier = self._loop_state.item_results
             self._loop_state.overlay[TASK] = task_variable(result, None if earlier is None else [*earlier, result])
@@ -368,7 +368,7 @@ class ItemRun:
             return await self._call(), False
         except ActionFailed as error:
             self._hide_if_asked(error.result)
-            result = outcome.completed({**error.result, "failed": True, "msg": error.msg})
+            result = outcome.add_standard_keys({**error.result, "failed": True, "msg": error.msg})
             return result, isinstance(error, ActionRefused)
         except HostUnreachable as error:
             self._loop_state.lost[self._target] = error
@@ -443,7 +443,7 @@ class ItemRun:
         )
         answer = await self._act(call, background)
         self._hide_if_asked(answer)
-        result = outcome.completed(answer)
+        result = outcome.add_standard_keys(answer)
         if not keeps_invocation:
             result.pop("invocation", None)
         await self._take_facts(call, result, unexpected_facts)
@@ -502,7 +502,7 @@ class ItemRun:
                 job="None" if self._outcome.private else str(status.get("ansible_job_id")),
                 started=bool(status.get("started")),
                 finished=bool(status.get("finished")),
-                result=None if self._outcome.private else outcome.completed(dict(status)),
+                result=None if self._outcome.private else outcome.add_standard_keys(dict(status)),
             )
         )
 

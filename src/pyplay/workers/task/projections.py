@@ -47,9 +47,9 @@ def task_variable(result: dict[str, Any] | None, items: Sequence[dict[str, Any]]
     """Return `_task` while a task runs, from its newest `result` and, in a loop, the results of its `items` so far."""
     variable: dict[str, Any] = {}
     if result is not None:
-        variable["result"] = variable["polymorphic_result"] = outcome.public(result)
+        variable["result"] = variable["polymorphic_result"] = outcome.without_internal_keys(result)
     if items is not None:
-        variable["loop_result"] = outcome.combined(items)
+        variable["loop_result"] = outcome.combine_items(items)
     return variable
 
 

@@ -234,7 +234,7 @@ class TaskRemote:
         """Close the Runners that would block a call of `module`."""
         is_blocking_user = None if self._request.check_mode else blocking_users(module, args)
         if is_blocking_user is not None:
-            await self._access.connections.clear(destination, is_blocking_user)
+            await self._access.connections.close_blocking(destination, is_blocking_user)
 
     async def _diagnose_ended_runner(self, error: RunnerEnded, destination: Destination) -> PyplayError:
         """Return the error to raise after a Runner ended during a call.

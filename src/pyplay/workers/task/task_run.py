@@ -197,7 +197,7 @@ class TaskRun:
                     self._emit(ended, label)
                 if stop:
                     break
-        return outcome.combined(results)
+        return outcome.combine_items(results)
 
     def _is_result_key(self, name: str) -> bool:
         """Whether the result key `name` takes precedence over a loop variable of that name."""
@@ -354,11 +354,11 @@ class TaskRun:
         """Add the variables of a `register` mapping to the result. If one cannot be rendered, the task fails."""
         last_result = self._outcomes[-1].result if self._outcomes else result
         task_value: dict[str, Any] = {
-            "result": outcome.public(last_result),
-            "polymorphic_result": outcome.public(result),
+            "result": outcome.without_internal_keys(last_result),
+            "polymorphic_result": outcome.without_internal_keys(result),
         }
         if finished.looped:
-            task_value["loop_result"] = outcome.public(result)
+            task_value["loop_result"] = outcome.without_internal_keys(result)
         templar = self._base.with_vars({**self._loop_state.overlay, TASK: task_value})
         projected, errors = await self._context.evaluator.run(project, templar, self._templates)
         if errors:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from pyplay.cli.running.dependencies import survey_of
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.graph.opening import ExpandedPlay
+from pyplay.engine.graph.expanded_play import ExpandedPlay
 from pyplay.graph.model import Reason
 from pyplay.plan.approvals import stable_address
 

@@ -27,7 +27,7 @@ from pyplay.workers.planning.examine import JOB_STATUS, Finding, Terms, examine
 from pyplay.workers.planning.lifecycle import ignoring, triggers
 from pyplay.workers.planning.lifecycle.checks import run_checks
 from pyplay.workers.planning.lifecycle.data import data_finding
-from pyplay.workers.planning.lifecycle.on_destroy import rendered_actions
+from pyplay.workers.planning.lifecycle.on_destroy import render_destroy_actions
 from pyplay.workers.planning.recording import RecordedItem
 from pyplay.workers.task.keywords import flag
 
@@ -120,11 +120,11 @@ class LifecycleItem(RecordedItem):
         request = replace(
             self._request(), templar=self.templar().with_vars(self_vars), overlay={**self._overlay(), **self_vars}
         )
-        if actions := await rendered_actions(self._context, request):
+        if actions := await render_destroy_actions(self._context, request):
             self._recorded_rules[ON_DESTROY] = actions
 
     def _self_variable(self, result: dict[str, Any]) -> Any:
-        return outcome.public(result)
+        return outcome.without_internal_keys(result)
 
     async def _check(self, kind: str, variables: Mapping[str, Any]) -> None:
         if checks := getattr(self._rules, kind):
@@ -254,7 +254,9 @@ class LifecycleItem(RecordedItem):
             self._outcome.steps += ended.steps
         else:
             self._steps_after += ended.steps
-        values = {ended.register: outcome.public(ended.result)} if ended.register else ended.projected or {}
+        values = (
+            {ended.register: outcome.without_internal_keys(ended.result)} if ended.register else ended.projected or {}
+        )
         self._loop_state.store.merge(ended.store)
         self._loop_state.store.merge({"set_facts": {self._host: values}})
         self._loop_state.overlay.update(ended.store.get("set_facts", {}).get(self._host, {}), **values)

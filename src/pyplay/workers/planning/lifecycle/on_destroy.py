@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pyplay.workers.task.context import RemoteRequest, TaskContext
 
 
-async def rendered_actions(context: TaskContext, request: RemoteRequest) -> dict[str, list[dict[str, Any]]]:
+async def render_destroy_actions(context: TaskContext, request: RemoteRequest) -> dict[str, list[dict[str, Any]]]:
     """Return the actions to run `before` and `after` the task's resource is removed. Raises AuthorError."""
     actions: dict[str, list[dict[str, Any]]] = {}
     for moment in ("before", "after"):

@@ -45,9 +45,11 @@ class PlannedLifecycleItem(LifecycleItem, PlannedItem):
         super()._read_rules()
         if self._rules.replace_triggered_by is not None and self._witness is not None:
             # it imports all of `pyplay.graph`
-            from pyplay.workers.planning.lifecycle.watching import triggered  # noqa: PLC0415
+            from pyplay.workers.planning.lifecycle.watching import triggered_replacement  # noqa: PLC0415
 
-            self._triggered = triggered(self.templar(), self._task, self._play, self._host, self._witness.lifecycle)
+            self._triggered = triggered_replacement(
+                self.templar(), self._task, self._play, self._host, self._witness.lifecycle
+            )
             self._is_renewed = bool(self._triggered and self._triggered.sure)
 
     def _undecided_step(self, doubt: Doubt, **fields: Any) -> Step:

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pyplay.workers.planning.lifecycle.records import Records
 
 
-def triggered(templar: Templar, task: Task, play: Play, host: str, records: Records) -> Replacement | None:
+def triggered_replacement(templar: Templar, task: Task, play: Play, host: str, records: Records) -> Replacement | None:
     """Return the replacement that the steps planned so far trigger or may trigger, or None. Raises AuthorError.
 
     Creating a resource triggers nothing, unless it takes the place of one that the ledger records.
