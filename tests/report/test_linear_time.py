@@ -26,7 +26,7 @@ from pyplay.report.shown import escape_for_file, printable
 from pyplay.shipping.result import CallResult, parse_result
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.facts import may_be_injected
-from pyplay.variables.store import namespaced
+from pyplay.variables.store import strip_fact_prefixes
 from pyplay.workers.contract.messages import TaskResult
 
 if TYPE_CHECKING:
@@ -95,7 +95,7 @@ def _facts(text: str) -> object:
     found = {f"ansible_{text[:20]}{number}": {text[:20]: [line]} for number, line in enumerate(text.splitlines())}
     facts = {**found, "ansible_local": {"a": text}, "ansible_mounts": [{"mount": line} for line in text.splitlines()]}
     assert parse_result(CallResult(0, json.dumps({"ansible_facts": facts}).encode(), b""))
-    return namespaced(facts), [may_be_injected(name) for name in facts], mask_event(facts, printable)
+    return strip_fact_prefixes(facts), [may_be_injected(name) for name in facts], mask_event(facts, printable)
 
 
 OUTPUT = Output(str, str, mask=str)

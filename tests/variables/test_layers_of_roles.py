@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from loading import plain_loader
 
 from pyplay.source.settings import load_settings
-from pyplay.variables.layers import WrittenVars, role_layers
+from pyplay.variables.layers import StaticVars, role_layers
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -30,5 +30,5 @@ def test_roles_without_variables_cost_tasks_nothing(tmp_path: Path) -> None:
         ("set", {"colour": "red"}, ())
     ]
     tasks = [task for task in loader.tasks.values() if task.action == "ansible.builtin.debug"]
-    lower = [filter(None, WrittenVars({}, play, task, roles).role_defaults()) for task in tasks]
+    lower = [filter(None, StaticVars({}, play, task, roles).role_defaults()) for task in tasks]
     assert [[dict(layer) for layer in layers] for layers in lower] == [[{"colour": "red"}]] * 3

@@ -1,1 +1,1 @@
-"""Precedence layers, magic variables, the facts store and its log."""
+"""Variables: their precedence, the magic variables, and the store of facts and other values that a run gathers."""

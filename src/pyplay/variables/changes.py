@@ -1,4 +1,7 @@
-"""Inventory changes during a run, applied identically by the controller and every worker."""
+"""Apply the inventory changes of `add_host`, `group_by` and `meta: refresh_inventory`.
+
+The controller and every worker have their own copy of the inventory. Each applies the same changes with this code.
+"""
 
 from __future__ import annotations
 
@@ -11,10 +14,10 @@ if TYPE_CHECKING:
 
 
 def change_inventory(inventory: Inventory, values: Mapping[str, Any]) -> None:
-    """Apply the changes that `values` names to `inventory`.
+    """Apply the changes in `values` to `inventory`.
 
-    `add_host` holds {name, groups, vars}, and `add_group` holds {host, group, parents}. `refresh` holds a whole new
-    inventory, which replaces the old one.
+    `values` maps the kind of a change to its details: "add_host" to {name, groups, vars}, "add_group" to {host, group,
+    parents}, and "refresh" to a whole new inventory, which replaces the old one.
     """
     for kind, change in values.items():
         if kind == "add_host":

@@ -1,7 +1,10 @@
-"""Serialize values between the processes of one run: trust, origins, vault values, `omit` and dates survive.
+"""Serialize values for the other processes of one run.
 
-Plays, roles and tasks that the other side knows are referenced by their ids, so that they stay the same objects there.
-The bytes are pickles: they travel between processes that pyplay forked itself, and nowhere else.
+Serialization keeps what plain JSON would lose: whether a string is trusted (written by the user), where it was written,
+vault values, `omit` and dates. Plays, roles and tasks that both processes already have are sent as ids, so the receiver
+gets its own existing objects instead of copies.
+
+The format is pickle. That is safe only because the data never leaves the processes that pyplay forked itself.
 """
 
 from __future__ import annotations
@@ -15,48 +18,56 @@ from pyplay.playbook.model import Play, Role, Task
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-SharedTasks = Play | Role | Task
+PlaybookObject = Play | Role | Task
 
 
 class UnknownReferenceError(Exception):
-    """The other side named a play, role or task that was never sent here: a bug in pyplay."""
+    """A message refers to a play, role or task that this process never received. This is a bug in pyplay."""
 
 
 def known(kind: str, number: int) -> Any:
-    """Represent a play, role or task by its id in a pickle. The decoder replaces this function with its own lookup."""
+    """Stand for a play, role or task in a pickle.
+
+    An object is pickled as a call of this function with its type and id. `Codec.decode` substitutes its own lookup for
+    this function, so the function itself runs only if the data is unpickled in another way.
+    """
     raise UnknownReferenceError(f"{kind} {number}")
 
 
 class Codec:
-    """Encodes and decodes values for two processes. Both know the plays, roles and tasks passed to `learn`."""
+    """Encodes and decodes the values that two processes exchange.
+
+    Plays, roles and tasks that were passed to the constructor or to `learn` are encoded as ids. Both processes must
+    register the same ones.
+    """
 
     def __init__(self, plays: Iterable[Play] = (), roles: Iterable[Role] = (), tasks: Iterable[Task] = ()) -> None:
-        self._known: dict[tuple[str, int], SharedTasks] = {}
-        self._table: dict[type, Callable[[Any], Any]] = dict.fromkeys((Play, Role, Task), self._reduce)
+        self._objects: dict[tuple[str, int], PlaybookObject] = {}
+        self._reducers: dict[type, Callable[[Any], Any]] = dict.fromkeys((Play, Role, Task), self._reduce)
         self._globals: dict[tuple[str, str], Any] = {(__name__, "known"): self._find}
         self.learn(plays)
         self.learn(roles)
         self.learn(tasks)
 
-    def learn(self, things: Iterable[SharedTasks]) -> None:
-        """Register `things` as known by id on both sides, along with each task's role and each role's related roles."""
-        for thing in things:
-            key = (type(thing).__name__, thing.id)
-            if key in self._known:
+    def learn(self, objects: Iterable[PlaybookObject]) -> None:
+        """Register `objects`, so that they are encoded as ids. The roles that they refer to are registered too."""
+        for item in objects:
+            key = (type(item).__name__, item.id)
+            if key in self._objects:
                 continue
-            self._known[key] = thing
-            if isinstance(thing, Task):
-                self.learn([thing.role] if thing.role else [])
-            elif isinstance(thing, Role):
-                self.learn((*thing.dependencies, *thing.parents))
+            self._objects[key] = item
+            if isinstance(item, Task):
+                self.learn([item.role] if item.role else [])
+            elif isinstance(item, Role):
+                self.learn((*item.dependencies, *item.parents))
             else:
-                self.learn(thing.roles)
+                self.learn(item.roles)
 
     def encode(self, value: Any) -> bytes:
         """Return `value` as bytes."""
         buffer = io.BytesIO()
         pickler = pickle.Pickler(buffer, pickle.HIGHEST_PROTOCOL)
-        pickler.dispatch_table = self._table
+        pickler.dispatch_table = self._reducers
         pickler.dump(value)
         return buffer.getvalue()
 
@@ -64,42 +75,42 @@ class Codec:
         """Return the value that `data` holds. Raises UnknownReferenceError."""
         return _Unpickler(io.BytesIO(data), self._globals).load()
 
-    def _reduce(self, thing: SharedTasks) -> Any:
-        key = (type(thing).__name__, thing.id)
-        if self._known.get(key) is thing:
+    def _reduce(self, item: PlaybookObject) -> Any:
+        key = (type(item).__name__, item.id)
+        if self._objects.get(key) is item:
             return known, key
-        return object.__reduce_ex__(thing, pickle.HIGHEST_PROTOCOL)
+        return object.__reduce_ex__(item, pickle.HIGHEST_PROTOCOL)
 
-    def _find(self, kind: str, number: int) -> SharedTasks:
+    def _find(self, kind: str, number: int) -> PlaybookObject:
         try:
-            return self._known[kind, number]
+            return self._objects[kind, number]
         except KeyError:
             raise UnknownReferenceError(f"{kind} {number}") from None
 
 
 class _Unpickler(pickle.Unpickler):
-    """Caches the lookup of globals. `replacements` is the cache, seeded with the function that resolves references."""
+    """Caches the lookup of classes and functions in `replacements`, which starts with the substitute for `known`."""
 
     def __init__(self, buffer: io.BytesIO, replacements: dict[tuple[str, str], Any]) -> None:
         super().__init__(buffer)
-        self._classes = replacements
+        self._cache = replacements
 
     def find_class(self, module: str, name: str, /) -> Any:
         """Return the global that a pickle names."""
-        replacement = self._classes.get((module, name))
+        replacement = self._cache.get((module, name))
         if replacement is None:
-            replacement = self._classes[module, name] = super().find_class(module, name)
+            replacement = self._cache[module, name] = super().find_class(module, name)
         return replacement
 
 
-_PLAIN = Codec()
+_DEFAULT_CODEC = Codec()
 
 
 def encode(value: Any) -> bytes:
     """Return `value` as bytes, with plays, roles and tasks in full."""
-    return _PLAIN.encode(value)
+    return _DEFAULT_CODEC.encode(value)
 
 
 def decode(data: bytes | memoryview) -> Any:
     """Decode `data` that `encode` produced."""
-    return _PLAIN.decode(data)
+    return _DEFAULT_CODEC.decode(data)

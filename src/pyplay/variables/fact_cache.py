@@ -1,4 +1,7 @@
-"""Facts kept between runs, in JSON files or by a cache plugin. They are read when the host's facts are asked for."""
+"""The fact cache keeps facts between runs, in JSON files or through a cache plugin.
+
+A host's cached facts are loaded only when its facts are first read.
+"""
 
 from __future__ import annotations
 
@@ -42,7 +45,7 @@ class FactCache:
 
     @property
     def directory(self) -> str:
-        """Where the files are."""
+        """The directory of the cache files."""
         return self._files.directory
 
     def load(self, host: str) -> dict[str, Any] | None:
@@ -70,9 +73,9 @@ class FactCache:
 def fact_cache(
     settings: Settings, on_warning: Callable[[Diagnostic], None], plugins: UserPlugins | None = None
 ) -> FactCache | PluginCache | None:
-    """Return the configured cache, or None.
+    """Return the cache that the settings select, or None if facts are not kept between runs.
 
-    Raises OptionsError for a jsonfile without directory.
+    Raises OptionsError if `fact_caching` is `jsonfile` but no directory is set.
     """
     kind = short_name(settings.fact_caching)
     if kind == "memory":
@@ -97,7 +100,10 @@ def fact_cache(
 
 
 def _plugin_options(settings: Settings) -> dict[str, Any]:
-    """Return the options set under pyplay's own names. A plugin's documentation does not list those names."""
+    """Return the cache options that were set through a `PYPLAY_*` variable or the `[pyplay]` section.
+
+    A plugin finds its other options by itself, but it only knows Ansible's names for them.
+    """
     names = {"_uri": "fact_caching_connection", "_prefix": "fact_caching_prefix", "_timeout": "fact_caching_timeout"}
     return {
         option: getattr(settings, name)

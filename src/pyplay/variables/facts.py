@@ -1,4 +1,7 @@
-"""Which facts are injected as variables under their own names."""
+"""Decide which facts may also be read as top-level variables (`inject_facts_as_vars`).
+
+Facts come from the host, so they must not be able to replace variables such as `ansible_connection`.
+"""
 
 from __future__ import annotations
 
@@ -7,10 +10,10 @@ from functools import lru_cache
 from pyplay.source.reads import NAME_CACHE_SIZE, may_be_fact
 from pyplay.variables.magic import FALLBACKS, HOST_MAGIC, MAGIC
 
-_OURS = MAGIC.keys() | HOST_MAGIC.keys() | FALLBACKS.keys()
+_MAGIC_NAMES = MAGIC.keys() | HOST_MAGIC.keys() | FALLBACKS.keys()
 
 
 @lru_cache(NAME_CACHE_SIZE)
 def may_be_injected(name: str) -> bool:
-    """Whether a fact may be injected as a variable: never if pyplay defines that name or reads it as an option."""
-    return name not in _OURS and may_be_fact(name)
+    """Whether the fact `name` may become a variable. Names that pyplay defines or reads as options may not."""
+    return name not in _MAGIC_NAMES and may_be_fact(name)

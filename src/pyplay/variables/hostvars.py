@@ -1,4 +1,4 @@
-"""`hostvars`: the variables of every host, rendered in that host's own context when they are read."""
+"""The magic variable `hostvars`. When a host's variable is read, it is rendered with that host's own variables."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class HostTemplars(Protocol):
     inventory: Inventory
 
     def host_templar(self, name: str, basedir: str) -> Templar:
-        """Return the templar of a host without play and task. Raises KeyError if there is no such host."""
+        """Return a templar with a host's variables, outside any play. Raises KeyError for an unknown host."""
         ...
 
 
@@ -31,18 +31,16 @@ class HostVars(NameView):
     whose `group_vars` and `host_vars` apply. Source: observed in ansible-core 2.21.
     """
 
-    def __init__(
-        self, manager: HostTemplars, basedir: str, through: Callable[[Templar], Templar] | None = None
-    ) -> None:
-        self._manager, self._basedir, self._through = manager, basedir, through
+    def __init__(self, manager: HostTemplars, basedir: str, wrap: Callable[[Templar], Templar] | None = None) -> None:
+        self._manager, self._basedir, self._wrap = manager, basedir, wrap
 
-    def seen_by(self, through: Callable[[Templar], Templar]) -> HostVars:
-        """Return a view in which each host's templar is wrapped by `through`."""
-        return HostVars(self._manager, self._basedir, through)
+    def seen_by(self, wrap: Callable[[Templar], Templar]) -> HostVars:
+        """Return a copy that passes each host's templar through `wrap`, for example to watch what it reads."""
+        return HostVars(self._manager, self._basedir, wrap)
 
     def __getitem__(self, name: str) -> VarsView:
         templar = self._manager.host_templar(name, self._basedir)
-        return VarsView(templar if self._through is None else self._through(templar))
+        return VarsView(templar if self._wrap is None else self._wrap(templar))
 
     def __contains__(self, name: object) -> bool:
         return isinstance(name, str) and self._manager.inventory.get_host(name) is not None

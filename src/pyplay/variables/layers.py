@@ -43,8 +43,8 @@ def role_layers(play: Play) -> tuple[RoleLayers, ...]:
     every_role = (
         RoleLayers(
             role,
-            tuple(_filled(_own_and_dependencies(role, "vars"))),
-            tuple(_filled(_own_and_dependencies(role, "defaults"))),
+            tuple(_non_empty(_own_and_dependencies(role, "vars"))),
+            tuple(_non_empty(_own_and_dependencies(role, "defaults"))),
         )
         for role in reversed(play.roles)
         if role.public
@@ -53,11 +53,14 @@ def role_layers(play: Play) -> tuple[RoleLayers, ...]:
 
 
 @dataclass(frozen=True, slots=True)
-class WrittenVars:
-    """The variables of `task` in `play` that are the same on every host. Methods return mappings, strongest first.
+class StaticVars:
+    """The variables that are written in the playbook for `task` in `play`, and so are the same on every host.
 
-    `roles` is what `role_layers` returns. Even if `merging` is set, the variables of a task and its blocks replace each
-    other instead of merging. So do the variables of includes. Source: observed with ansible-core 2.21.
+    Each method returns the mappings of one precedence level, highest precedence first. `roles` is the result of
+    `role_layers`.
+
+    `merging` means `hash_behaviour = merge`. Even then, the variables of a task and its blocks replace each other
+    instead of merging, and so do the variables of nested includes. Source: observed with ansible-core 2.21.
     """
 
     extra_vars: Values
@@ -67,14 +70,14 @@ class WrittenVars:
     merging: bool = False
 
     def include_params(self) -> Iterable[Values]:
-        """Return the variables of the dynamic includes that brought the task."""
+        """Return the `vars` of the dynamic includes through which the task was loaded."""
         params = self.task.include_params[::-1] if self.task else ()
-        return (_replaced(params),) if self.merging else params
+        return (_flatten(params),) if self.merging else params
 
     def role_params(self) -> Iterable[Values]:
         """Return the parameters of the task's role and of its parents."""
         role = self._role
-        return [each.params for each in (role, *role.parents)] if role else ()
+        return [owner.params for owner in (role, *role.parents)] if role else ()
 
     def task_vars(self) -> Iterable[Values]:
         """Return the task's own variables."""
@@ -87,13 +90,13 @@ class WrittenVars:
         blocks = self.task.block_vars[::-1]
         if not self.merging:
             return blocks
-        return ({name: value for name, value in _replaced(blocks).items() if name not in self.task.vars},)
+        return ({name: value for name, value in _flatten(blocks).items() if name not in self.task.vars},)
 
     def role_vars(self) -> Iterable[Values]:
         """Return the variables of the task's role, then those of the play's other roles."""
         role = self._role
-        others = [values for other in self.roles if other.role is not role for values in other.vars]
-        return (*_vars(role), *others) if role else others
+        other_roles_layers = [values for other in self.roles if other.role is not role for values in other.vars]
+        return (*_role_vars(role), *other_roles_layers) if role else other_roles_layers
 
     def play_vars(self) -> Iterable[Values]:
         """Return the play's own variables."""
@@ -102,27 +105,27 @@ class WrittenVars:
     def role_defaults(self) -> Iterable[Values]:
         """Return the defaults of the task's role, then those of the play's other roles."""
         role = self._role
-        others = [values for other in self.roles if other.role is not role for values in other.defaults]
-        return (*_defaults(role), *others) if role else others
+        other_roles_layers = [values for other in self.roles if other.role is not role for values in other.defaults]
+        return (*_role_defaults(role), *other_roles_layers) if role else other_roles_layers
 
     @property
     def _role(self) -> Role | None:
         return self.task.role if self.task else None
 
 
-def _replaced(layers: Sequence[Values]) -> Values:
+def _flatten(layers: Sequence[Values]) -> Values:
     """Flatten `layers` (highest precedence first) into one, without merging nested mappings."""
     return combine_layers(reversed(layers), merging=False)
 
 
-def _vars(role: Role) -> Iterator[Values]:
+def _role_vars(role: Role) -> Iterator[Values]:
     yield from _own_and_dependencies(role, "vars")
     for parent in role.parents:
         yield parent.vars
         yield parent.entry_vars
 
 
-def _defaults(role: Role) -> Iterator[Values]:
+def _role_defaults(role: Role) -> Iterator[Values]:
     yield role.defaults
     for parent in role.parents:
         yield parent.defaults
@@ -130,11 +133,11 @@ def _defaults(role: Role) -> Iterator[Values]:
         yield from _own_and_dependencies(dependency, "defaults")
 
 
-def _own_and_dependencies(role: Role, what: str) -> Iterator[Values]:
-    yield getattr(role, what)
+def _own_and_dependencies(role: Role, attribute: str) -> Iterator[Values]:
+    yield getattr(role, attribute)
     for dependency in reversed(role.dependencies):
-        yield from _own_and_dependencies(dependency, what)
+        yield from _own_and_dependencies(dependency, attribute)
 
 
-def _filled(layers: Iterable[Values]) -> Iterator[Values]:
+def _non_empty(layers: Iterable[Values]) -> Iterator[Values]:
     return (layer for layer in layers if layer)

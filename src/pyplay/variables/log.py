@@ -1,11 +1,12 @@
-"""The append-only log of changes to variables. The controller writes it, and any number of forked processes read it.
+"""The append-only log through which the controller passes variable changes to its worker processes.
 
-The log lives in a memfd, or in an unlinked temporary file if the system has no memfd. Workers inherit it and map the
-same pages, so more workers take no more memory. A position is a length in bytes. A reader sees the entries before the
-position that it is given, and decodes a host's values on first use.
+The log is a memfd, or an unlinked temporary file if the system has no memfd. Workers inherit it and map the same pages,
+so more workers take no more memory. A *position* is an offset in bytes. The controller sends the current position with
+each task, and the worker reads the log up to there (see `store`).
 
-An entry is a header (lengths of host and payload, number of the layer), the host's name and the encoded values. An
-entry with the same values as the previous one holds a reference instead, so values shared by all hosts are stored once.
+An entry consists of a header (payload length, host name length, layer number), the host's name, and the encoded values.
+If the values are the same object as in the previous entry, the payload is only a reference to that entry's payload. So
+values that are set on all hosts are stored once.
 """
 
 from __future__ import annotations
@@ -22,23 +23,26 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
 LAYERS = ("facts", "set_facts", "include_vars", "vars_files", "prompts", "play", "play_start", "inventory", "reset")
-"""The kinds of change.
+"""The kinds of change that the log records.
 
-`facts`, `set_facts` (with registered results), `include_vars` and `vars_files` belong to a host and are merged by name.
-If the host is empty, `vars_files`, `prompts` and `play` apply to all hosts. `play_start` clears what the previous play
-left in those three. `inventory` changes hosts and groups. `reset` clears the host's layers named in its values.
+- `facts`, `set_facts` (which includes registered results), `include_vars`, `vars_files`: variables of one host. They
+  replace earlier variables of the same name.
+- `vars_files`, `prompts`, `play`, with "" as the host: variables of all hosts in the current play.
+- `play_start`: clears the previous play's `vars_files`, `prompts` and `play`.
+- `inventory`: a change to hosts or groups (see `changes`).
+- `reset`: clears those layers of a host that the values name.
 """
 
-_NUMBERS = {layer: number for number, layer in enumerate(LAYERS)}
+_LAYER_NUMBERS = {layer: number for number, layer in enumerate(LAYERS)}
 _HEADER = struct.Struct("<IHB")
 _REFERENCE = struct.Struct("<QI")
-_REFERS = 0x80  # a flag in the layer number: the payload is a reference
-_STEP = 1 << 22  # the file grows by this much, so that readers rarely remap it
+_REFERENCE_FLAG = 0x80  # a flag in the layer number: the payload is a reference
+_GROWTH_BYTES = 1 << 22  # the file grows by this much, so that readers rarely remap it
 
 
 @dataclass(frozen=True, slots=True)
 class Delta:
-    """One change: `values` of `host` in `layer`. See LAYERS."""
+    """One change: `values` are added to `layer` for `host`. See `LAYERS` for the special kinds."""
 
     host: str
     layer: str
@@ -46,7 +50,10 @@ class Delta:
 
 
 class LogEntry(NamedTuple):
-    """One log entry. Its payload spans `start` to `end`, and if `shared`, other hosts refer to it too."""
+    """One log entry, not yet decoded. Its payload is at offsets `start` to `end` in the log.
+
+    `shared` is whether the entry refers to an earlier entry's payload.
+    """
 
     host: str
     layer: str
@@ -72,7 +79,8 @@ class LogWriter:
         self.fd = open_memory()
         self.position = 0
         self._capacity = 0
-        self._last: tuple[Mapping[str, Any], bytes] | None = None  # values and the reference to them
+        # the last values written, and a packed reference to their payload
+        self._last: tuple[Mapping[str, Any], bytes] | None = None
 
     def append(self, delta: Delta) -> int:
         """Write one change and return the length of the log after it.
@@ -81,9 +89,9 @@ class LogWriter:
         """
         host = delta.host.encode("utf-8", "surrogatepass")
         if self._last is not None and self._last[0] is delta.values:
-            number, payload = _NUMBERS[delta.layer] | _REFERS, self._last[1]
+            number, payload = _LAYER_NUMBERS[delta.layer] | _REFERENCE_FLAG, self._last[1]
         else:
-            number, payload = _NUMBERS[delta.layer], codec.encode(delta.values)
+            number, payload = _LAYER_NUMBERS[delta.layer], codec.encode(delta.values)
             start = self.position + _HEADER.size + len(host)
             self._last = (delta.values, _REFERENCE.pack(start, len(payload)))
         return self._write(_HEADER.pack(len(payload), len(host), number) + host + payload)
@@ -91,7 +99,7 @@ class LogWriter:
     def _write(self, entry: bytes) -> int:
         end = self.position + len(entry)
         if end > self._capacity:
-            self._capacity = (end // _STEP + 1) * _STEP
+            self._capacity = (end // _GROWTH_BYTES + 1) * _GROWTH_BYTES
             os.ftruncate(self.fd, self._capacity)
         written = 0
         while written < len(entry):
@@ -128,12 +136,14 @@ class LogReader:
             start = self.position + _HEADER.size + host_size
             host = self._map[start - host_size : start].decode("utf-8", "surrogatepass")
             self.position = start + size
-            if number & _REFERS:
+            if number & _REFERENCE_FLAG:
                 start, size = _REFERENCE.unpack_from(self._map, start)
-            yield LogEntry(host, LAYERS[number & ~_REFERS], start, start + size, shared=bool(number & _REFERS))
+            yield LogEntry(
+                host, LAYERS[number & ~_REFERENCE_FLAG], start, start + size, shared=bool(number & _REFERENCE_FLAG)
+            )
 
     def values(self, entry: LogEntry) -> dict[str, Any]:
-        """Return the values of `entry`; those that hosts share are decoded once. Do not change them."""
+        """Decode the values of `entry`. A shared payload is decoded only once, so do not modify the result."""
         if entry.shared and self._shared is not None and self._shared[0] == entry.start:
             return self._shared[1]
         assert self._map is not None  # noqa: S101  # entries come from the mapping

@@ -1,7 +1,10 @@
-"""Magic variables, which pyplay itself defines for the run, play, role and host.
+"""Magic variables: those that pyplay itself defines for the run, play, role and host.
 
-Source: Ansible documentation, "Special variables". Their precedence was observed in ansible-core 2.21: HOST_MAGIC ranks
-with host variables, and all others override everything.
+Each is a getter function that computes the value from a `LookupContext`, or returns MISSING if the variable is
+undefined there. There are three tables, with different precedence. `MAGIC` overrides all other variables. `HOST_MAGIC`
+ranks with host variables. `FALLBACKS` applies only if nothing else defines the name.
+
+Source: Ansible documentation, "Special variables". The precedence was observed in ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -22,19 +25,19 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from pyplay.playbook.model import Play, Role
-    from pyplay.variables.place import Place
+    from pyplay.variables.lookup_context import LookupContext
 
-    Magic = Callable[[Place], Any]
+    Getter = Callable[[LookupContext], Any]
 
 
-def _version(scope: Place) -> dict[str, Any]:
+def _version(scope: LookupContext) -> dict[str, Any]:
     text = scope.manager.settings.compatible_version
     major, minor, revision = map(int, text.split("."))
     return {"string": text, "full": text, "major": major, "minor": minor, "revision": revision}
 
 
-def _play_hosts(name: str) -> Magic:
-    def value(scope: Place) -> Any:
+def _play_hosts(name: str) -> Getter:
+    def value(scope: LookupContext) -> Any:
         if scope.play is None:
             return MISSING
         hosts: list[str] | Missing = scope.manager.store.play_value(name, MISSING)
@@ -43,7 +46,7 @@ def _play_hosts(name: str) -> Magic:
     return value
 
 
-def _matched_hosts(scope: Place, play: Play) -> AtomList:
+def _matched_hosts(scope: LookupContext, play: Play) -> AtomList:
     """Return the hosts that match the pattern of a play that has not started; all hosts if it is a template."""
     pattern = play.hosts if isinstance(play.hosts, str) else ",".join(map(str, play.hosts or ()))
     manager = scope.manager
@@ -52,43 +55,43 @@ def _matched_hosts(scope: Place, play: Play) -> AtomList:
     )
 
 
-def _playbook_dir(scope: Place) -> Any:
+def _playbook_dir(scope: LookupContext) -> Any:
     return scope.play.basedir if scope.play is not None else scope.manager.basedir
 
 
-def _play_name(scope: Place) -> Any:
+def _play_name(scope: LookupContext) -> Any:
     if scope.play is None:
         return MISSING
     name = scope.play.name if scope.play.name is not None else scope.play.hosts
     return ",".join(map(str, name)) if isinstance(name, (list, tuple)) else name  # pyright: ignore[reportUnknownArgumentType]  # raw
 
 
-def _role_value(attribute: str) -> Magic:
-    def value(scope: Place) -> Any:
+def _role_attribute(attribute: str) -> Getter:
+    def value(scope: LookupContext) -> Any:
         role = scope.task.role if scope.task is not None else None
         return getattr(role, attribute) if role is not None else MISSING
 
     return value
 
 
-def _collection(scope: Place) -> Any:
-    """Return the collection of the role, None for a role that is in none."""
+def _collection(scope: LookupContext) -> Any:
+    """Return the name of the collection that the task's role belongs to, or None for a standalone role."""
     role = scope.task.role if scope.task is not None else None
     if role is None:
         return MISSING
     return ".".join(role.fqcn.split(".")[:2]) if role.fqcn.count(".") >= 2 else None
 
 
-def _parents(attribute: str) -> Magic:
-    def value(scope: Place) -> Any:
+def _parent_role_attribute(attribute: str) -> Getter:
+    def value(scope: LookupContext) -> Any:
         role = scope.task.role if scope.task is not None else None
-        values = [getattr(parent, attribute) for parent in _including(role)] if role is not None else []
+        values = [getattr(parent, attribute) for parent in _including_roles(role)] if role is not None else []
         return values or MISSING
 
     return value
 
 
-def _including(role: Role) -> Iterator[Role]:
+def _including_roles(role: Role) -> Iterator[Role]:
     """Yield the roles that included `role`, directly or not, nearest first. Depending on a role is not including it."""
     child = role
     for parent in role.parents:
@@ -97,11 +100,11 @@ def _including(role: Role) -> Iterator[Role]:
         child = parent
 
 
-def _play_roles(scope: Place) -> Any:
+def _play_roles(scope: LookupContext) -> Any:
     return MISSING if scope.play is None else [role.fqcn for role in scope.play.roles]
 
 
-def _dependent_roles(scope: Place) -> Any:
+def _dependent_roles(scope: LookupContext) -> Any:
     if scope.play is None:
         return MISSING
     return list(dict.fromkeys(role.fqcn for top in scope.play.roles for role in _dependencies(top)))
@@ -113,128 +116,134 @@ def _dependencies(role: Role) -> Iterator[Role]:
         yield dependency
 
 
-def _all_roles(scope: Place) -> Any:
+def _all_roles(scope: LookupContext) -> Any:
     if scope.play is None:
         return MISSING
     return list(dict.fromkeys([*_dependent_roles(scope), *_play_roles(scope)]))
 
 
-def _environment(scope: Place) -> Any:
+def _environment(scope: LookupContext) -> Any:
     return MISSING if scope.play is None else list(scope.task.environment) if scope.task is not None else []
 
 
-def _search_path(scope: Place) -> Any:
+def _search_path(scope: LookupContext) -> Any:
     return MISSING if scope.play is None else list(search_path(scope.play, scope.task))
 
 
-def _limit(scope: Place) -> Any:
+def _limit(scope: LookupContext) -> Any:
     return MISSING if scope.manager.options.limit is None else scope.manager.options.limit
 
 
-def _group_names(scope: Place) -> Any:
+def _group_names(scope: LookupContext) -> Any:
     if scope.host is None:
         return []
     return scope.manager.inventory.group_names(scope.host)
 
 
-def _of_host(attribute: str) -> Magic:
-    def value(scope: Place) -> Any:
-        setting = getattr(scope.host, attribute) if scope.host is not None else None
-        return MISSING if setting is None else setting
+def _host_attribute(attribute: str) -> Getter:
+    def value(scope: LookupContext) -> Any:
+        attribute_value = getattr(scope.host, attribute) if scope.host is not None else None
+        return MISSING if attribute_value is None else attribute_value
 
     return value
 
 
-def _sources(scope: Place) -> list[str]:
+def _inventory_sources(scope: LookupContext) -> list[str]:
     sources = scope.manager.options.inventory_sources
     return [source if "," in source else outside.abspath(source) for source in sources]
 
 
-def _address(other: str) -> Magic:
-    def value(scope: Place) -> Any:
-        setting = scope.find(other)
-        if setting is not MISSING:
-            return setting
-        return "127.0.0.1" if scope.host is not None and scope.host.implicit else _written(scope.name)
+def _address(alias: str) -> Getter:
+    """Return a getter for the variable `alias`, falling back to the host's name (127.0.0.1 for implicit localhost)."""
+
+    def value(scope: LookupContext) -> Any:
+        alias_value = scope.find(alias)
+        if alias_value is not MISSING:
+            return alias_value
+        return "127.0.0.1" if scope.host is not None and scope.host.implicit else _as_trusted(scope.name)
 
     return value
 
 
-def _user(other: str) -> Magic:
-    """Return a getter for the variable `other`, falling back to the task's `remote_user` and then the option."""
+def _user(alias: str) -> Getter:
+    """Return a getter for the variable `alias`, falling back to the `remote_user` keyword and then to `--user`."""
 
-    def value(scope: Place) -> Any:
-        setting = scope.find(other)
-        if setting is not MISSING:
-            return setting
+    def value(scope: LookupContext) -> Any:
+        alias_value = scope.find(alias)
+        if alias_value is not MISSING:
+            return alias_value
         raw = scope.task.remote_user if scope.task is not None else None
-        raw = _written(scope.manager.options.user) if raw is None else raw
-        return MISSING if raw is None else _own(raw)
+        raw = _as_trusted(scope.manager.options.user) if raw is None else raw
+        return MISSING if raw is None else _as_variable_value(raw)
 
     return value
 
 
-def _password(other: str) -> Magic:
-    """Return a getter for the variable `other`, falling back to the password option, which is never templated."""
+def _password(alias: str) -> Getter:
+    """Return a getter for the variable `alias`, falling back to the run's password, which is never templated."""
 
-    def value(scope: Place) -> Any:
-        setting = scope.find(other)
+    def value(scope: LookupContext) -> Any:
+        alias_value = scope.find(alias)
         password = scope.manager.options.connection_password
-        return setting if setting is not MISSING or password is None else password
+        return alias_value if alias_value is not MISSING or password is None else password
 
     return value
 
 
-def _port(other: str) -> Magic:
-    """Return a getter for the variable `other`. The keyword `port` is not used (observed in core)."""
-    return lambda scope: scope.find(other)
+def _port(alias: str) -> Getter:
+    """Return a getter for the variable `alias`. The `port` keyword is no fallback (observed in ansible-core)."""
+    return lambda scope: scope.find(alias)
 
 
-def _own(raw: Any) -> Any:
-    """Return a keyword's raw value for use as the matching variable. The keyword may itself refer to that variable."""
+def _as_variable_value(raw: Any) -> Any:
+    """Return a keyword's raw value, for use as the value of the matching variable.
+
+    The keyword may refer to that very variable, as in `remote_user: "{{ ansible_user | default('admin') }}"`. So a
+    template is marked to see the variable as undefined, instead of recursing.
+    """
     return SelfReference(raw, origin_of(raw)) if isinstance(raw, Trusted) and has_template(raw) else raw
 
 
-def _written(text: str | None) -> str | None:
+def _as_trusted(text: str | None) -> str | None:
     """Mark a string from an option or the inventory as written by the user."""
     return mark_trusted(text)
 
 
-def _timeout(scope: Place) -> Any:
+def _timeout(scope: LookupContext) -> Any:
     return scope.manager.options.timeout or scope.manager.settings.timeout
 
 
-def _key_file(scope: Place) -> Any:
-    return _written(scope.manager.options.private_key_file) or MISSING
+def _key_file(scope: LookupContext) -> Any:
+    return _as_trusted(scope.manager.options.private_key_file) or MISSING
 
 
-def _connection(scope: Place) -> Any:
+def _connection(scope: LookupContext) -> Any:
     """Return the kind of connection chosen by the keyword, option or setting."""
     raw = scope.task.connection if scope.task is not None else None
     if isinstance(raw, str) and has_template(raw):
-        return _own(raw)
-    named = raw or scope.manager.options.connection or getattr(scope.manager.settings, "transport", None)
-    return _written("ssh" if named in (None, "smart") else str(named))
+        return _as_variable_value(raw)
+    kind = raw or scope.manager.options.connection or getattr(scope.manager.settings, "transport", None)
+    return _as_trusted("ssh" if kind in (None, "smart") else str(kind))
 
 
-MAGIC: dict[str, Magic] = {
+MAGIC: dict[str, Getter] = {
     "ansible_check_mode": lambda scope: scope.manager.options.check,
     "ansible_collection_name": _collection,
     "ansible_config_file": lambda scope: getattr(scope.manager.settings, "config_file", None),
     "ansible_dependent_role_names": _dependent_roles,
     "ansible_diff_mode": lambda scope: scope.manager.options.diff,
     "ansible_forks": lambda scope: scope.manager.options.forks,
-    "ansible_inventory_sources": _sources,
+    "ansible_inventory_sources": _inventory_sources,
     "ansible_limit": _limit,
-    "ansible_parent_role_names": _parents("fqcn"),
-    "ansible_parent_role_paths": _parents("path"),
+    "ansible_parent_role_names": _parent_role_attribute("fqcn"),
+    "ansible_parent_role_paths": _parent_role_attribute("path"),
     "ansible_play_batch": _play_hosts("ansible_play_batch"),
     "ansible_play_hosts": _play_hosts("ansible_play_hosts"),
     "ansible_play_hosts_all": _play_hosts("ansible_play_hosts_all"),
     "ansible_play_name": _play_name,
     "ansible_play_role_names": _play_roles,
     "ansible_playbook_python": lambda _: sys.executable,
-    "ansible_role_name": _role_value("fqcn"),
+    "ansible_role_name": _role_attribute("fqcn"),
     "ansible_role_names": _all_roles,
     "ansible_run_tags": lambda scope: list(scope.manager.options.tags),
     "ansible_search_path": _search_path,
@@ -246,22 +255,22 @@ MAGIC: dict[str, Magic] = {
     "hostvars": lambda scope: scope.manager.hostvars_of(scope.play),
     "play_hosts": _play_hosts("ansible_play_batch"),
     "playbook_dir": _playbook_dir,
-    "role_name": _role_value("name"),
+    "role_name": _role_attribute("name"),
     "role_names": _play_roles,
-    "role_path": _role_value("path"),
+    "role_path": _role_attribute("path"),
 }
 """Read-only variables by name."""
 
-HOST_MAGIC: dict[str, Magic] = {
+HOST_MAGIC: dict[str, Getter] = {
     "inventory_hostname": lambda scope: scope.name,
     "inventory_hostname_short": lambda scope: short_hostname(scope.name or ""),
     "group_names": _group_names,
-    "inventory_dir": _of_host("inventory_dir"),
-    "inventory_file": _of_host("inventory_file"),
+    "inventory_dir": _host_attribute("inventory_dir"),
+    "inventory_file": _host_attribute("inventory_file"),
 }
 """Host variables that the inventory provides; play and task variables can override them."""
 
-FALLBACKS: dict[str, Magic] = {
+FALLBACKS: dict[str, Getter] = {
     "ansible_connection": _connection,
     "ansible_host": _address("ansible_ssh_host"),
     "ansible_ssh_host": _address("ansible_host"),
@@ -275,8 +284,8 @@ FALLBACKS: dict[str, Magic] = {
     "ansible_ssh_timeout": _timeout,
     "ansible_private_key_file": _key_file,
     "ansible_ssh_private_key_file": _key_file,
-    "ansible_shell_executable": lambda scope: _written(scope.manager.settings.executable),
+    "ansible_shell_executable": lambda scope: _as_trusted(scope.manager.settings.executable),
     "ansible_pipelining": lambda scope: scope.manager.settings.pipelining,
     "ansible_ssh_pipelining": lambda scope: scope.manager.settings.pipelining,
 }
-"""Default connection variables, visible to tasks but not in `hostvars`. Source: observed in core."""
+"""Defaults of connection variables. Tasks see them, but `hostvars` does not. Source: observed in ansible-core."""

@@ -1,4 +1,8 @@
-"""The variable manager provides the scope and templar of a task on a host, in the controller and in workers."""
+"""The variable manager builds the scope and the templar for a task on a host.
+
+A *scope* looks up variables by name, and a *templar* renders templates with a scope. The controller and each worker
+have their own manager.
+"""
 
 from __future__ import annotations
 
@@ -14,8 +18,8 @@ from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.untrusted_templates import templar_class
 from pyplay.variables.hostvars import HostVars
-from pyplay.variables.layers import RoleLayers, WrittenVars, role_layers
-from pyplay.variables.precedence import stack_of
+from pyplay.variables.layers import RoleLayers, StaticVars, role_layers
+from pyplay.variables.precedence import build_stack
 from pyplay.variables.scope import UnconnectedScope, VariableScope
 
 if TYPE_CHECKING:
@@ -37,16 +41,20 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class _HostIndependent:
-    """The layers that a task sees on every host. `roles` is the play's role count when they were computed."""
+    """The part of a task's scope that is the same on every host, cached by the manager.
 
-    roles: int
+    `role_count` is the number of the play's roles at the time. A public `include_role` adds a role, which makes this
+    entry stale.
+    """
+
+    role_count: int
     stack: Stack
     vars_roots: tuple[str, ...]
     search_path: tuple[str, ...]
 
 
 class VariableManager:
-    """Finds variables for templates: stacks layers by precedence, never merging them per task.
+    """Builds scopes and templars. Variables are looked up layer by layer, and never merged for each task.
 
     `plays` are the run's plays. A play's `group_vars` and `host_vars` are searched for next to its file, unless the
     setting `playbook_vars_root` says otherwise. `store` holds the values gathered during the run.
@@ -74,25 +82,25 @@ class VariableManager:
         self.merging = settings.hash_behaviour == "merge"
         self.inject_facts = settings.inject_facts_as_vars
         self.injects_by_default = self.inject_facts and "inject_facts_as_vars" not in settings.origins
-        self._templar = templar_class(settings.untrusted_template_behavior)
+        self._templar_class = templar_class(settings.untrusted_template_behavior)
         self._vault, self._on_warning = vault, on_warning
         self._vars_files: dict[str, VarsFiles] = {}
-        self._shared: dict[tuple[int, int, int, str, tuple[str, ...], bool], _HostIndependent] = {}
+        self._by_file: dict[tuple[int, int, int, str, tuple[str, ...], bool], _HostIndependent] = {}
         self._by_task: dict[tuple[int, int, bool], _HostIndependent] = {}
-        self._of_roles: dict[int, tuple[int, tuple[RoleLayers, ...]]] = {}
+        self._role_layers_by_play: dict[int, tuple[int, tuple[RoleLayers, ...]]] = {}
         self._host_layers: dict[tuple[str, tuple[str, ...]], tuple[Values, ...]] = {}
         self._host_templars: dict[tuple[str, str], Templar] = {}
         self._groups: dict[str, AtomList] | None = None
-        self._version = -1
+        self._inventory_version = -1
 
     def add_vars_plugins(self, folder: str, plugins: UserPlugins, warn: Callable[[Diagnostic], None]) -> None:
-        """Ask the vars plugins in `folder` from now on, too. Raises AuthorError."""
-        from pyplay.templating.plugins.vars_plugins import VarsPlugins  # noqa: PLC0415  # few roles bring any
+        """Also use the vars plugins in `folder` from now on. Raises AuthorError."""
+        from pyplay.templating.plugins.vars_plugins import VarsPlugins  # noqa: PLC0415  # few roles have vars plugins
 
         if self._vars_plugins is None:
             self._vars_plugins = VarsPlugins(plugins, (), self.settings, vault=self._vault, on_warning=warn)
         self._vars_plugins.add_folder(folder)
-        self._version = -1
+        self._inventory_version = -1
 
     def scope(self, host: str | None, play: Play | None, task: Task | None = None) -> VariableScope:
         """Return the variables that `task` of `play` sees on `host`.
@@ -100,7 +108,7 @@ class VariableManager:
         Without a host, these are the extra, play, role and task variables. A host outside the inventory, such as a
         delegate, gets its name, the variables of the group `all`, and the values gathered for it during the run.
         """
-        return self._scope(host, play, task, self._common(play, task, with_host=host is not None))
+        return self._scope(host, play, task, self._host_independent(play, task, with_host=host is not None))
 
     def _scope(
         self,
@@ -108,10 +116,10 @@ class VariableManager:
         play: Play | None,
         task: Task | None,
         common: _HostIndependent,
-        kind: type[VariableScope] = VariableScope,
+        scope_class: type[VariableScope] = VariableScope,
     ) -> VariableScope:
         inventory_host = self.inventory.get_host(host) if host is not None else None
-        return kind(
+        return scope_class(
             self,
             host,
             inventory_host,
@@ -122,9 +130,12 @@ class VariableManager:
         )
 
     def templar(self, host: str | None, play: Play, task: Task | None = None, *, connected: bool = True) -> Templar:
-        """Return a templar with the variables of `task` in `play` on `host`; `connected` adds connection defaults."""
-        common = self._common(play, task, with_host=host is not None)
-        return self._templar(
+        """Return a templar with the variables that `task` of `play` sees on `host`.
+
+        If `connected` is false, connection variables such as `ansible_host` have no default values.
+        """
+        common = self._host_independent(play, task, with_host=host is not None)
+        return self._templar_class(
             self.environment,
             self._scope(host, play, task, common, VariableScope if connected else UnconnectedScope),
             search_path=common.search_path,
@@ -150,8 +161,8 @@ class VariableManager:
         if templar is None:
             if self.inventory.get_host(name) is None:
                 raise KeyError(name)
-            common = replace(self._common(None, None, with_host=True), vars_roots=(basedir,))
-            templar = self._host_templars[name, basedir] = self._templar(
+            common = replace(self._host_independent(None, None, with_host=True), vars_roots=(basedir,))
+            templar = self._host_templars[name, basedir] = self._templar_class(
                 self.environment, self._scope(name, None, None, common), search_path=(), basedir=basedir
             )
         return templar
@@ -164,37 +175,46 @@ class VariableManager:
             self._groups = {name: AtomList(hosts) for name, hosts in self.inventory.groups_map().items()}
         return self._groups
 
-    def _common(self, play: Play | None, task: Task | None, *, with_host: bool) -> _HostIndependent:
+    def _host_independent(self, play: Play | None, task: Task | None, *, with_host: bool) -> _HostIndependent:
         """Return the host-independent layers of `task` in `play`."""
         key = (play.id if play is not None else -1, task.id if task is not None else -1, with_host)
-        roles = len(play.roles) if play is not None else 0  # an include with `public` adds to them
+        role_count = len(play.roles) if play is not None else 0  # an include with `public` adds to them
         shared = self._by_task.get(key)
-        if shared is None or shared.roles != roles:
-            shared = self._by_task[key] = self._common_to_file(play, task, roles, with_host=with_host)
+        if shared is None or shared.role_count != role_count:
+            shared = self._by_task[key] = self._host_independent_for_file(play, task, role_count, with_host=with_host)
         return shared
 
-    def _common_to_file(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _HostIndependent:
-        """Compute the layers for `_common`. Tasks of one role file share them unless they have their own variables."""
+    def _host_independent_for_file(
+        self, play: Play | None, task: Task | None, role_count: int, *, with_host: bool
+    ) -> _HostIndependent:
+        """Like `_host_independent`, but with a cache for each task file.
+
+        Tasks from the same file and role share one result, unless they have variables of their own.
+        """
         if play is None or task is None or task.vars or task.include_params or any(task.block_vars):
-            return self._compute_common(play, task, roles, with_host=with_host)
+            return self._compute_host_independent(play, task, role_count, with_host=with_host)
         role = task.role.id if task.role is not None else -1
-        key = (play.id, role, roles, task.origin.path, task.search_dirs, with_host)
-        shared = self._shared.get(key)
+        key = (play.id, role, role_count, task.origin.path, task.search_dirs, with_host)
+        shared = self._by_file.get(key)
         if shared is None:
-            shared = self._shared[key] = self._compute_common(play, task, roles, with_host=with_host)
+            shared = self._by_file[key] = self._compute_host_independent(play, task, role_count, with_host=with_host)
         return shared
 
-    def _compute_common(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _HostIndependent:
-        written = WrittenVars(self.extra_vars, play, task, self._role_layers(play, roles), self.merging)
+    def _compute_host_independent(
+        self, play: Play | None, task: Task | None, role_count: int, *, with_host: bool
+    ) -> _HostIndependent:
+        static_vars = StaticVars(self.extra_vars, play, task, self._role_layers(play, role_count), self.merging)
         path = search_path(play, task) if play is not None else ()
-        return _HostIndependent(roles, stack_of(written, with_host=with_host), self._vars_roots(play, task), path)
+        return _HostIndependent(
+            role_count, build_stack(static_vars, with_host=with_host), self._vars_roots(play, task), path
+        )
 
-    def _role_layers(self, play: Play | None, roles: int) -> tuple[RoleLayers, ...]:
+    def _role_layers(self, play: Play | None, role_count: int) -> tuple[RoleLayers, ...]:
         if play is None:
             return ()
-        cached = self._of_roles.get(play.id)
-        if cached is None or cached[0] != roles:
-            cached = self._of_roles[play.id] = (roles, role_layers(play))
+        cached = self._role_layers_by_play.get(play.id)
+        if cached is None or cached[0] != role_count:
+            cached = self._role_layers_by_play[play.id] = (role_count, role_layers(play))
         return cached[1]
 
     def _inventory_layers(self, name: str, vars_roots: tuple[str, ...]) -> tuple[Values, ...]:
@@ -203,35 +223,35 @@ class VariableManager:
         cached = self._host_layers.get((name, vars_roots))
         if cached is None:
             host = self.inventory.get_host(name) or Host(name)
-            beside = [self._vars_files_of(root) for root in vars_roots] if self.settings.reads_vars_files else []
+            vars_files = [self._vars_files_of(root) for root in vars_roots] if self.settings.reads_vars_files else []
             if (plugins := self._vars_plugins) is None:
-                layers = host_layers(self.inventory, host, beside)
+                layers = host_layers(self.inventory, host, vars_files)
             else:
-                around = plugins.sources_for_inventory(self.inventory)
+                inventory_sources = plugins.sources_for_inventory(self.inventory)
                 layers = host_layers(
-                    self.inventory, host, plugins.sources_for(self.inventory, vars_roots, beside), around
+                    self.inventory, host, plugins.sources_for(self.inventory, vars_roots, vars_files), inventory_sources
                 )
             cached = self._host_layers[name, vars_roots] = tuple(reversed(layers))
         return cached
 
     def _vars_roots(self, play: Play | None, task: Task | None) -> tuple[str, ...]:
-        """Return the directories whose `group_vars` and `host_vars` count, the strongest one last.
+        """Return the directories whose `group_vars` and `host_vars` apply, highest precedence last.
 
         The setting `playbook_vars_root` chooses them. `top` means the directory of the play's file. `bottom` means the
-        directory of the task's role, or else of the task's file. `all` means both the role's and the task file's
-        directory, plus those of the enclosing roles, inner ones first. Source: observed with ansible-core 2.21.
+        directory of the task's role, or else of the task's file. `all` means the directories of the role, of the
+        enclosing roles (inner ones first) and of the task's file. Source: observed with ansible-core 2.21.
         """
         if play is None:
             return (self.basedir,)
-        kind = self.settings.playbook_vars_root
-        if kind == "top" or task is None:
+        mode = self.settings.playbook_vars_root
+        if mode == "top" or task is None:
             return (play.basedir,)
-        roles = [task.role.path, *(parent.path for parent in task.role.parents)] if task.role is not None else []
-        roots = dict.fromkeys([*roles, os.path.dirname(outside.abspath(task.origin.path))])  # noqa: PTH120  # links stay
-        return tuple(roots)[:1] if kind == "bottom" else tuple(roots)
+        role_paths = [task.role.path, *(parent.path for parent in task.role.parents)] if task.role is not None else []
+        roots = dict.fromkeys([*role_paths, os.path.dirname(outside.abspath(task.origin.path))])  # noqa: PTH120  # links are not resolved
+        return tuple(roots)[:1] if mode == "bottom" else tuple(roots)
 
     def _vars_files_of(self, basedir: str) -> VarsFiles:
-        """Return the variables in files beside the playbook in `basedir`."""
+        """Return the reader of the `group_vars` and `host_vars` directories in `basedir`."""
         files = self._vars_files.get(basedir)
         if files is None:
             files = self._vars_files[basedir] = VarsFiles(
@@ -246,8 +266,8 @@ class VariableManager:
 
     def _refresh(self) -> None:
         """Clear the caches if the inventory has changed."""
-        if self._version != self.inventory.version:
-            self._version = self.inventory.version
+        if self._inventory_version != self.inventory.version:
+            self._inventory_version = self.inventory.version
             self._host_layers.clear()
             self._host_templars.clear()
             self._groups = None

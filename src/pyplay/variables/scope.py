@@ -1,4 +1,8 @@
-"""All variables that one task on one host sees: the magic ones, then the layers in their order of precedence."""
+"""Look up the variables that one task sees on one host.
+
+Magic variables come first, and then the layers of `precedence.PRECEDENCE` in order. Values are returned *raw*, which
+means that their templates are not rendered yet.
+"""
 
 from __future__ import annotations
 
@@ -20,15 +24,15 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
     from pyplay.inventory.members import Host
     from pyplay.playbook.model import Play, Task
-    from pyplay.variables.place import RunValues
+    from pyplay.variables.lookup_context import RunState
     from pyplay.variables.precedence import Layer, Stack, Values
 
-_OF_FACTS = (FACTS.name, UNEXPECTED_FACTS.name)
+_FACT_LAYER_NAMES = (FACTS.name, UNEXPECTED_FACTS.name)
 
 
 @dataclass(frozen=True, slots=True)
 class ValueSource:
-    """The raw value of a variable, the name of the layer that has it, and where it was written, if anywhere."""
+    """A variable's raw value, the name of the layer that defines it, and where it was written (None if unknown)."""
 
     value: Any
     layer: str
@@ -45,7 +49,7 @@ class VariableScope:
 
     def __init__(
         self,
-        manager: RunValues,
+        manager: RunState,
         name: str | None,
         host: Host | None,
         play: Play | None,
@@ -71,26 +75,29 @@ class VariableScope:
         return value
 
     def find(self, name: str) -> Any:
-        """Return the raw value of `name` that users, facts and the inventory set, or MISSING."""
+        """Like `get`, but without the read-only magic variables and the defaults of connection variables."""
         if self._merging:
             return self._merged(name)
         used = self.manager.store.used
-        for layer, written in self._stack:  # `_layers` without a generator: half of a condition's time goes here
-            if not layer.stored or layer.stored in used:
-                for values in written or layer.read(self, name):
+        # This inlines `_layers`, because half of the time for evaluating a condition is spent in this loop.
+        for layer, static_mappings in self._stack:
+            if not layer.store_layer or layer.store_layer in used:
+                for values in static_mappings or layer.read(self, name):
                     if name in values:
                         return values[name]
         return MISSING
 
     def find_without_facts(self, name: str) -> Any:
         """Return the raw value that `name` would have if there were no facts, or MISSING."""
-        holders = (values for layer, values in self._layers(name) if layer.name not in _OF_FACTS and name in values)
-        return next((values[name] for values in holders), MISSING)
+        mappings = (
+            values for layer, values in self._layers(name) if layer.name not in _FACT_LAYER_NAMES and name in values
+        )
+        return next((values[name] for values in mappings), MISSING)
 
     def source_of(self, name: str) -> ValueSource | None:
         """Return where the value of `name` comes from, or None if it is undefined.
 
-        If the value is a mapping merged from several layers, this names the strongest one.
+        If the value is a mapping merged from several layers, this names the layer with the highest precedence.
         """
         value = self.get(name)
         if value is MISSING:
@@ -114,14 +121,14 @@ class VariableScope:
         return present
 
     def above_facts(self, names: AbstractSet[str]) -> set[str]:
-        """Return the subset of `names` that is set in a layer above facts."""
-        stronger: set[str] = set()
-        for layer, written in self._stack:
+        """Return the subset of `names` that is set in a layer with higher precedence than facts."""
+        overridden: set[str] = set()
+        for layer, static_mappings in self._stack:
             if layer is FACTS:
                 break
-            for values in written or layer.read(self, None):
-                stronger |= values.keys() & names
-        return stronger
+            for values in static_mappings or layer.read(self, None):
+                overridden |= values.keys() & names
+        return overridden
 
     def names(self) -> Iterator[str]:
         """Yield the names of all variables."""
@@ -131,7 +138,9 @@ class VariableScope:
                     yield name
         for name, magic in MAGIC.items():
             if magic(self) is not MISSING and not (name == "hostvars" and self.play is None):
-                yield name  # nested hostvars can be read but are not listed, which would recurse forever
+                # Inside `hostvars`, the name `hostvars` can be read but is not listed. Listing it would recurse
+                # forever.
+                yield name
 
     def is_injected(self, name: str, /) -> bool:
         """Whether `name` is a fact that is injected as a variable by default, not by an explicit setting."""
@@ -142,30 +151,33 @@ class VariableScope:
         if self.name is None or name not in self.manager.store.facts(self.name) or not may_be_injected(name):
             return False
         source = self.source_of(name)
-        return source is not None and source.layer in _OF_FACTS
+        return source is not None and source.layer in _FACT_LAYER_NAMES
 
     def _layers(self, name: str | None) -> Iterator[tuple[Layer, Values]]:
-        """Yield the mappings that may hold `name` (None: any name), strongest first, each with its layer."""
-        for layer, written in self._stack:
-            for values in written or layer.read(self, name):
+        """Yield (layer, mapping) for each mapping that may contain `name`, highest precedence first.
+
+        If `name` is None, all mappings are yielded.
+        """
+        for layer, static_mappings in self._stack:
+            for values in static_mappings or layer.read(self, name):
                 yield layer, values
 
     def _merged(self, name: str) -> Any:
         """Return `name` with mappings of all layers merged, as `hash_behaviour = merge` asks for."""
-        hits: list[Any] = []
+        values_found: list[Any] = []
         for _, values in self._layers(name):
             value = values.get(name, MISSING)
             if value is MISSING:
                 continue
-            hits.append(value)
+            values_found.append(value)
             if not isinstance(value, Mapping):
                 break
-        if not hits:
+        if not values_found:
             return MISSING
-        if not isinstance(hits[0], Mapping):
-            return hits[0]
+        if not isinstance(values_found[0], Mapping):
+            return values_found[0]
         result = SourceMap()
-        for value in reversed(hits):
+        for value in reversed(values_found):
             result = merge(result, cast("Mapping[Any, Any]", value)) if isinstance(value, Mapping) else SourceMap()
         return result
 

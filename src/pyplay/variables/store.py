@@ -1,7 +1,8 @@
-"""The values gathered during a run: facts, set facts, included variables and play state.
+"""The store holds the variables that a run gathers: facts, set facts, included variables and play state.
 
-The controller applies changes immediately. A worker follows the log: it indexes changes up to its round's position, and
-decodes a host's layer on first access.
+Each process has its own store. The controller applies every change at once, and also appends it to a shared log (see
+`log`). Before a worker runs a task, it reads the log up to the position that came with the task. It only indexes the
+new entries, and decodes a host's values when they are first read.
 """
 
 from __future__ import annotations
@@ -29,14 +30,18 @@ if TYPE_CHECKING:
 HOST_LAYERS = ("facts", "set_facts", "include_vars", "vars_files")
 PLAY_LAYERS = ("play", "prompts")
 
-_NONE: Mapping[str, Any] = {}
+_EMPTY: Mapping[str, Any] = {}
 
 
-UNEXPECTED = "_ansible_unexpected:"
-"""The prefix of the key that marks a fact as unexpected (`shipping.fact_rules`). Fact caches store that key too."""
+UNEXPECTED_PREFIX = "_ansible_unexpected:"
+"""Among a host's facts, the key `UNEXPECTED_PREFIX + name` marks the fact `name` as unexpected.
 
-_PREFIX = "ansible_"
-_WHOLE = frozenset({"ansible_local"})
+Such a fact has the lowest precedence, because the host may have made it up (see `shipping.fact_rules`). Fact caches
+store the marker too.
+"""
+
+_FACT_PREFIX = "ansible_"
+_KEEP_PREFIX = frozenset({"ansible_local"})
 
 
 def new_layer(layer: str) -> dict[str, Any]:
@@ -44,29 +49,33 @@ def new_layer(layer: str) -> dict[str, Any]:
     return SourceMap() if layer in ("vars_files", "include_vars") else {}
 
 
-def namespaced(facts: Mapping[str, Any]) -> dict[str, Any]:
-    """Return `facts` with the names that they have under `ansible_facts`."""
+def strip_fact_prefixes(facts: Mapping[str, Any]) -> dict[str, Any]:
+    """Return `facts` as they appear under `ansible_facts`, where `ansible_os_family` is called `os_family`."""
     return {
-        name if name in _WHOLE else name.removeprefix(_PREFIX): value
+        name if name in _KEEP_PREFIX else name.removeprefix(_FACT_PREFIX): value
         for name, value in facts.items()
-        if not name.startswith(UNEXPECTED)
+        if not name.startswith(UNEXPECTED_PREFIX)
     }
 
 
-def _checked(cached: Mapping[str, Any]) -> dict[str, Any]:
-    """Return cached facts that are safe to use. Unless pyplay checked and saved them, a host may have made up any."""
+def _sanitize_cached(cached: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a host's cached facts in a form that is safe to use.
+
+    Facts that pyplay itself checked and saved are returned unchanged. Any other cache entry may hold facts that a host
+    made up, so unsafe paths are dropped, and facts that no built-in module returns are marked as unexpected.
+    """
     facts = dict(cached)
     if facts.pop(CHECKED, False):
         return facts
     drop_paths(facts)
-    foreign = [name for name in facts if not is_builtin_fact(name) and not name.startswith(UNEXPECTED)]
-    return facts | {UNEXPECTED + name: True for name in foreign}
+    foreign = [name for name in facts if not is_builtin_fact(name) and not name.startswith(UNEXPECTED_PREFIX)]
+    return facts | {UNEXPECTED_PREFIX + name: True for name in foreign}
 
 
 def _unmark(facts: dict[str, Any], names: Iterable[str]) -> None:
     """Forget that the facts `names` were unexpected, because they are being set again."""
     for name in names:
-        facts.pop(UNEXPECTED + name, None)
+        facts.pop(UNEXPECTED_PREFIX + name, None)
 
 
 class Store:
@@ -84,11 +93,11 @@ class Store:
         merging: bool = False,
     ) -> None:
         self._inventory, self._log, self.cache, self.merging = inventory, log, cache, merging
-        self._from_cache: set[str] = set()  # hosts whose cached facts are here, or are not wanted any more
+        self._cache_loaded: set[str] = set()  # hosts whose cached facts were loaded or cleared
         self._layers: dict[str, dict[str, dict[str, Any]]] = {layer: {} for layer in (*HOST_LAYERS, *PLAY_LAYERS)}
         self._pending: dict[tuple[str, str], list[LogEntry]] = {}
         self._namespaced: dict[str, dict[str, Any]] = {}
-        self.used: set[str] = set()  # the layers that anything was ever stored in
+        self.used: set[str] = set()  # the layers that have been written to
         self._lock = threading.RLock()  # templates render in threads; only one of them may decode pending entries
 
     # writing
@@ -101,15 +110,15 @@ class Store:
             for layer in delta.values:
                 self._forget(layer, delta.host)
         elif delta.layer == "play_start":
-            of_play = ("vars_files", *PLAY_LAYERS)
-            for layer in of_play:
+            play_layers = ("vars_files", *PLAY_LAYERS)
+            for layer in play_layers:
                 self._layers[layer].clear()
-            self._pending = {key: entries for key, entries in self._pending.items() if key[0] not in of_play}
+            self._pending = {key: entries for key, entries in self._pending.items() if key[0] not in play_layers}
         elif self._inventory is not None:
             change_inventory(self._inventory, delta.values)
 
     def follow(self, log: LogReader) -> None:
-        """Take all further changes from `log`: this is a fork of the controller."""
+        """Read all further changes from `log`. A worker calls this on the store that it inherited."""
         self._log = log
 
     def advance(self, position: int) -> None:
@@ -125,7 +134,8 @@ class Store:
                     self.apply(Delta(entry.host, entry.layer, self._log.values(entry)))
 
     def _merge(self, layer: str, host: str, values: Mapping[str, Any]) -> None:
-        merging = self.merging and layer == "include_vars"  # no others (observed with ansible-core 2.21)
+        # other layers are never merged (observed with ansible-core 2.21)
+        merging = self.merging and layer == "include_vars"
         hosts = self._layers[layer]
         if host not in hosts:
             hosts[host] = new_layer(layer)
@@ -141,48 +151,48 @@ class Store:
         self._pending.pop((layer, host), None)
         if layer == "facts":
             self._namespaced.pop(host, None)
-            self._from_cache.add(host)
+            self._cache_loaded.add(host)
 
     # reading
 
     def layer(self, layer: str, host: str) -> Mapping[str, Any]:
-        """Return the values of `host` in `layer`; play values are under the host "". Do not change it."""
+        """Return the values of `host` in `layer`; do not modify them. Values of the whole play have the host ""."""
         if self._pending and (layer, host) in self._pending:
             self._decode(layer, host)
-        if self.cache is not None and layer == "facts" and host not in self._from_cache:
-            self._take_cached(self.cache, host)
-        return self._layers[layer].get(host, _NONE)
+        if self.cache is not None and layer == "facts" and host not in self._cache_loaded:
+            self._load_cached(self.cache, host)
+        return self._layers[layer].get(host, _EMPTY)
 
     def facts(self, host: str) -> Mapping[str, Any]:
         """Return the facts of `host` under the names that modules gave them."""
         return self.layer("facts", host)
 
     def ansible_facts(self, host: str) -> dict[str, Any]:
-        """Return the facts of `host` as the variable `ansible_facts` has them: without the prefix `ansible_`."""
+        """Return the value of the variable `ansible_facts` for `host`."""
         with self._lock:
             facts = self.layer("facts", host)
             without_prefix = self._namespaced.get(host)
             if without_prefix is None:
-                without_prefix = self._namespaced[host] = namespaced(facts)
+                without_prefix = self._namespaced[host] = strip_fact_prefixes(facts)
             return without_prefix
 
     def play_value(self, name: str, default: Any = None) -> Any:
         """Return a play value that the engine published (`ansible_play_hosts` …)."""
         return self.layer("play", "").get(name, default)
 
-    def _take_cached(self, cache: FactCache | PluginCache, host: str) -> None:
+    def _load_cached(self, cache: FactCache | PluginCache, host: str) -> None:
         with self._lock:
-            if host in self._from_cache:
+            if host in self._cache_loaded:
                 return
             cached = outside.constant(("facts", host), lambda: cache.load(host))
             if cached and is_map(cached):
-                cached = _checked(cached)
-                fresh = self._layers["facts"].get(host, _NONE)
+                cached = _sanitize_cached(cached)
+                fresh = self._layers["facts"].get(host, _EMPTY)
                 _unmark(cached, fresh)
                 cached.update(fresh)
                 self._layers["facts"][host] = cached
                 self._namespaced.pop(host, None)
-            self._from_cache.add(host)  # last, so that other threads wait for the lock
+            self._cache_loaded.add(host)  # last, so that other threads wait for the lock
 
     def _decode(self, layer: str, host: str) -> None:
         with self._lock:

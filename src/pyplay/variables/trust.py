@@ -1,4 +1,9 @@
-"""Distinguish user-written values from data when a task sets variables that must be trusted (`source.reads`)."""
+"""Find out whether a rendered value depends on untrusted data.
+
+*Data* is any value that the user did not write, such as a fact or a task result. A host controls those, so variables
+such as `ansible_ssh_executable` accept only trusted values (see `source.reads`). The functions here render a template
+while watching which variables it reads. That lets `set_fact` produce a trusted value from trusted inputs.
+"""
 
 from __future__ import annotations
 
@@ -19,13 +24,13 @@ if TYPE_CHECKING:
     from pyplay.templating.scope import Scope
     from pyplay.templating.templar import Templar
 
-_OURS = MAGIC.keys() | HOST_MAGIC.keys()
+_MAGIC_NAMES = MAGIC.keys() | HOST_MAGIC.keys()
 
 
 def resolve_tracking_data(raw: Any, templar: Templar) -> tuple[Any, bool]:
     """Return `raw` rendered, and whether rendering read untrusted data, which may come from a host."""
     untrusted_reads: list[str] = []
-    value = _watched(templar, untrusted_reads.append).resolve(raw)
+    value = _watching_templar(templar, untrusted_reads.append).resolve(raw)
     return value, bool(untrusted_reads) or is_data(raw)
 
 
@@ -34,30 +39,32 @@ def reads_data(raws: Iterable[Any], templar: Templar) -> bool:
     untrusted_reads: list[str] = []
     for raw in raws:
         with suppress(AuthorError):
-            _watched(templar, untrusted_reads.append, _is_not_written).resolve(raw)
+            _watching_templar(templar, untrusted_reads.append, _is_not_written).resolve(raw)
     return bool(untrusted_reads)
 
 
-def rendered_with_trust(name: str, raw: Any, templar: Templar) -> Any:
-    """Render `raw`, the new value of the variable `name`. A string is trusted if rendering read no data.
+def render_with_trust(name: str, raw: Any, templar: Templar) -> Any:
+    """Render `raw`, the new value of the variable `name`. Mark it as trusted if rendering read no data.
 
-    Strings that look like templates stay data. So do the contents of lists and mappings, except in variables for which
-    trust matters.
+    A string that looks like a template is never marked. Strings inside lists and mappings are marked only if `name` is
+    one of the variables that restrict data.
     """
     value, untrusted = resolve_tracking_data(raw, templar)
-    is_own = not untrusted and (type(value) is str or restricts_data(name))
-    return mark_trusted(value, origin_of(raw), Computed) if is_own else value
+    is_trusted = not untrusted and (type(value) is str or restricts_data(name))
+    return mark_trusted(value, origin_of(raw), Computed) if is_trusted else value
 
 
 def _is_not_written(value: object) -> bool:
     return value is not MISSING and not isinstance(value, (Trusted, SourceList, SourceMap))
 
 
-def _watched(templar: Templar, tell: Callable[[str], object], test: Callable[[object], bool] = is_data) -> Templar:
-    """Return a templar that calls `tell` with the name of each variable read whose value passes `test`."""
+def _watching_templar(
+    templar: Templar, on_read: Callable[[str], object], test: Callable[[object], bool] = is_data
+) -> Templar:
+    """Return a templar that calls `on_read` with the name of each variable read whose value passes `test`."""
     return type(templar)(
         templar.environment,
-        _WatchedScope(templar.scope, tell, test),
+        _WatchedScope(templar.scope, on_read, test),
         search_path=templar.search_path,
         basedir=templar.basedir,
         notices=templar.notices,
@@ -65,20 +72,23 @@ def _watched(templar: Templar, tell: Callable[[str], object], test: Callable[[ob
 
 
 class _WatchedScope:
-    """Reports each read of a variable that holds data, including other hosts' variables."""
+    """Wraps a scope, and calls `on_read` for each variable that is read and whose raw value passes `test`.
 
-    __slots__ = ("_base", "_tell", "_test")
+    This includes other hosts' variables that are read through `hostvars`.
+    """
 
-    def __init__(self, base: Scope, tell: Callable[[str], object], test: Callable[[object], bool]) -> None:
-        self._base, self._tell, self._test = base, tell, test
+    __slots__ = ("_base", "_on_read", "_test")
+
+    def __init__(self, base: Scope, on_read: Callable[[str], object], test: Callable[[object], bool]) -> None:
+        self._base, self._on_read, self._test = base, on_read, test
 
     def get(self, name: str, /) -> Any:
         """Return the raw value of `name`, or MISSING."""
         raw = self._base.get(name)
         if isinstance(raw, HostVars):
-            return raw.seen_by(lambda templar: _watched(templar, self._tell, self._test))
-        if name not in _OURS and self._test(raw) and not self._is_written_scalar(name, raw):
-            self._tell(name)
+            return raw.seen_by(lambda templar: _watching_templar(templar, self._on_read, self._test))
+        if name not in _MAGIC_NAMES and self._test(raw) and not self._is_written_scalar(name, raw):
+            self._on_read(name)
         return raw
 
     def _is_written_scalar(self, name: str, raw: Any) -> bool:

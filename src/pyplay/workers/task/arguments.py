@@ -12,7 +12,7 @@ from pyplay.source.splitter import parse_kv
 from pyplay.source.text import Trusted, origin_of
 from pyplay.source.vault import VaultText
 from pyplay.templating.omit import OMIT
-from pyplay.variables.trust import rendered_with_trust
+from pyplay.variables.trust import render_with_trust
 from pyplay.workers.task.module_defaults import defaults_of
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[s
     sets_variables = traits_of(task.resolved_action).args_are_variables
     for name, raw in task.args.items():
         if name != _VARIABLE_PARAMS:
-            args[name] = rendered_with_trust(name, raw, templar) if sets_variables else templar.resolve(raw)
+            args[name] = render_with_trust(name, raw, templar) if sets_variables else templar.resolve(raw)
             if templar.environment.secrets.expects_short:
                 templar.environment.secrets.add_short(name, args[name], raw, encrypted=isinstance(raw, VaultText))
     _expand_raw_params(args, task)

@@ -13,7 +13,7 @@ from pyplay.source.combining import add_vars
 from pyplay.templating.scope import MISSING
 from pyplay.variables.facts import may_be_injected
 from pyplay.variables.scope import VariableScope
-from pyplay.variables.store import UNEXPECTED, namespaced, new_layer
+from pyplay.variables.store import UNEXPECTED_PREFIX, new_layer, strip_fact_prefixes
 from pyplay.workers.contract.values import variable
 from pyplay.workers.task.projections import TASK, projections
 
@@ -47,7 +47,7 @@ class FactStore:
 
     def mark_unexpected(self, names: Iterable[str], host: str) -> None:
         """Give the facts `names` of `host` the lowest precedence."""
-        self._put("facts", host, {UNEXPECTED + name: True for name in names})
+        self._put("facts", host, {UNEXPECTED_PREFIX + name: True for name in names})
 
     def merge(self, layers: Mapping[str, Mapping[str, Mapping[str, Any]]]) -> None:
         """Add `layers`, the variables that an action set directly, as {layer: {host: {name: value}}}."""
@@ -93,4 +93,4 @@ def facts_as_variables(
     overriding = layers.above_facts(injected.keys()) if isinstance(layers, VariableScope) else ()
     for name in (*overriding, TASK, *projections(task)):
         injected.pop(name, None)
-    return {**injected, "ansible_facts": {**before, **namespaced(facts)}}
+    return {**injected, "ansible_facts": {**before, **strip_fact_prefixes(facts)}}

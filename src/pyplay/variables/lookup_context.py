@@ -1,4 +1,7 @@
-"""The context of a variable lookup, as seen by magic variables and precedence layers."""
+"""What magic variables and precedence layers can read when a variable is looked up.
+
+These are protocols, so that `magic` and `precedence` need not import `scope` and `manager`, which import them.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.variables.store import Store
 
 
-class RunValues(Protocol):
+class RunState(Protocol):
     """The values shared by all tasks and hosts of a run. `VariableManager` implements it."""
 
     inventory: Inventory
@@ -37,10 +40,13 @@ class RunValues(Protocol):
         ...
 
 
-class Place(Protocol):
-    """A task of a play on the host called `name`; each may be None. `VariableScope` implements it."""
+class LookupContext(Protocol):
+    """The host, play and task for which a variable is looked up. `VariableScope` implements it.
 
-    manager: RunValues
+    `name` is the host's name, and `host` is its inventory entry. These two, `play` and `task` may each be None.
+    """
+
+    manager: RunState
     name: str | None
     host: Host | None
     play: Play | None
