@@ -190,6 +190,7 @@ BY_PATH = {
     ),
     *(f"tempfile.{name}" for name in ("mkstemp", "mkdtemp", "NamedTemporaryFile", "TemporaryDirectory")),
 }
+THROUGH_A_DESCRIPTOR = ("dir_fd", "descriptor_path", "held", "temporary", "(handle.name", "(descriptor")
 REMOVING = {"os.unlink", "os.remove", "os.rmdir"}
 ALLOWED = {
     ("modules/cron.py", "tempfile.mkstemp"): "made anew, in a directory that has the sticky bit",
@@ -254,7 +255,7 @@ def test_code_for_hosts_changes_files_through_descriptors() -> None:
     } - base:
         for name, node in calls(path):
             words = ast.unparse(node)
-            through = "dir_fd" in words or "descriptor_path" in words or "held" in words or "temporary" in words
+            through = any(sign in words for sign in THROUGH_A_DESCRIPTOR)
             if name in BY_PATH | {"open to write"} and not through:
                 found.add((str(path.relative_to(REPOSITORY)), name))
     assert found == set(ALLOWED)

@@ -67,7 +67,7 @@ def probe(tmp_path: Path, text: str = PROBE) -> BuiltModule:
     built = builder(tmp_path / "lib").build("probe")
     assert built.style == "pyplay"
     assert built.unshared_options is None, "modules of others never share"
-    return replace(built, ours=True, needs_site=False, digest=f"{zlib.crc32(text.encode()):032x}")
+    return replace(built, builtin=True, needs_site=False, digest=f"{zlib.crc32(text.encode()):032x}")
 
 
 async def ask(client: RunnerClient, module: BuiltModule, do: str = "pass", **how: Any) -> dict[str, Any]:

@@ -174,7 +174,7 @@ def test_the_first_line_names_the_interpreter(tmp_path: Path, line: bytes, word:
     path = tmp_path / "library" / "prog"
     path.parent.mkdir()
     path.write_bytes(line + b"\n# WANT_JSON\n")
-    assert builder().build_file(path).runs_with == word
+    assert builder().build_file(path).shebang_program == word
 
 
 @pytest.mark.parametrize(
