@@ -40,8 +40,8 @@ MAX_CONCURRENT_DOWNLOADS = 4
 class InstallOptions:
     """The command line options for choosing and fetching content.
 
-    With `frozen`, exactly the locked versions are used and nothing is resolved. With `locked`, versions are resolved,
-    but it is an error if the result differs from the lock.
+    With `frozen`, exactly the locked versions are used, and dependencies are not looked up again. With `locked`,
+    versions are chosen as usual, but it is an error if the result differs from the lock.
     """
 
     force: bool = False

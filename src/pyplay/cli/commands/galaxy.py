@@ -17,7 +17,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_places import InstallEnvironment, current_environment
+from pyplay.cli.tools.install_environment import InstallEnvironment, current_environment
 from pyplay.content import installed
 from pyplay.content.collections import CollectionSelector
 from pyplay.content.context import FetchContext, InstallOptions

@@ -13,8 +13,8 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.tools.download_progress import make_download_reporter
+from pyplay.cli.tools.install_environment import current_environment
 from pyplay.cli.tools.install_lock import LOCK_OPTIONS, UPGRADE, lock_path, open_lock
-from pyplay.cli.tools.install_places import current_environment
 from pyplay.content.choice import select_content
 from pyplay.content.context import FetchContext, InstallOptions
 from pyplay.content.lock import Lock, read_lock, write_lock

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.running.adhoc_faults import ARGUMENTS, locate_in_arguments, locating_errors
+from pyplay.cli.running.adhoc_errors import ARGUMENTS, locate_in_arguments, locating_errors
 from pyplay.cli.running.run import run_playbooks
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity

@@ -1,7 +1,7 @@
 """Run the callback plugins of users and collections as reporters.
 
 Each plugin runs in its own fork of the controller, so that it cannot damage the run. This module is the controller's
-side, which sends the forks one event at a time and waits until they have handled it. `callback_guest` is the other
+side, which sends the forks one event at a time and waits until they have handled it. `callback_host` is the other
 side.
 """
 
@@ -13,7 +13,7 @@ from functools import partial, partialmethod
 from itertools import islice
 from typing import TYPE_CHECKING, Any, Self
 
-from pyplay.cli.running.callback_guest import CallbackHost, EventMessage
+from pyplay.cli.running.callback_host import CallbackHost, EventMessage
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.report.callbacks.reporter import CallbackReporter
 from pyplay.report.callbacks.run_access import RunAccess

@@ -9,10 +9,10 @@ from __future__ import annotations
 from functools import cached_property
 from typing import Any
 
-from pyplay.report.blame import FailureFormatter
 from pyplay.report.callbacks.base import CallbackBase
 from pyplay.report.callbacks.views import TaskInclude
 from pyplay.report.events import HostStats
+from pyplay.report.failures import FailureFormatter
 from pyplay.report.lines import has_failed_items, without_item
 from pyplay.report.recap import custom_lines, recap_line
 from pyplay.report.reporters.minimal import MinimalReporter, host_state, is_command

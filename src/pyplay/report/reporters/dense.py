@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.report.blame import FailureFormatter
+from pyplay.report.failures import FailureFormatter
 from pyplay.report.reporters.quiet import QuietReporter
 
 if TYPE_CHECKING:

@@ -10,12 +10,12 @@ from xml.sax.saxutils import escape, quoteattr
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.arguments import arguments_text
-from pyplay.report.blame import failure_reason
+from pyplay.report.atomic_files import write_atomically
 from pyplay.report.dump import dump
 from pyplay.report.events import HostEnd, Include, Reporter, RunEnd, RunStart, TaskStart
+from pyplay.report.failures import failure_reason
 from pyplay.report.places import line_of
 from pyplay.report.shown import CENSORED, censor, clean, printable
-from pyplay.report.whole_files import write_atomically
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:

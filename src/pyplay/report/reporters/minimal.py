@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
-from pyplay.report.blame import FailureFormatter
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.events import HostEnd, Reporter, Warned
+from pyplay.report.failures import FailureFormatter
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import censor
 from pyplay.report.warner import Warner

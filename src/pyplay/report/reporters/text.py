@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import PLUGIN_MESSAGE
 from pyplay.report.arguments import arguments_text
-from pyplay.report.blame import FailureFormatter
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.events import (
     Event,
@@ -22,6 +21,7 @@ from pyplay.report.events import (
     TaskStart,
     Warned,
 )
+from pyplay.report.failures import FailureFormatter
 from pyplay.report.lines import has_failed_items, host_and_delegate, item_label, without_item
 from pyplay.report.meta_lines import meta_lines
 from pyplay.report.output import format_banner

@@ -6,10 +6,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.report.atomic_files import write_atomically
 from pyplay.report.dump import dump
 from pyplay.report.events import HostEnd, Reporter, RunEnd
 from pyplay.report.shown import censor, clean
-from pyplay.report.whole_files import write_atomically
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -5,10 +5,10 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING
 
-from pyplay.report.blame import FailureFormatter
 from pyplay.report.display_options import OutputOptions
 from pyplay.report.dump import dump
 from pyplay.report.events import CENSORED_ITEM
+from pyplay.report.failures import FailureFormatter
 from pyplay.report.recap import recap_line
 from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.report.shown import clean, is_verbose

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.report.whole_files import write_atomically
+from pyplay.report.atomic_files import write_atomically
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

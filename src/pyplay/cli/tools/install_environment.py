@@ -256,7 +256,7 @@ def _collections_root(path: str) -> Path:
 
 
 def current_environment(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> InstallEnvironment:
-    """Return the InstallPlaces for this process's environment and working directory.
+    """Return the InstallEnvironment for this process's environment and working directory.
 
     `timeout` (seconds), `insecure` (accept any certificate) and the server's `token` come from the command line.
     """
