@@ -6,17 +6,34 @@ stack, `--prune` in either would remove the resources of the other. So the ledge
 
 from __future__ import annotations
 
+import os
 import re
 from typing import TYPE_CHECKING
 
+from pyplay.ledger import intents
 from pyplay.ledger.base import Batch, Ledger
-from pyplay.ledger.documents import PROJECTS, update
+from pyplay.ledger.documents import INTENT, PROJECTS, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
     from pathlib import Path
+
+_MAX_PROJECTS = 100  # for each stack; a CI system without git may give every job a new path
+
+
+def project_root(directory: Path) -> Path:
+    """Return the nearest directory from `directory` upward that has an ansible.cfg or is the top of a git checkout.
+
+    If there is none, return `directory`.
+    """
+    return _nearest_with(directory, "ansible.cfg", ".git") or directory
+
+
+def _nearest_with(directory: Path, *names: str) -> Path | None:
+    places = (directory, *directory.parents)
+    return next((place for place in places if any(os.path.lexists(place / name) for name in names)), None)
 
 
 def project_name(directory: Path) -> str:
@@ -25,7 +42,7 @@ def project_name(directory: Path) -> str:
     Inside a git checkout, this is the address of the remote `origin`, followed by the path within the checkout:
     `git.example.com/ops/fleet//shop`. Otherwise it is the path of the directory.
     """
-    top = next((place for place in (directory, *directory.parents) if (place / ".git").exists()), None)
+    top = _nearest_with(directory, ".git")
     if top is None or not (url := _origin_url(top / ".git")):
         return str(directory)
     return _repository_name(url) + ("" if top == directory else f"//{directory.relative_to(top)}")
@@ -51,30 +68,50 @@ def _repository_name(url: str) -> str:
     return address.rpartition("@")[2].replace(":", "/", 1).rstrip("/").removesuffix(".git").lower()
 
 
-def other_projects(ledger: Ledger, stack: str, project: str) -> Sequence[str]:
-    """Return the projects that use `stack`, unless `project` is one of them or the stack has no entries left."""
+def has_resources(ledger: Ledger, stack: str) -> bool:
+    """Whether the ledger records any resource for `stack`."""
+    entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
+    return any(claim.stack == stack for entry in entries for claim in entry.claims)
+
+
+def projects_using(ledger: Ledger, stack: str) -> Sequence[str]:
+    """Return the projects that use `stack`, or none if it has no resources and no apply is about to create any."""
     projects: Sequence[str] = ledger.document(PROJECTS, stack).body or ()
-    return () if project in projects or not ledger.scopes(stack) else projects
+    if not projects or has_resources(ledger, stack):
+        return projects
+    planned = (intent.entry for document in ledger.documents(INTENT) for intent in intents.read(ledger, document))
+    return projects if any(entry.claims[0].stack == stack for entry in planned) else ()
 
 
-def check_project(ledger: Ledger, stack: str, project: str) -> None:
-    """Raise LedgerError if `stack` belongs to a project other than `project`."""
+def other_projects(ledger: Ledger, stack: str, project: str) -> Sequence[str]:
+    """Return the projects that use `stack`, unless `project` is one of them."""
+    return () if project in (ledger.document(PROJECTS, stack).body or ()) else projects_using(ledger, stack)
+
+
+def check_project(ledger: Ledger, stack: str, project: str, hint: str) -> None:
+    """Raise LedgerError, with `hint`, if `stack` belongs to a project other than `project`."""
     if others := other_projects(ledger, stack, project):
         message = f"the stack {stack} belongs to the project {others[-1]}, but this project is {project}"
-        hint = (
-            "if they are different projects, choose another name with --stack or use another --workspace; "
-            f"if they are the same project, apply once with --stack {stack}"
-        )
         raise LedgerError.of("other-project", message, help=hint)
 
 
 def record_project(ledger: Ledger, stack: str, project: str) -> None:
     """Record that `project` uses `stack`. Earlier projects are dropped if the stack is empty. Raises LedgerError."""
+    update(ledger, lambda: _addition(ledger, stack, [project]))
 
-    def add_project() -> Batch:
-        document = ledger.document(PROJECTS, stack)
-        if project in (document.body or ()):
-            return Batch()
-        return Batch(put=[replace(document, body=[*other_projects(ledger, stack, project), project])])
 
-    update(ledger, add_project)
+def move_projects(ledger: Ledger, old: str, new: str) -> None:
+    """Record that the projects of the stack `old` use `new`. Raises LedgerError if `new` is another project's."""
+    moving = projects_using(ledger, old)
+    if moving and (present := projects_using(ledger, new)) and set(moving).isdisjoint(present):
+        message = f"the stack {old} belongs to the project {moving[-1]}, but {new} belongs to {present[-1]}"
+        raise LedgerError.of("other-project", message, help="choose another name for the stack")
+    update(ledger, lambda: _addition(ledger, new, moving))
+
+
+def _addition(ledger: Ledger, stack: str, projects: Sequence[str]) -> Batch:
+    document = ledger.document(PROJECTS, stack)
+    if set(projects) <= set(document.body or ()):
+        return Batch()
+    names = list(dict.fromkeys((*projects_using(ledger, stack), *projects)))
+    return Batch(put=[replace(document, body=names[-_MAX_PROJECTS:])])

@@ -179,7 +179,7 @@ class Basis:
         versions: The versions of the relevant entries, by machine or endpoint.
         machines: The id and host key of each machine that the plan connected to.
         void: The scopes whose entries may describe another machine. Nothing in them is removed as an orphan.
-        project: The project that the apply records as a user of `stack`, if any; see `pyplay.ledger.projects`.
+        project: The project that the apply records as a user of `stack`; see `pyplay.ledger.projects`.
     """
 
     lineage: str

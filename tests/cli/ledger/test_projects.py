@@ -54,3 +54,51 @@ def test_a_moved_project_confirms_its_stack_once(pyplay: Any) -> None:
     assert "apply once with --stack site.yml" in shop("plan", "site.yml").err
     assert shop("apply", "site.yml", "--stack=site.yml", "--auto-approve").code == 0
     assert "Nothing to do" in shop("plan", "site.yml").out
+
+
+def shop_and_blog(pyplay: Any) -> tuple[Any, Any]:
+    shop, blog = (project(pyplay, pyplay.root / name, f"git@example.com:ops/{name}.git") for name in ("shop", "blog"))
+    return shop, blog
+
+
+def test_moved_cannot_take_the_stack_of_another_project(pyplay: Any) -> None:
+    shop, blog = shop_and_blog(pyplay)
+    assert shop("apply", "site.yml", "--auto-approve").code == 0
+    blog.write({"main.yml": PLAYBOOK + "  moved: [{from: 'stack:site.yml', to: 'stack:main.yml'}]\n"})
+    assert "example.com/ops/shop" in blog("apply", "main.yml", "--prune", "--auto-approve").err
+    assert (shop.root / "made").exists()
+
+
+def test_a_renamed_stack_keeps_its_project_and_frees_its_old_name(pyplay: Any) -> None:
+    shop, blog = shop_and_blog(pyplay)
+    assert shop("apply", "site.yml", "--auto-approve").code == 0
+    assert shop("ledger", "mv", "stack:site.yml", "stack:main.yml").code == 0
+    blog.write({"main.yml": PLAYBOOK})
+    assert "example.com/ops/shop" in blog("plan", "main.yml").err
+    assert blog("apply", "site.yml", "--auto-approve").code == 0
+    assert "example.com/ops/shop" in blog("ledger", "mv", "stack:site.yml", "stack:main.yml").err
+
+
+def test_undo_last_spares_a_named_stack_of_another_project(pyplay: Any) -> None:
+    shop, blog = shop_and_blog(pyplay)
+    assert shop("apply", "site.yml", "--stack=shop", "--auto-approve").code == 0
+    assert "example.com/ops/shop" in blog("undo", "last", "--auto-approve").err
+    assert shop("undo", "last", "--auto-approve").code == 0
+    assert not (shop.root / "made").exists()
+
+
+def test_a_local_ledger_knows_its_project_when_it_is_shared(pyplay: Any) -> None:
+    shop, blog = shop_and_blog(pyplay)
+    assert shop("apply", "site.yml", "--auto-approve", PYPLAY_LEDGER_URL="").code == 0
+    done = blog("plan", "site.yml", PYPLAY_LEDGER_URL=str(shop.root / ".pyplay/ledger.db"))
+    assert "example.com/ops/shop" in done.err
+
+
+def test_a_subdirectory_uses_the_stack_of_its_project(pyplay: Any) -> None:
+    shop, _ = shop_and_blog(pyplay)
+    assert shop("apply", "site.yml", "--auto-approve").code == 0
+    (shop.root / "roles").mkdir()
+    inside = type(pyplay)(shop.root / "roles")
+    inside.environ = shop.environ
+    assert inside("destroy", "../site.yml", "--auto-approve").code == 0
+    assert not (shop.root / "made").exists()

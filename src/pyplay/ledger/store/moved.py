@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.base import Batch
 from pyplay.ledger.documents import MACHINE, update
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
+from pyplay.ledger.projects import move_projects
 from pyplay.ledger.store.sql import SqlLedger
 from pyplay.startup.dataclass import replace
 
@@ -100,6 +101,8 @@ class MovedLedger(SqlLedger):
     def make_moves(self) -> bool:
         """Store the moves, with one transaction per scope. Return whether anything was renamed."""
         serial = self.serial()
+        for old in (move.old for move in self._moves if move.sort == "stack"):
+            move_projects(self._stored, old, apply_moves(old, "stack", self._moves))
         hosts = (apply_moves(move.old, "host", self._moves) for move in self._moves if move.sort == "host")
         for scope in {*self.scopes(), *hosts}:
             update(self._stored, lambda scope=scope: self._batch(scope))

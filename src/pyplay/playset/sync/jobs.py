@@ -10,13 +10,13 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.ledger.projects import has_resources
 from pyplay.playset.errors import summary
 from pyplay.playset.programs import file_lock
 from pyplay.playset.rollout.state import Health, Job, Member, Outcome
 from pyplay.playset.sync.claims import SHARED, Reservations
 from pyplay.playset.sync.commands import CommandError, Commands, Setup
 from pyplay.playset.sync.outcomes import drift_outcome
-from pyplay.playset.sync.store import has_resources
 
 if TYPE_CHECKING:
     from collections.abc import Generator

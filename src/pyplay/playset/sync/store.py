@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.model import Document
+from pyplay.ledger.projects import has_resources
 from pyplay.playset.application import Application
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.rollout.state import Health, Job, Member, Override, Phase, Rollout
@@ -30,12 +31,6 @@ _ATTEMPTS = 50
 def lock_name(playset: str) -> str:
     """Return the name of the lock that the controller of a playset holds."""
     return f"playset {playset}"
-
-
-def has_resources(ledger: Ledger, stack: str) -> bool:
-    """Whether the ledger records any resource for `stack`."""
-    entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
-    return any(claim.stack == stack for entry in entries for claim in entry.claims)
 
 
 class RolloutStore:

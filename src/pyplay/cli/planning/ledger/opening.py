@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -13,7 +14,7 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.moves import Move, check_order, moves_of
-from pyplay.ledger.projects import check_project, project_name
+from pyplay.ledger.projects import check_project, project_name, project_root
 from pyplay.ledger.store.connect import connect
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.report.names import ReporterChoice
@@ -46,7 +47,14 @@ def open_ledger(session: Session) -> SqlLedger:
         hint = "set `ledger = apply` under [pyplay], or PYPLAY_LEDGER=apply"
         raise OptionsError.of("no-ledger", "this needs the ledger, but the setting `ledger` is `never`", help=hint)
     ledger = connect(_location(session), session.words.workspace or session.settings.workspace, _key(session))
-    moves = _moves(session) if session.words.playbooks else ()
+    with ExitStack() as on_error:
+        on_error.callback(ledger.close)
+        moves = _moves(session) if session.words.playbooks else ()
+        for move in moves:
+            if move.sort == "stack" and session.settings.ledger_url:
+                hint = "remove it from `moved`; if the stack is yours, rename it with `pyplay ledger mv`"
+                check_project(ledger, move.old, project_of(session), hint)
+        on_error.pop_all()
     return MovedLedger(ledger, moves) if moves else ledger
 
 
@@ -75,27 +83,29 @@ def project_directory() -> Path:
 
 def stack_of(session: Session) -> str:
     """Return the name of the stack: `--stack`, or the paths of the playbooks within the project."""
-    return session.words.stack or session.settings.stack or _default_stack(session)
+    if named := session.words.stack or session.settings.stack:
+        return named
+    root = _root_of(session)
+    return "+".join(os.path.relpath(path, root) for path in session.words.playbooks or ())
 
 
-def _default_stack(session: Session) -> str:
-    project = Path.cwd() if session.settings.ledger_url else project_directory()
-    return "+".join(os.path.relpath(path, project) for path in session.words.playbooks or ())
+def _root_of(session: Session) -> Path:
+    return project_root(Path.cwd()) if session.settings.ledger_url else project_directory()
 
 
 def project_of(session: Session) -> str:
-    """Return the project to record for the session's stack, or "" if no other project can use that stack by accident.
-
-    An accident needs both a ledger that may be shared and a stack that has its default name.
-    """
-    is_at_risk = session.settings.ledger_url and stack_of(session) == _default_stack(session)
-    return project_name(Path.cwd()) if is_at_risk else ""
+    """Return the name of the session's project. A local ledger records it too, because it may be shared later."""
+    return project_name(_root_of(session))
 
 
 def check_stack(session: Session, ledger: Ledger, stack: str, project: str) -> None:
-    """Raise LedgerError if `stack` belongs to another project than `project`, unless the user named the stack."""
-    if project and not (session.words.stack or session.settings.stack):
-        check_project(ledger, stack, project)
+    """Raise LedgerError if the ledger is shared and `stack` is another project's, unless the user named the stack."""
+    if session.settings.ledger_url and not (session.words.stack or session.settings.stack):
+        hint = (
+            "if they are different projects, choose another name with --stack or use another --workspace; "
+            f"if they are the same project, apply once with --stack {stack}"
+        )
+        check_project(ledger, stack, project, hint)
 
 
 def locks_of(session: Session, ledger: Ledger, operation: str) -> Locks:

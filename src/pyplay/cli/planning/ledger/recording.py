@@ -50,10 +50,9 @@ class Recording:
 
 
 def join_stack(session: Session, ledger: Ledger, stack: str, project: str) -> None:
-    """Record that `project`, if there is one, uses `stack`. Raises LedgerError if the stack is another project's."""
-    if project:
-        check_stack(session, ledger, stack, project)
-        record_project(ledger, stack, project)
+    """Record that `project` uses `stack`. Raises LedgerError if the stack is another project's."""
+    check_stack(session, ledger, stack, project)
+    record_project(ledger, stack, project)
 
 
 class _RecordedRun(Follower):

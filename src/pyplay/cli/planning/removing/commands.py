@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from contextlib import closing, contextmanager
 from functools import partial
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.planning import flow
@@ -19,7 +18,7 @@ from pyplay.engine.planning.owed import read_owed, write_owed
 from pyplay.graph.reverse import in_reverse
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.locks import scope_lock
-from pyplay.ledger.projects import other_projects, project_name
+from pyplay.ledger.projects import other_projects
 from pyplay.plan.removals.actions import with_actions
 from pyplay.plan.removals.document import orphans_document
 from pyplay.plan.removals.fates import PlannedResources, decide
@@ -90,8 +89,8 @@ def undo(params: Mapping[str, Any]) -> int:
     with _open_session(params) as (session, ledger):
         run = _find_run(ledger, params["run"])
         changes, stack = RunUndo(run.name, ledger.changes(run.name)), run.body["stack"]
-        if params["run"] == "last":
-            _check_own_run(ledger, run)
+        if params["run"] == "last" and session.settings.ledger_url:
+            _check_own_run(ledger, run, project_of(session))
         remover = Remover(session, ledger, changes.settled)
         with _lock_scopes(remover, changes.scopes, stack, "undo") as covered:
             removals, errors = list[Removal](), list["Diagnostic"]()
@@ -117,9 +116,9 @@ def undo(params: Mapping[str, Any]) -> int:
             return _confirm_and_remove(remover, probed, stack, "undo")
 
 
-def _check_own_run(ledger: Ledger, run: Document) -> None:
+def _check_own_run(ledger: Ledger, run: Document, project: str) -> None:
     """Raise OptionsError if `run` belongs to another project that shares the ledger."""
-    if others := other_projects(ledger, run.body["stack"], project_name(Path.cwd())):
+    if others := other_projects(ledger, run.body["stack"], project):
         message = f"the last run belongs to another project, {others[-1]}"
         raise OptionsError.of("other-project", message, help="give the run's name; `pyplay ledger runs` lists them")
 
