@@ -124,6 +124,7 @@ def place_of(templar: Templar, path: Path, content: str) -> str:
         pytest.param("one\ntwo {{ undefd }}\n", "2:8", id="undefined, put out"),
         pytest.param("one\n\n{% if undefd %}{% endif %}\n", "3:7", id="undefined, used"),
         pytest.param("#jinja2: trim_blocks: False\none\n{{ e.zip }}\n", "3:6", id="attribute, below a header"),
+        pytest.param("#jinja2: trim_blocks: False\none\n{% if %}\n", "3", id="syntax, below a header"),
         pytest.param("one\n{{ 1 / 0 }}\n", "2", id="failed expression"),
         pytest.param("one\n{{ a | int(1,2,3,4) }}\n", "2", id="failed filter"),
         pytest.param("one\n{{ a b }}\n", "2:6", id="syntax"),

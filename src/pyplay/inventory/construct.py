@@ -159,11 +159,11 @@ class Constructor:
             raise self.error(f"'{option}' must be a mapping of names to expressions", origin_of(written))
         return value
 
-    def evaluate(self, expression: Any, variables: Mapping[str, Any], form: str = "{{{{ {0} }}}}") -> Any:
+    def evaluate(self, expression: Any, variables: Mapping[str, Any]) -> Any:
         """Evaluate a Jinja expression that is written without `{{ }}`. Raises AuthorError, also for a non-string."""
         if not isinstance(expression, str):
             raise self.error(f"an expression must be a string, not {expression!r}: quote it", origin_of(expression))
-        return self.render(Trusted(form.format(expression), origin_of(expression)), variables)
+        return self.render(Trusted(f"{{{{ {expression} }}}}", origin_of(expression)), variables)
 
     def template(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Return `value` rendered if it is a template."""

@@ -27,17 +27,13 @@ _PROFILE = "inventory_legacy"
 _GROUP_KEYS = ("hosts", "vars", "children")
 
 
-def run_script(
-    path: str, on_warning: Callable[[Diagnostic], None], *, vault: VaultSecrets | None = None, show_stderr: bool = True
-) -> Fragment:
+def run_script(path: str, on_warning: Callable[[Diagnostic], None], *, vault: VaultSecrets | None = None) -> Fragment:
     """Run the script with `--list` and return the inventory that it prints.
 
-    If the output has no `_meta.hostvars`, the script is also run with `--host NAME` for each host. With `show_stderr`,
-    its standard error becomes a warning. Raises InventoryError if the script cannot be run, fails, or prints no
-    inventory.
+    If the output has no `_meta.hostvars`, the script is also run with `--host NAME` for each host. Its standard error
+    becomes a warning. Raises InventoryError if the script cannot be run, fails, or prints no inventory.
     """
-    reader = _Script(path, on_warning, vault, show_stderr=show_stderr)
-    return reader.read()
+    return _Script(path, on_warning, vault).read()
 
 
 def _run(argv: list[str]) -> tuple[int, bytes, bytes]:
@@ -48,10 +44,8 @@ def _run(argv: list[str]) -> tuple[int, bytes, bytes]:
 class _Script:
     """One inventory script and its output."""
 
-    def __init__(
-        self, path: str, on_warning: Callable[[Diagnostic], None], vault: VaultSecrets | None, *, show_stderr: bool
-    ) -> None:
-        self.path, self.on_warning, self.vault, self.show_stderr = path, on_warning, vault, show_stderr
+    def __init__(self, path: str, on_warning: Callable[[Diagnostic], None], vault: VaultSecrets | None) -> None:
+        self.path, self.on_warning, self.vault = path, on_warning, vault
         self.origin = Origin(path)
         self.result = Fragment()
 
@@ -93,7 +87,7 @@ class _Script:
         notes = (stderr,) if stderr else ()
         if process.returncode:
             raise self.error(f"the inventory script returned non-zero exit code {process.returncode}", notes=notes)
-        if stderr and self.show_stderr:
+        if stderr:
             message = f"the inventory script wrote to standard error: {stderr}"
             self.on_warning(Diagnostic("script-stderr", message, self.origin, severity=Severity.WARNING))
         if not process.stdout.strip():

@@ -289,13 +289,9 @@ def _check_text_after_quote(place: _ErrorContext) -> Diagnostic | None:
                 "unexpected text after a quoted value",
                 place.origin(row, match.start(1) + end),
                 label="the quoted value ends here",
-                hint=f"quote the whole value: {_requote(value)}",
+                hint=f"quote the whole value: {requote(value)}",
             )
     return None
-
-
-def _requote(value: str) -> str:
-    return requote(value)
 
 
 def _check_colon_in_value(place: _ErrorContext) -> Diagnostic | None:
@@ -309,7 +305,7 @@ def _check_colon_in_value(place: _ErrorContext) -> Diagnostic | None:
             "colon-in-value",
             "a value that contains ': ' must be quoted, or it is read as a second key",
             label="this colon",
-            hint=f"write {_requote(value)}",
+            hint=f"write {requote(value)}",
         )
     return _check_indent(place) or place.diagnostic(
         "bad-indent",

@@ -85,7 +85,7 @@ def run_lookup(
     except (PyplayError, jinja2.UndefinedError, LookupFailed):
         raise
     except Exception as error:  # plugin code may raise anything
-        raise LookupFailed(f"lookup '{name}': {error or type(error).__name__}") from error
+        raise LookupFailed(f"lookup '{name}': {str(error) or type(error).__name__}") from error
     if short_name(name) not in REARRANGING:
         templar.environment.secrets.derive((terms, options, decrypted_texts), results)
     return results

@@ -10,6 +10,8 @@ import os
 import re
 from typing import TYPE_CHECKING, Any
 
+from jinja2 import TemplateSyntaxError
+
 from pyplay.diagnostics.errors import AuthorError, TemplateError
 from pyplay.diagnostics.model import Origin
 from pyplay.diagnostics.suggest import did_you_mean
@@ -82,6 +84,8 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
     except AuthorError:
         raise
     except Exception as error:
+        if isinstance(error, TemplateSyntaxError) and error.filename == path:
+            error.lineno += line_offset
         author_error = errors.template_error(error, path or content, origin, templar)
         place = errors.locate_in_files(path, error, line_offset) if path else None
         raise (errors.add_file_location(author_error, path, place) if path else author_error) from error

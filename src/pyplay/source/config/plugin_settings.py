@@ -225,7 +225,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
             SettingKind.BOOL,
             True,
             "Show what an inventory script writes to standard error.",
-            "it is shown if the script fails",
+            "it is always shown, as a warning",
             env="ANSIBLE_INVENTORY_PLUGIN_SCRIPT_STDERR",
             ini="inventory_plugin_script.always_show_stderr",
         ),

@@ -30,23 +30,23 @@ def _encode(digest: bytes, order: Sequence[Sequence[int]]) -> str:
     return "".join(characters)
 
 
-def _triples(size: int, step: tuple[int, int, int], count: int, last: Sequence[int]) -> list[Sequence[int]]:
+def _triples(size: int, step: int, count: int, last: Sequence[int]) -> list[Sequence[int]]:
     """Return the byte order for `_encode`: `count` groups of three indexes, followed by the group `last`.
 
     Each group takes one index from each third of the digest. From one group to the next, the thirds are rotated by
-    `step[0]`.
+    `step`.
     """
     width = size // 3
     row = [0, width, 2 * width]
     order: list[Sequence[int]] = []
     for number in range(count):
-        columns = [row[(number * step[0] + shift) % 3] + number for shift in range(3)]
+        columns = [row[(number * step + shift) % 3] + number for shift in range(3)]
         order.append(columns)
     return [*order, last]
 
 
-_SHA512_ORDER = _triples(63, (1, 0, 0), 21, (63,))
-_SHA256_ORDER = _triples(30, (2, 0, 0), 10, (31, 30))
+_SHA512_ORDER = _triples(63, 1, 21, (63,))
+_SHA256_ORDER = _triples(30, 2, 10, (31, 30))
 _MD5_ORDER = ((0, 6, 12), (1, 7, 13), (2, 8, 14), (3, 9, 15), (4, 10, 5), (11,))
 
 

@@ -56,23 +56,19 @@ def password_hash(  # noqa: PLR0917  # options may be given by position, as in a
     """
     if is_mapping(value) or is_listlike(value):
         raise FilterError(f"needs a string, not {type_name(value)}")
-    scheme = _scheme(hashtype)
+    scheme = find_scheme(hashtype)
     return hash_password(
         str(value), scheme, resolve_salt(scheme, salt, salt_size), _validate_rounds(scheme, rounds), ident
     )
 
 
-def _scheme(hashtype: str) -> Scheme:
+def find_scheme(hashtype: str) -> Scheme:
+    """Return the scheme called `hashtype`. Raises FilterError if there is none."""
     try:
         return SCHEMES[ALIASES.get(hashtype, hashtype)]
     except KeyError as error:
         supported = ", ".join([*SCHEMES, "blowfish"])
         raise FilterError(f"password_hash does not support {hashtype!r}", help=f"one of {supported}") from error
-
-
-def find_scheme(hashtype: str) -> Scheme:
-    """Return the scheme called `hashtype`. Raises FilterError if there is none."""
-    return _scheme(hashtype)
 
 
 def new_salt(length: int) -> str:

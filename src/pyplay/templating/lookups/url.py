@@ -65,7 +65,7 @@ def _request(options: dict[str, Any], call: LookupCall) -> Request:
                 value = os.environ.get(f"ANSIBLE_LOOKUP_URL_{config_name.upper()}")
             if value is None:
                 section = _ini_section(call) if section is None else section
-                value = section.get(config_name)
+                value = section.get(name, section.get(config_name))
         if value is not None:
             values[name] = _CONVERTERS[name](value, "url", name) if name in _CONVERTERS else value
     if values.pop("use_gssapi", False):

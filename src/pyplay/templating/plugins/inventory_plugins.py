@@ -77,7 +77,7 @@ class PluginParser:
         except AuthorError:
             raise
         except Exception as error:  # plugin code may raise anything
-            text = f"the inventory plugin '{self.name}' failed: {error or type(error).__name__}"
+            text = f"the inventory plugin '{self.name}' failed: {str(error) or type(error).__name__}"
             raise InventoryError([Diagnostic("inventory-plugin", text, Origin(source))]) from error
         return fragment
 

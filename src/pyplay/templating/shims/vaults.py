@@ -8,17 +8,13 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.source import vault
 from pyplay.source.vault import VaultText, is_vault_text
 from pyplay.templating.sealed import DecryptedText
-from pyplay.templating.shims.errors import AnsibleError
+from pyplay.templating.shims.errors import AnsibleVaultError
 from pyplay.templating.shims.text import to_bytes, to_text
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
 HEADER = b"$ANSIBLE_VAULT"
-
-
-class AnsibleVaultError(AnsibleError):
-    """Vault data cannot be decrypted."""
 
 
 class VaultHelper:
