@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pyplay.source import outside
+from pyplay.source.blocking import BlockingLookup, without_blocking
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -40,3 +41,11 @@ def test_a_huge_file_is_not_read_into_memory(tmp_path: Path) -> None:
     for path in filter(os.path.exists, (tmp_path / "huge", "/proc/self/pagemap")):
         with pytest.raises(OSError, match="larger than 256 MiB"):
             outside.read_bytes(path)
+
+
+def test_a_large_file_is_not_opened_on_the_event_loop(tmp_path: Path) -> None:
+    (tmp_path / "large").touch()
+    assert without_blocking(outside.read_bytes, tmp_path / "large") == b""
+    os.truncate(tmp_path / "large", 1 << 30)
+    with pytest.raises(BlockingLookup):
+        without_blocking(outside.open_bytes, tmp_path / "large")

@@ -11,6 +11,7 @@ from pyplay.actions.base import ActionFailed
 from pyplay.actions.files import Content, preserved_mode, read_content, search, with_mode
 from pyplay.actions.options import boolean, text
 from pyplay.source import outside
+from pyplay.source.blocking import require_thread
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -151,7 +152,7 @@ class _TreeCopy:
 
     async def copy(self) -> dict[str, Any]:
         """Copy the tree; directories first, then files concurrently."""
-        self._walk()
+        await self._call.render(self._walk)
         directories = [await self._make_directory(entry) for entry in self._directories]
         files = await self._gather(self._copy_file(entry) for entry in self._files)
         links = await self._gather(self._copy_link(entry) for entry in self._links)
@@ -182,6 +183,8 @@ class _TreeCopy:
 
     def _walk(self) -> None:
         """Collect the entries to copy. Raises ActionFailed for a link to an ancestor of the whole tree."""
+        for entries in (self._directories, self._files, self._links):  # `render` may call this again, in a thread
+            entries.clear()
         self._walk_directory("", (outside.realpath(self._path),))
 
     def _walk_directory(self, relative_path: str, ancestors: tuple[str, ...]) -> None:
@@ -190,6 +193,8 @@ class _TreeCopy:
         `ancestors` holds the real paths from the tree's root down to this directory.
         """
         base = os.path.join(self._path, relative_path)  # noqa: PTH118  # plain strings
+        if len(self._directories) >= outside.MANY_DIRECTORIES:
+            require_thread()
         if len(self._directories) >= outside.MAX_DIRECTORIES:
             raise ActionFailed(f"{self._path} has more than {outside.MAX_DIRECTORIES} directories; use synchronize")
         self._directories.append(_LocalPath(base, relative_path))

@@ -37,8 +37,11 @@ PASSWORD = "password"  # noqa: S105  # a word, not a password
 """The label of questions whose answers are never written to a plan file."""
 MAX_READ = 256 << 20
 """The size in bytes of the largest file that is read into memory. A host may have chosen the file."""
+MANY_DIRECTORIES = 200
+"""The number of directories from which a worker walks a tree in a thread."""
 MAX_DIRECTORIES = 50_000
 """The most directories of a tree that a task walks. Links can make a tree, such as /sys, almost endless."""
+_LARGE = 4 << 20  # bytes; a worker reads larger files in a thread
 _PIECE = 1 << 16
 
 
@@ -254,8 +257,12 @@ def open_on_disk(path: str) -> BinaryIO:
     Files in /proc look like regular files, but some block and some are almost endless. So they are read immediately,
     without blocking, and only up to `MAX_READ` bytes. The same limit applies to devices.
     """
+    status = os.stat(path)  # noqa: PTH116
+    if status.st_size > _LARGE:
+        from pyplay.source.blocking import require_thread  # noqa: PLC0415  # most files are small
+
+        require_thread()
     file = open(path, "rb")  # noqa: SIM115  # the caller closes it
-    status = os.fstat(file.fileno())
     if status.st_size and (status.st_size <= MAX_READ or not os.path.realpath(path).startswith("/proc/")):
         return file
     with file:

@@ -16,6 +16,7 @@ from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.suggest import nearest
 from pyplay.source import outside
+from pyplay.source.blocking import require_thread
 from pyplay.source.combining import add_vars
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.text import SourceMap, may_be_evaluated, origin_of
@@ -194,6 +195,8 @@ def _directory_files(call: ActionCall, root: str) -> Iterator[str]:
     role = call.task.role
     role_vars = os.path.join(role.path, "vars") if role else None  # noqa: PTH118  # plain strings
     for count, (base, directories, names) in enumerate(outside.walk(root, followlinks=True)):
+        if count >= outside.MANY_DIRECTORIES:
+            require_thread()
         if count >= outside.MAX_DIRECTORIES:
             raise _failure(f"{root} has more than {outside.MAX_DIRECTORIES} directories; do its links form a loop?")
         directories.sort()

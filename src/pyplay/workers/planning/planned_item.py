@@ -26,6 +26,7 @@ from pyplay.plan.forecast import (
 from pyplay.plan.model import CONTROLLER, WHOLE_TASK, Step, Verdict
 from pyplay.plan.values import to_stored
 from pyplay.playbook.action_table import traits_of
+from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
@@ -51,7 +52,6 @@ from pyplay.workers.planning.probes import (
 )
 from pyplay.workers.planning.recording import talks, uses_result
 from pyplay.workers.task.arguments import render_arguments
-from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
 from pyplay.workers.task.facts import facts_as_variables
 from pyplay.workers.task.keywords import FalseCondition, lenient_flag, notifications_of
 from pyplay.workers.task.predictions import LACKS

@@ -16,6 +16,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError
+from pyplay.source.blocking import require_thread
 from pyplay.source.collection_homes import install_hint
 from pyplay.source.plugin_refusals import diagnose_unsupported
 from pyplay.templating.plugins.class_plugins import PluginFile
@@ -29,7 +30,6 @@ from pyplay.workers.plugins.become import with_become_plugin
 from pyplay.workers.plugins.connection import with_connection_plugin
 from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
 from pyplay.workers.plugins.plugin_code import PluginCode
-from pyplay.workers.task.evaluate import require_thread
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator

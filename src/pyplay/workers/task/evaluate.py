@@ -12,10 +12,10 @@ from __future__ import annotations
 import asyncio
 import functools
 from collections.abc import Mapping
-from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.source import outside
+from pyplay.source.blocking import BlockingLookup, must_not_block, without_blocking
 from pyplay.source.prefixes import short_name
 from pyplay.templating.marks import is_lazy
 
@@ -24,35 +24,12 @@ if TYPE_CHECKING:
     from concurrent.futures import ThreadPoolExecutor
 
 T = TypeVar("T")
-_MUST_NOT_BLOCK = ContextVar("must_not_block", default=False)
 
 # Lookups that only compute or read one local file, and so may run on the event loop.
 QUICK_LOOKUPS = frozenset({
     "config", "dict", "env", "file", "fileglob", "first_found", "indexed_items", "ini", "inventory_hostnames", "items",
     "list", "nested", "random_choice", "sequence", "subelements", "together", "varnames", "vars",
 })  # fmt: skip
-
-
-class BlockingLookup(BaseException):
-    """A lookup that may block was called on the event loop.
-
-    This is a BaseException so that a lookup's `errors='ignore'` does not swallow it.
-    """
-
-
-def without_blocking(function: Callable[..., T], *args: Any) -> T:
-    """Return `function(*args)`. Raises BlockingLookup if the function calls a lookup that may block."""
-    token = _MUST_NOT_BLOCK.set(True)
-    try:
-        return function(*args)
-    finally:
-        _MUST_NOT_BLOCK.reset(token)
-
-
-def require_thread() -> None:
-    """Raise BlockingLookup within `without_blocking`, so that the caller is run again in a thread."""
-    if _MUST_NOT_BLOCK.get():
-        raise BlockingLookup
 
 
 class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
@@ -104,7 +81,7 @@ class GuardedLookup:
         return getattr(self._run, "definitions", None)
 
     def _require_thread(self) -> None:
-        if not self._quick and _MUST_NOT_BLOCK.get():
+        if not self._quick and must_not_block():
             # Check look-ahead now, because the thread that repeats the rendering does not inherit its context variable.
             self._before_call()
             raise BlockingLookup

@@ -12,13 +12,13 @@ from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyplay.actions.base import REQUEST_KEY
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.startup.dataclass import replace
 from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.messages import ItemResult, Round, TaskResult
 from pyplay.workers.contract.values import add_notices, author_failure, explain, number
-from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
 from pyplay.workers.task.gate import Gate
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun, LoopState, merge_outcomes
 from pyplay.workers.task.keywords import delegate_of, first_false, flag, lenient_flag
