@@ -253,10 +253,10 @@ class Zip:
 
     @staticmethod
     def _apply_attributes(path, member):
-        with files.FileHandle(path) as descriptor:
+        with files.FileHandle(path) as handle:
             if member.mode is not None:
-                os.chmod(descriptor.name, member.mode)
-            os.utime(descriptor.name, (member.mtime, member.mtime))
+                os.chmod(handle.name, member.mode)
+            os.utime(handle.name, (member.mtime, member.mtime))
 
 
 def path_inside(module, top, name):
