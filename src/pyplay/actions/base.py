@@ -105,11 +105,11 @@ class Remote(Protocol):
             name: The module's name.
             args: The module's arguments.
             blobs: Contents that the module may request by name, each as bytes or as the path of a local file. A blob is
-            sent only if the module requests it.
+                sent only if the module requests it.
             check_mode: Overrides the task's check mode, unless it is None.
             sink: Receives the bytes that the module streams back, as fetch does.
             main: Whether this call does the task's real work, as opposed to a helper call such as gathering a fact.
-            Only such a call runs in the background if the task has `async`.
+                Only such a call runs in the background if the task has `async`.
         """
         ...
 

@@ -72,7 +72,7 @@ class Engine:
         users: The variables that take precedence over `ansible_user`.
         shells: The variables that name the shell inside the target.
         options: Its options, read from variables and then from settings. If several of an option's names are set, the
-        last one wins.
+            last one wins.
         mappings: The names of the options whose values are mappings.
         takes_user: Whether the engine can run a program as a chosen user.
         default_user: The user that programs run as otherwise, if known. Become is skipped for that user.
