@@ -86,7 +86,7 @@ class _WorkerCallbacks:
         self.warning = warning
         self.method: Any = None
 
-    def has_prompt(self, output: bytes, key: str) -> bool:
+    def asks(self, output: bytes, key: str) -> bool:
         return self.method.has_prompt(output, key)
 
     def is_refused(self, output: bytes) -> bool:
