@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.drift import drifted_attributes, groups_of, watched_groups
 from pyplay.ledger.model import Claim, Entry, Key, Ownership
 from pyplay.resources.model import FILE_CONTENT, Change, Resource
 from pyplay.startup.dataclass import dataclass, replace
@@ -38,7 +39,7 @@ def apply_report(entry: Entry | None, report: Report, run: str, order: int) -> E
     if entry.ownership is Ownership.OWNED and entry.attributes is None and resource.before is not None:
         # The resource that pyplay created had disappeared, so someone else created the present one.
         entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
-    if entry.ownership is Ownership.OBSERVED and resource.changes:
+    if entry.ownership is Ownership.OBSERVED and resource.changes and not _only_reverts_drift(entry, resource):
         entry = _after_first_change(entry, resource, run)
     return replace(
         entry,
@@ -51,6 +52,16 @@ def apply_report(entry: Entry | None, report: Report, run: str, order: int) -> E
         secret=tuple(sorted({*entry.secret, *resource.secret})),
         run=run if resource.changes else entry.run,
     )
+
+
+def _only_reverts_drift(entry: Entry, resource: Resource) -> bool:
+    """Whether a change only puts back the recorded state. Reverting such a change would bring the drift back."""
+    before, after = own_attributes(resource.before), own_attributes(resource.after)
+    if before is None or after is None or entry.attributes is None:
+        return False
+    changed = {name: value for name, value in after.items() if before.get(name) != value}
+    drifted = {name: entry.attributes.get(name) for name in drifted_attributes(entry, before)}
+    return bool(changed) and changed.items() <= drifted.items()
 
 
 def _after_first_change(entry: Entry, resource: Resource, run: str) -> Entry:
@@ -75,6 +86,9 @@ def _updated_attributes(entry: Entry, report: Report) -> Mapping[str, Any] | Non
     managed = {
         name: value for name, value in after.items() if name in report.claim.watched or value != before.get(name)
     }
+    if appended := watched_groups(report.claim.watched):
+        # Leave out the groups that someone else has added, or reverting the user would take them away.
+        managed["groups"] = sorted(groups_of(entry.attributes) | (appended & groups_of(after)))
     return {**after, **entry.attributes, **managed}
 
 

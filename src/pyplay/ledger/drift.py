@@ -6,9 +6,11 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import Entry, Unreadable
 from pyplay.resources.model import FILE_CONTENT
+from pyplay.source.booleans import read_boolean
+from pyplay.source.shapes import is_list
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
     from pyplay.resources.model import Resource
 
@@ -22,6 +24,8 @@ ON_REQUEST = {
     "service": ("state", "enabled"),
 }
 """The attributes that a task manages only if it has the option of that name."""
+
+_MEMBERSHIP = "groups:"  # `groups:adm` is watched instead of `groups` if a task only appends the group adm
 
 
 def watched_attributes(resource: Resource, module: str, args: Mapping[str, Any], *, edits: bool) -> tuple[str, ...]:
@@ -44,7 +48,29 @@ def watched_attributes(resource: Resource, module: str, args: Mapping[str, Any],
         unmanaged.add("version")
     if args.get("update_password") == "on_create":
         unmanaged.add("password")
+    if kind == "user" and (appended := _appended_groups(resource, args)):
+        names = names - {"groups"} | {_MEMBERSHIP + group for group in appended}
     return tuple(sorted(names - unmanaged))
+
+
+def _appended_groups(user: Resource, args: Mapping[str, Any]) -> set[str]:
+    """Return the groups that a call with `append` asks for, or none if they are secret or not given by name."""
+    groups = args.get("groups") or ()
+    if not read_boolean(args.get("append")) or "groups" in user.secret:
+        return set()
+    names = {name.strip() for item in (groups if is_list(groups) else [groups]) for name in str(item).split(",")} - {""}
+    return set() if any(name.isdigit() for name in names) else names
+
+
+def groups_of(attributes: Mapping[str, Any]) -> set[str]:
+    """Return the supplementary groups in a user's `attributes`."""
+    groups = attributes.get("groups")
+    return set(map(str, groups)) if is_list(groups) else set()
+
+
+def watched_groups(watched: Iterable[str]) -> set[str]:
+    """Return the groups whose membership is among the `watched` attributes."""
+    return {name.removeprefix(_MEMBERSHIP) for name in watched if name.startswith(_MEMBERSHIP)}
 
 
 def _is_pinned(args: Mapping[str, Any]) -> bool:
@@ -57,6 +83,8 @@ def drifted_attributes(entry: Entry, actual: Mapping[str, Any] | None) -> list[s
         return [] if entry.attributes is actual else [EXISTS]
     applied = {name: value for name, value in entry.attributes.items() if not isinstance(value, Unreadable)}
     names = {name for claim in entry.claims for name in claim.watched}
+    if watched_groups(names) & (groups_of(applied) - groups_of(actual)):
+        names.add("groups")
     return sorted(name for name in names & applied.keys() & actual.keys() if applied[name] != actual[name])
 
 

@@ -14,7 +14,7 @@ from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.claims import Report, apply_report, only_claimant, own_attributes
 from pyplay.ledger.codec import Codec, dumps
 from pyplay.ledger.documents import update
-from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Entry, Key
+from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Entry, Key, Ownership
 from pyplay.resources.kept import has_lost_original, merge_undo_data, without_secrets
 from pyplay.resources.model import Change, Resource
 from pyplay.startup.dataclass import replace
@@ -100,7 +100,8 @@ class Writer:
         if resource.changes:
             older = self._read_undo_data(entry.kept, batch)
             # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
-            if resource.kept and not has_lost_original(older) and (older or not entry.kept):
+            is_revertible = entry.ownership is not Ownership.OBSERVED and (older or not entry.kept)
+            if resource.kept and is_revertible and not has_lost_original(older):
                 entry = replace(
                     entry,
                     kept=store_undo_data(

@@ -91,7 +91,7 @@ def _receipt(host: str, step: Step, call: Call, codec: Codec, count: int) -> str
 
 def _not_ignored(attributes: tuple[str, ...], step: Step) -> tuple[str, ...]:
     ignored = step.lifecycle.get("ignore_changes", ())
-    return () if "all" in ignored else tuple(name for name in attributes if name not in ignored)
+    return () if "all" in ignored else tuple(name for name in attributes if name.partition(":")[0] not in ignored)
 
 
 def _has_secret_identity(call: Call) -> bool:

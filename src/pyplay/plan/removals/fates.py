@@ -99,7 +99,7 @@ def _reason_to_forget(removal: Removal) -> str:
     restores = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
     reasons = {
         "its task has `destroy: false`": _has_destroy_false(removal),
-        "pyplay never changed it": entry.ownership is Ownership.OBSERVED,
+        "pyplay found it like this": entry.ownership is Ownership.OBSERVED,
         "no task named it": all(item.implied and not item.along for item in removal.claims),
         f"cannot be undone: {claim.module} has no way to remove it": owned and not rule.remove,
         "cannot be undone: it may have existed before pyplay changed it": not owned

@@ -160,7 +160,7 @@ def _is_sound(entry: Entry) -> bool:
 def _has_last_word(entry: Entry, claim: Claim) -> bool:
     """Whether no later claim can have undone what `claim` asks for."""
     later = entry.claims[entry.claims.index(claim) + 1 :]
-    asked = set(claim.watched) - {"type"}
+    asked = {name.partition(":")[0] for name in claim.watched} - {"type"}  # setting `groups` undoes `groups:adm`
     undone = any(other.arguments != claim.arguments and asked.intersection(other.watched) for other in later)
     return claim.present == (entry.attributes is not None) and not undone
 
