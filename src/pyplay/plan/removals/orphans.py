@@ -14,31 +14,23 @@ from typing import TYPE_CHECKING
 from pyplay.plan.approvals import stable_address
 from pyplay.plan.model import HostPlan, Plan, Step, Verdict
 from pyplay.plan.removals.fates import PlannedResources
-from pyplay.plan.removals.order import users_of
 from pyplay.plan.removals.protection import RULE
+from pyplay.plan.removals.uses import Uses
 from pyplay.playbook.action_table import TABLE, traits_of
 from pyplay.playbook.addresses import SEPARATOR
-from pyplay.resources.model import Change, ResourceId
+from pyplay.resources.model import Change
 from pyplay.source.booleans import read_boolean
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable, Iterator
+    from collections.abc import Callable, Collection, Iterable
 
     from pyplay.ledger.model import Claim, Entry
 
 UNREAD_INCLUDE = "(include)"
 """The pseudo-action of a skipped include whose tasks cannot be determined without running it."""
 _FILE_WRITERS = frozenset({"get_url", *(row.name for row in TABLE if row.whole_file)})
-_KINDS_WITH_SOURCES = (
-    "path",
-    "part",
-    "archive",
-    "tree",
-    "patch",
-    "checkout",
-)  # the `reads` of other kinds include optional files
 # Tells apart tasks of the same name in an address. It changes when an earlier one is deleted.
 _DUPLICATE_SUFFIX = re.compile(r"#\d+")
 
@@ -50,6 +42,7 @@ class PlanCoverage:
     Attributes:
         covers: Returns whether a claim's host would be in the plan if a play targeted it. `--limit` may exclude it.
         idle: Returns steps for the tasks that the plan skipped on a host. Their claims are kept.
+        unprobed: Returns steps for the tasks that may run on a host, but that the plan did not probe there.
         addresses: The addresses of all loaded tasks.
         dormant: The addresses of tasks that a plan does not normally reach: handlers and tasks tagged `never`.
         handler_actions: The modules that the playbook's handlers use.
@@ -61,6 +54,7 @@ class PlanCoverage:
     stack: str
     covers: Callable[[Claim], bool]
     idle: Callable[[str], Iterable[Step]]
+    unprobed: Callable[[str], Iterable[Step]] = lambda _: ()
     addresses: Collection[str] = ()
     dormant: Collection[str] = ()
     handler_actions: Collection[str] = ()
@@ -77,7 +71,8 @@ class ScopeView:
         self._coverage, self._entries = coverage, entries
         self.undecided: set[str] = set()
         self._uncertain: dict[str, list[Step]] = {}
-        steps = [(host, step) for host in hosts for step in coverage.plan.hosts[host].steps]
+        self._hosts = tuple(hosts)
+        steps = [(host, step) for host in self._hosts for step in coverage.plan.hosts[host].steps]
         self._local_steps = [step for host, step in steps if (step.scope or host) == scope]
         self._managed = [
             (host, step, resource)
@@ -97,8 +92,11 @@ class ScopeView:
     def wanted(self) -> PlannedResources:
         """The resources that the steps manage or rely on."""
         wanted, replacing = PlannedResources(), self._coverage.replacing
+        uses = Uses(self._entries)
+        for step in (step for host in self._hosts for step in self._coverage.unprobed(host)):
+            wanted.used.update(dict.fromkeys(uses.of(step, suffixes=True), step.name))
         for step in self._local_steps:
-            wanted.used.update(dict.fromkeys(_used_by(step), step.name))
+            wanted.used.update(dict.fromkeys(uses.of(step), step.name))
         for _, step, resource in self._managed:
             wanted.resources[resource.id] = resource
             if traits_of(step.action).whole_file and read_boolean((step.arguments or {}).get("force")) is not False:
@@ -189,19 +187,6 @@ class ScopeView:
         if not is_similar or (not renumbered and stable_address(step.address) in self._recorded_addresses[claim.host]):
             return False
         return not isinstance(subject, str) or subject.rpartition("/")[2].partition("=")[0] in entry.key.identity
-
-
-def _used_by(step: Step) -> Iterator[ResourceId]:
-    """Yield what `step` relies on: the user that it runs as, its sources and links, its `chdir` and `creates`."""
-    yield from users_of(step.route)
-    creates = (step.arguments or {}).get("creates")
-    if isinstance(directory := (step.arguments or {}).get("chdir"), str):
-        yield ResourceId("path", directory.rstrip("/"))
-    for resource in step.resources:
-        if resource.id.kind in _KINDS_WITH_SOURCES and (
-            creates if resource.change is Change.READ else resource.after is not None
-        ):
-            yield from (ResourceId("path", path.rstrip("/")) for path in resource.reads)
 
 
 def _has_unknown_resources(step: Step) -> bool:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
+import pytest
+
 if TYPE_CHECKING:
     from tests.cli.conftest import CommandLine, Done
 
@@ -140,3 +142,34 @@ def test_the_working_directory_of_a_command_is_not_pruned(pyplay: CommandLine) -
     apply(pyplay, [{"file": {"path": str(directory), "state": "directory"}}, command])
     assert "the task 'command' uses it" in apply(pyplay, [command], "--prune").out
     assert directory.is_dir()
+
+
+def test_paths_that_only_the_host_could_resolve_are_not_pruned(pyplay: CommandLine) -> None:
+    root = pyplay.root / "t"
+    names = ("dots", "real/inner", "relative", "handler", "skipped", "unused")
+    making = [
+        {"file": {"path": f"{root}/{{{{ item }}}}", "state": "directory"}, "loop": names},
+        {"file": {"path": f"{root}/link", "src": "real", "state": "link"}},
+        copy("a.done"),
+    ]
+    using = [
+        {"stat": {"path": "/"}, "register": "top"},
+        {"command": "true chdir={{ playbook_dir }}/t/skipped", "when": "not top.stat.exists"},
+        {"command": f"false creates={root}/*.done"},
+        *({"command": f"true chdir={path}"} for path in (f"{root}//dots/.", f"{root}/link/inner", "t/relative")),
+    ]
+    handlers = [{"name": "build", "command": f"true chdir={root}/handler"}]
+    apply(pyplay, making)
+    assert "Pruned: 1 removed." in apply(pyplay, using, "--prune", handlers=handlers).out
+    assert not (root / "unused").exists()
+
+
+@pytest.mark.parametrize("later", [[], [copy("found")]], ids=["unchanged since", "changed since"])
+def test_destroy_does_not_bring_back_drift_that_was_put_back(pyplay: CommandLine, later: list[Any]) -> None:
+    for content in ("original", "by hand"):
+        pyplay.write({"t/found": content})
+        apply(pyplay, [copy("found", "original")])
+    if later:
+        apply(pyplay, later)
+    assert pyplay("destroy", "site.yml", "--auto-approve").code == 0
+    assert tree(pyplay) == {"found": "original"}

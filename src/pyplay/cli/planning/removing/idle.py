@@ -26,7 +26,7 @@ from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
 
     from pyplay.cli.running.session import Session
 
@@ -71,6 +71,14 @@ class IdleTasks:
             if task not in self._steps:
                 self._steps[task] = list(self._expand(task))
         return [step for task in dict.fromkeys(idle) for step in self._steps[task]]
+
+    def unprobed_steps(self, host: str, handlers: Iterable[Task]) -> list[Step]:
+        """Return a placeholder step for each idle or undecided task of `host`, and for the `handlers` of its plays."""
+        planned = self._plan.hosts.get(host, HostPlan())
+        plays = {number for number, play in self._loader.plays.items() if play.address in planned.plays}
+        undecided = {step.address for step in planned.steps if not step.route}
+        tasks = [*(task for task in self._tasks if task.address in undecided), *handlers]
+        return [*self.steps(host), *(_placeholder_step(task) for task in tasks if task.play_id in plays)]
 
     def _expand(self, task: Task, enclosing_includes: tuple[str, ...] = ()) -> Iterator[Step]:
         """Yield a placeholder step for `task`, and if it is an include, for every task that it would include.
@@ -185,4 +193,5 @@ def _placeholder_step(task: Task) -> Step:
     is_vague = task.run_once and not any(map(suffixes.get, ("dest", "path", "name")))
     # With an action but no path or name, the step would match every claim of that module on the other hosts.
     action = "" if is_vague else task.resolved_action
-    return Step(address=task.address, name=str.__str__(task.label), action=action, arguments=suffixes)
+    route = {"ansible_become_user": task.become_user} if isinstance(task.become_user, str) else {}
+    return Step(address=task.address, name=str.__str__(task.label), action=action, arguments=suffixes, route=route)

@@ -123,7 +123,7 @@ def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:
     """Return, for each scope, the hosts whose tasks manage a resource in it or run on it, such as a command."""
     hosts = {scope: dict.fromkeys(names) for scope, names in hosts_by_scope(plan).items()}
     for name, host in planned_hosts(plan):
-        for scope in {step.scope or name for step in host.steps}:
+        for scope in {name, *(step.scope or name for step in host.steps)}:
             hosts.setdefault(scope, {})[name] = None
     return {scope: list(names) for scope, names in hosts.items()}
 
@@ -149,6 +149,7 @@ def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
         stack=stack,
         covers=remover.covers,
         idle=lambda host: idle_tasks().steps(host),
+        unprobed=lambda host: idle_tasks().unprobed_steps(host, handlers),
         addresses={stable_address(task.address) for task in tasks},
         dormant=dormant,
         handler_actions=actions,
