@@ -150,7 +150,7 @@ class Apt:
         result = {"stdout": out, "stderr": err}
         if rc != 0:
             reason = [line for line in err.splitlines() if line.startswith("E: ")]
-            text = reason[0][3:] if reason else (err.strip() or out.strip()).splitlines()[-1:]
+            text = reason[0][3:] if reason else (err.strip() or out.strip()).rpartition("\n")[2]
             if "--allow-downgrades" in err:
                 text += " (allow_downgrade: true allows it)"
             self.module.fail("'%s' failed: %s" % (" ".join(argv), text), rc=rc, **dict(result, **self.cache))

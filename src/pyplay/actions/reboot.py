@@ -98,7 +98,7 @@ async def _command_output(call: ActionCall, command: str, seconds: float) -> str
     except TimeoutError:
         raise ActionFailed(f"{command}: no answer within {seconds:g} seconds", rebooted=False) from None
     if result["rc"]:
-        raise ActionFailed(f"{command}: {result['stderr'].strip()}", reboot=False)
+        raise ActionFailed(f"{command}: {result['stderr'].strip()}", rebooted=False)
     return str(result["stdout"]).strip()
 
 
