@@ -18,7 +18,7 @@ from pyplay.playset.definition.model import Amount, Playset, Retry, RolloutStep,
 from pyplay.playset.definition.selector import parse_selector
 from pyplay.playset.documents import status_document
 from pyplay.playset.errors import PlaysetError
-from pyplay.playset.rollout.gates import survey
+from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.schedule import schedule
 from pyplay.playset.rollout.state import Health, Job, Outcome, Override, Phase, Rollout
@@ -129,7 +129,7 @@ class World:
 
     @property
     def verdict(self):
-        return verdict(self.rollout, survey(self.rollout, self.playset, self.now))
+        return verdict(self.rollout, compute_status(self.rollout, self.playset, self.now))
 
 
 def deployed(**keys):

@@ -10,9 +10,10 @@ from pyplay.startup.dataclass import dataclass
 Spec = Mapping[str, Any]
 """The rendered template of one application, as JSON.
 
-Its keys are `labels`, `playbook`, `inventory`, `hosts` (patterns), `requirements`, `parameters`, `vars` and `health`.
-`playbook` has `path` and `root`, plus `repo` and `revision` if it comes from git. The last three keys hold values
-encoded by `values.encode`.
+Its keys are:
+- `labels`, `inventory`, `requirements` and `hosts` (a list of host patterns).
+- `playbook`, a mapping with `path` and `root`. If the playbook comes from git, it also has `repo` and `revision`.
+- `parameters`, `vars` and `health`, whose values are encoded by `values.encode`.
 """
 
 
@@ -20,8 +21,11 @@ encoded by `values.encode`.
 class Application:
     """A spec whose playbook files and host patterns have been resolved.
 
-    `snapshot` is the hash of the playbook's files, and `revision` is the hash of `snapshot` and `spec` together. A new
-    git `commit` or a different list of `hosts` does not by itself change the revision.
+    Attributes:
+        revision: The hash of `snapshot` and `spec` together. It does not depend on `commit` or `hosts`.
+        snapshot: The hash of the playbook's files.
+        commit: The git commit that the files come from, or "" for a local playbook.
+        hosts: The names of the hosts that the spec's patterns match.
     """
 
     name: str

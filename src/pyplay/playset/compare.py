@@ -1,7 +1,8 @@
 """The `compare` stage: decide which applications to create, update or remove.
 
-It compares the newly rendered specs with those of the applications that the playset already owns. The playset's policy
-and its limits on deletion may *hold back* an action, which is then reported but not carried out.
+A *spec* is the rendered template of one application. This stage compares the newly rendered specs with the specs of the
+applications that the playset already owns. The playset's policy and its limits on deletion may *hold back* an action.
+Such an action is reported but not carried out.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
 
 
 class Action(StrEnum):
-    """What a reconcile does with an application. `FORGET` drops it without touching its hosts."""
+    """What to do with an application. `FORGET` drops it from the playset without touching its hosts."""
 
     NONE = "none"
     CREATE = "create"
@@ -37,10 +38,10 @@ class Difference:
     """The result of the comparison for one application.
 
     Attributes:
-        spec: The spec that the application should now have. None if it is to be removed, or has another owner.
+        spec: The spec that the application should now have. None if it is to be removed, or belongs elsewhere.
         fields: The dotted paths of the fields that changed.
         held: Why the action is held back. Empty if it is not.
-        alarming: Whether holding it back needs an operator's attention.
+        alarming: Whether an operator needs to look into why the action is held back.
     """
 
     name: str
@@ -58,10 +59,14 @@ def compare(
     foreign: Mapping[str, str],
     empty: Sequence[int] = (),
 ) -> list[Difference]:
-    """Return a difference for each application that was `rendered` or that the playset has `owned` so far.
+    """Return a difference for each application that is newly rendered or that the playset already owns.
 
-    `foreign` maps the names that are already in use elsewhere to their owners. `empty` lists the generators that
-    produced nothing, numbered from 1.
+    Args:
+        playset: The playset, whose policy and limits apply.
+        rendered: The new specs, by application name.
+        owned: The specs of the applications that the playset has owned until now.
+        foreign: For each application name that is in use outside this playset, a description of who uses it.
+        empty: The numbers of the generators that produced nothing, counted from 1.
     """
     differences: list[Difference] = []
     for name, spec in rendered.items():
@@ -78,23 +83,27 @@ def compare(
     return differences + [Difference(name, action, held=held, alarming=alarming) for name in gone]
 
 
-def _removal_guard(playset: Playset, gone: int, total: int, empty: Sequence[int]) -> tuple[str, bool]:
-    """Return why `gone` of `total` applications must not be removed (or ""), and whether that is alarming."""
+def _removal_guard(playset: Playset, removal_count: int, total: int, empty: Sequence[int]) -> tuple[str, bool]:
+    """Return why the removals must be held back (or ""), and whether that needs an operator's attention."""
     if not playset.policy.deletes:
         return f"the policy is {playset.policy}", False
     if not playset.prune:
         return "`prune` is false", False
     if empty and not playset.allow_empty:
         return f"generator {empty[0]} returned nothing; set `allow_empty: true` if that is intended", True
-    if gone > (limit := playset.max_delete.of(total)):
-        return f"{gone} would be removed, but `max_delete` allows {limit}; use `pyplay playset delete --app`", True
+    if removal_count > (limit := playset.max_delete.of(total)):
+        return (
+            f"{removal_count} would be removed, but `max_delete` allows {limit}; use `pyplay playset delete --app`",
+            True,
+        )
     return "", False
 
 
 def _update(playset: Playset, name: str, old: Spec, new: Spec) -> Difference:
     for path in playset.preserved_fields:
         new = _preserve_field(old, new, path)
-    # `==` would treat 1, 1.0 and True as equal. Version 2 is the last marshal format that ignores object identity.
+    # Compare the serialized forms, because `==` would treat 1, 1.0 and True as equal. Use marshal format 2, because the
+    # output of later formats depends on object identity.
     if marshal.dumps(dict(old), 2) == marshal.dumps(dict(new), 2):
         return Difference(name, Action.NONE, old)
     ignored = tuple(f"{path}." for path in playset.ignore_differences)
@@ -120,7 +129,7 @@ def _differing_paths(old: Spec, new: Spec) -> Iterator[str]:
 
 
 def _preserve_field(old: Spec, new: Spec, path: str) -> Spec:
-    """Return `new` with the value that `old` has at a dotted path, if it has one."""
+    """Return `new` with the value at the dotted `path` copied from `old`. If `old` lacks it, change nothing."""
     if path in old:
         return {**new, path: old[path]}
     key, _, rest = path.partition(".")

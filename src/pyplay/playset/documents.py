@@ -1,11 +1,15 @@
-"""Describe reconciles and rollouts as JSON documents. `text.py` formats these documents for the terminal."""
+"""Describe reconciles and rollouts as JSON documents. `text.py` formats these documents for the terminal.
+
+A *reconcile* decides which applications a playset should have, and a *rollout* deploys them step by step. A *member* is
+the state of one application in a rollout.
+"""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playset.generators.generate import kind_of
-from pyplay.playset.rollout.gates import RolloutStatus, survey
+from pyplay.playset.rollout.gates import RolloutStatus, compute_status
 from pyplay.playset.rollout.state import Health, Member, Phase, Rollout
 from pyplay.playset.rollout.verdict import verdict
 from pyplay.playset.sync.events import timestamp
@@ -18,7 +22,7 @@ if TYPE_CHECKING:
 
 
 def application_document(application: Application, playset: Playset) -> dict[str, Any]:
-    """Return a rendered application."""
+    """Return the document that describes one rendered application."""
     step = playset.step_of(application.labels)
     return {
         "name": application.name,
@@ -49,16 +53,16 @@ def reconcile_document(reconciled: Reconciled) -> dict[str, Any]:
 
 
 def status_document(rollout: Rollout, playset: Playset, now: float) -> dict[str, Any]:
-    """Return the tree of playset, steps, applications and hosts."""
-    gates = survey(rollout, playset, now)
-    status, reason = verdict(rollout, gates)
+    """Return the status of a rollout as a tree of playset, steps, applications and hosts."""
+    rollout_status = compute_status(rollout, playset, now)
+    status, reason = verdict(rollout, rollout_status)
     steps = [
         {
             "step": None if index is None else index + 1,
-            "soak_until": timestamp(gates.soaking[index]) if index in gates.soaking else None,
-            "applications": [_member(member, gates, paused=rollout.paused) for member in members],
+            "soak_until": timestamp(rollout_status.soaking[index]) if index in rollout_status.soaking else None,
+            "applications": [_member(member, rollout_status, paused=rollout.paused) for member in members],
         }
-        for index, members in gates.steps.items()
+        for index, members in rollout_status.steps.items()
         if members or index is not None
     ]
     return {
@@ -71,8 +75,8 @@ def status_document(rollout: Rollout, playset: Playset, now: float) -> dict[str,
     }
 
 
-def _member(member: Member, gates: RolloutStatus, *, paused: bool) -> dict[str, Any]:
-    wait = gates.waits.get(member.name)
+def _member(member: Member, rollout_status: RolloutStatus, *, paused: bool) -> dict[str, Any]:
+    wait = rollout_status.waits.get(member.name)
     return {
         "name": member.name,
         "phase": Phase.WAITING if wait else member.phase,

@@ -33,7 +33,10 @@ MAX_RESPONSE_BYTES = 32 << 20
 
 
 class Endpoint:
-    """A program or HTTP server that a playset names in `options`. Relative paths start at `directory`."""
+    """A program or HTTP server to which a playset sends JSON.
+
+    `options` is the part of the playset that configures it. Relative paths are resolved against `directory`.
+    """
 
     def __init__(
         self, options: Mapping[str, Any], directory: Path, vault: VaultSecrets | None, environ: Mapping[str, str]
@@ -46,7 +49,10 @@ class Endpoint:
         return HttpWeb(self.timeout)
 
     def headers(self) -> dict[str, str]:
-        """Return the Authorization header, if there is a token. It is reread on each call. Raises AuthorError."""
+        """Return the Authorization header, or no headers if there is no token.
+
+        The token is read again on each call. Raises AuthorError.
+        """
         token = self._token()
         return {"Authorization": f"Bearer {token}"} if token else {}
 
@@ -62,7 +68,7 @@ class Endpoint:
         if "token" in self._options:
             token = self._options["token"].reveal().strip()
         elif "token_file" in self._options:
-            path = self._directory / os.path.expanduser(self._options["token_file"])  # noqa: PTH111  # never raises
+            path = self._directory / os.path.expanduser(self._options["token_file"])  # noqa: PTH111  # pathlib's can raise
             token = read_text(outside.named_by_user(str(path)), vault=self._vault)[0].strip()
         else:
             return ""

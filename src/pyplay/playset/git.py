@@ -99,6 +99,7 @@ class Repository:
             self._git("read-tree", "--reset", "-u", tree, GIT_INDEX_FILE=f"{scratch}/index", GIT_WORK_TREE=str(target))
 
     def _object(self, name: str, kind: str) -> str | None:
+        """Return the hash of the git object `name`, or None if it does not exist or its type is not `kind`."""
         answer = self._git("cat-file", "--batch-check", stdin=f"{name}\n").decode(errors="replace")
         match = re.fullmatch(rf"([0-9a-f]+) {kind} \d+\n", answer)
         return match[1] if match else None
@@ -121,7 +122,10 @@ class Repository:
 
 
 class Repositories:
-    """The repositories of one reconcile. Each is fetched once, so that all applications see the same commits."""
+    """The git repositories that one reconcile (one evaluation of a playset) reads.
+
+    Each repository is fetched only once, so that all applications see the same commits.
+    """
 
     def __init__(self, directory: Path, environ: Mapping[str, str]) -> None:
         self._directory, self._environ = directory, environ

@@ -16,15 +16,18 @@ _SURROGATE = re.compile("[\\ud800-\\udfff]")
 class Limits:
     """Limits the total size of the values from one source, since YAML aliases can make a small file huge.
 
-    Only a `trusted` source may supply vault values. An untrusted source could otherwise copy any ciphertext, and have a
-    run decrypt it.
+    Vault values are accepted only if `trusted` is true. An untrusted source could otherwise copy any ciphertext and
+    have a run decrypt it.
     """
 
     def __init__(self, *, trusted: bool = False) -> None:
         self._trusted, self._remaining = trusted, _MAX_SIZE
 
     def check(self, value: Any, source: str, depth: int = 0) -> None:
-        """Add the size of `value` to the total. Raises PlaysetError about `source` if the value is unacceptable."""
+        """Add the size of `value` to the total. Raises PlaysetError if the value is unacceptable.
+
+        `source` says in the message where the value came from.
+        """
         self._remaining -= _VALUE_SIZE + (len(value) if isinstance(value, str | bytes) else 0)
         if self._remaining < 0 or depth > _MAX_DEPTH or (isinstance(value, int) and value.bit_length() > _MAX_BITS):
             raise PlaysetError.of("playset-value", f"{source} is too large or too deeply nested", help="simplify it")

@@ -21,14 +21,15 @@ _CHUNK_BYTES = 1 << 16
 
 
 class LimitError(OSError):
-    """A program took too long or wrote too much. The message is worded to follow the program's name."""
+    """A program took too long or wrote too much. The caller puts the program's name in front of the message."""
 
 
 @contextmanager
 def file_lock(path: Path, wait: Callable[[], object] | None = None) -> Generator[int]:
-    """Wait for the lock on `path` and yield its descriptor. A child that inherits it holds the lock until it ends.
+    """Wait for the lock on `path`, and yield the file descriptor that holds it.
 
-    `wait` is called between attempts, and may raise to give up.
+    If this process is killed, a child that inherited the file descriptor keeps the lock until the child exits. If
+    `wait` is given, it is called between attempts to get the lock, and may raise an exception to give up.
     """
     path.parent.mkdir(parents=True, exist_ok=True)
     with path.open("a") as file:
@@ -72,7 +73,10 @@ def run_limited(
 
 
 def _output(process: subprocess.Popen[bytes], deadline: float, max_bytes: int) -> tuple[bytes, bytes]:
-    """Read both pipes until the process has ended. A daemon that it started, such as ssh's, may keep them open."""
+    """Read stdout and stderr until the process has exited.
+
+    Waiting for EOF is not enough: the process may start a daemon that keeps the pipes open, as ssh does.
+    """
     out, err = bytearray(), bytearray()
     with selectors.DefaultSelector() as selector:
         for pipe, buffer in ((process.stdout, out), (process.stderr, err)):
@@ -93,7 +97,7 @@ def _output(process: subprocess.Popen[bytes], deadline: float, max_bytes: int) -
 
 
 def terminate_group(process: subprocess.Popen[bytes]) -> None:
-    """Terminate a process that leads its own session, and its children, with SIGTERM and then SIGKILL."""
+    """Send SIGTERM and then SIGKILL to the process group of `process`, which must be a session leader."""
     for number in (signal.SIGTERM, signal.SIGKILL):
         with suppress(ProcessLookupError, subprocess.TimeoutExpired):
             os.killpg(process.pid, number)

@@ -1,6 +1,8 @@
 """Reconcile a playset: run the stages generate, render and compare, and record the result in its rollout.
 
 A reconcile decides which applications should exist. It does not parse their playbooks or connect to hosts.
+The *rollout* is the stored state of the playset's deployment, with one *member* per application. A *spec* is the
+rendered template of one application.
 """
 
 from __future__ import annotations
@@ -65,7 +67,7 @@ def reconcile(
 ) -> Reconciled:
     """Run the stages generate, render and compare. Raises AuthorError, prefixed with the failing stage.
 
-    `foreign(names)` returns the owners of those application names that are already in use outside this playset.
+    `foreign(names)` finds the application names that are in use outside this playset, and says who uses each.
     """
     try:
         generated = [generate(generator, context) for generator in playset.generators]
@@ -104,6 +106,7 @@ def reconcile(
 def _resolve(
     name: str, spec: Spec, context: Context, snapshots: Snapshots, previous: Application | None
 ) -> Application:
+    """Build the application for `spec`: take a snapshot of its playbook's files, and resolve its host patterns."""
     try:
         snapshot, commit = snapshots.take(spec)
         hosts = tuple(sorted(map(str, select_names(context.inventory(tuple(spec["inventory"])), spec["hosts"]))))
@@ -117,7 +120,7 @@ def _resolve(
 
 
 def _with_sources(difference: Difference, old: Application, new: Application) -> Difference:
-    """Turn an unchanged spec's `difference` into an update if the playbook's files or the hosts have changed."""
+    """Return `difference`, turned into an update if the playbook's files or the list of hosts have changed."""
     fields = ("files",) * (old.snapshot != new.snapshot) + ("host list",) * (old.hosts != new.hosts)
     return replace(difference, action=Action.UPDATE, fields=fields) if fields else difference
 
@@ -134,6 +137,7 @@ def _check_steps(playset: Playset, specs: Mapping[str, Spec]) -> None:
         if step.match.conditions and any(step.match.matches(spec["labels"]) for spec in specs.values()):
             message = f"every application that step {index + 1} matches is already in an earlier step"
             raise PlaysetError.of("playset-strategy", message, step.origin, help="narrow their `match`")
+        # Suspect a misspelt label if an application is in no step, or is in a later step that tests fewer labels.
         for other, name in examples.items():
             if other is None or (other > index and step.match.listed_keys - playset.steps[other].match.listed_keys):
                 fate = "matches no step" if other is None else f"falls through to step {other + 1}"

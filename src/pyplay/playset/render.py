@@ -1,4 +1,7 @@
-"""The `render` stage: fill in the playset's template with each parameter set, to get the applications' specs."""
+"""The `render` stage: fill in the playset's template with each parameter set.
+
+Each result is the *spec* of one application (see `application.py`).
+"""
 
 from __future__ import annotations
 
@@ -34,12 +37,16 @@ _RESERVED = re.compile(
 )
 """The names that a parameter may not have.
 
-Parameters become extra vars, which have the highest precedence. With these names they could control the run itself.
+Parameters become extra vars, which have the highest precedence. A parameter with one of these names could therefore
+control the run itself.
 """
 
 
 def render(playset: Playset, generated: Sequence[Sequence[Parameters]], templates: Templates) -> dict[str, Spec]:
-    """Return the specs by application name. `generated` holds each generator's sets. Raises PlaysetError."""
+    """Return the specs by application name. Raises PlaysetError.
+
+    `generated` holds one list of parameter sets per generator.
+    """
     specs: dict[str, Spec] = {}
     sources: dict[str, tuple[int, int]] = {}
     errors: dict[str, Diagnostic] = {}
@@ -80,13 +87,11 @@ def _duplicate(name: str, template: Mapping[str, Any], *sources: str) -> Diagnos
     return Diagnostic("playset-duplicate", message, origin_of(template["name"]), help=hint, notes=sources)
 
 
-def _name(written: str, parameters: Parameters, templates: Templates) -> str:
-    name = str(templates.text(written, parameters))
+def _name(raw: str, parameters: Parameters, templates: Templates) -> str:
+    name = str(templates.text(raw, parameters))
     if not _NAME.fullmatch(name):
         hint = "use up to 200 letters, digits and . _ -; parameters that end in _normalized or _slug are safe"
-        raise PlaysetError.of(
-            "playset-name", f"'{name}' is not a valid application name", origin_of(written), help=hint
-        )
+        raise PlaysetError.of("playset-name", f"'{name}' is not a valid application name", origin_of(raw), help=hint)
     return name
 
 
@@ -106,11 +111,9 @@ def _spec(
     }
 
 
-def _playbook(written: Mapping[str, Any], parameters: Parameters, templates: Templates) -> dict[str, str]:
-    paths = {
-        key: posixpath.normpath(templates.path(written[key], parameters)) for key in ("path", "root") if key in written
-    }
-    if "repo" not in written:
+def _playbook(raw: Mapping[str, Any], parameters: Parameters, templates: Templates) -> dict[str, str]:
+    paths = {key: posixpath.normpath(templates.path(raw[key], parameters)) for key in ("path", "root") if key in raw}
+    if "repo" not in raw:
         return {"root": posixpath.dirname(paths["path"]) or ".", **paths}
-    revision = str(templates.text(written.get("revision", "HEAD"), parameters))
-    return {"repo": templates.repository(written["repo"], parameters), "revision": revision, "root": ".", **paths}
+    revision = str(templates.text(raw.get("revision", "HEAD"), parameters))
+    return {"repo": templates.repository(raw["repo"], parameters), "revision": revision, "root": ".", **paths}

@@ -1,7 +1,7 @@
 """Snapshots: copies of a playbook's files, stored under their hash.
 
-A rollout can take hours. Syncs run from a snapshot, so that every step uses the same files even if the originals change
-in the meantime.
+A rollout can take hours. Playbooks therefore run from a snapshot, so that every step uses the same files even if the
+originals change in the meantime. A *spec* is the rendered template of one application.
 """
 
 from __future__ import annotations
@@ -47,7 +47,10 @@ class Snapshots:
         self._excluded.update(Path(os.path.realpath(self._project / path)) for path in paths)
 
     def take(self, spec: Spec) -> tuple[str, str]:
-        """Return the hash of the snapshot for `spec`, and its commit if it has one. Raises PlaysetError."""
+        """Take the snapshot for `spec`, and return its hash and its git commit. Raises PlaysetError.
+
+        The commit is "" for a local playbook.
+        """
         playbook = spec["playbook"]
         key = playbook.get("repo"), playbook.get("revision"), playbook["root"]
         if key not in self._taken:
@@ -61,7 +64,10 @@ class Snapshots:
         return self._taken[key]
 
     def restore(self, application: Application) -> Path:
-        """Return the directory of an application's snapshot, fetched again if it is gone. Raises PlaysetError."""
+        """Return the directory of an application's snapshot. Raises PlaysetError.
+
+        If the directory is missing and the playbook comes from git, it is checked out again.
+        """
         directory = self._directory / application.snapshot
         if not directory.is_dir() and application.commit:
             self._take_from_git({**application.spec["playbook"], "revision": application.commit})
@@ -130,13 +136,14 @@ def _hash(root: Path, files: Collection[Path]) -> str:
 
 
 def file_in(snapshot: Path, spec: Spec, path: str) -> Path:
-    """Return the location in `snapshot` of the file that `spec` calls `path`.
+    """Return the location of `path` inside the directory `snapshot`. `path` is given as it appears in `spec`.
 
     Raises PlaysetError if the file is missing or is outside the snapshot.
     """
     playbook = spec["playbook"]
     file = snapshot / os.path.relpath(path, playbook["root"])
-    if not (os.path.isfile(file) and file.resolve().is_relative_to(snapshot.resolve())):  # noqa: PTH113  # never raises
+    # Unlike `Path.is_file`, `os.path.isfile` never raises.
+    if not (os.path.isfile(file) and file.resolve().is_relative_to(snapshot.resolve())):  # noqa: PTH113
         where = f" of {playbook['repo']} at {playbook.get('revision')}" if "repo" in playbook else ""
         message = f"file {path} not found in the directory '{playbook['root']}'{where}"
         raise PlaysetError.of("playset-path", message, help="correct the path, or `playbook.root`")
@@ -145,7 +152,10 @@ def file_in(snapshot: Path, spec: Spec, path: str) -> Path:
 
 @contextmanager
 def staging_directory(target: Path) -> Generator[Path]:
-    """Yield an empty directory, and afterwards rename it to `target`, unless another process created that first."""
+    """Yield an empty directory, and rename it to `target` when the block ends.
+
+    If another process has created `target` in the meantime, the new directory is discarded.
+    """
     target.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=target.parent) as scratch:
         staging = Path(scratch, "files")
@@ -159,7 +169,10 @@ def staging_directory(target: Path) -> Generator[Path]:
 
 
 def remove_unused(directory: Path, used: Collection[str], now: float) -> None:
-    """Delete the snapshots not in `used`. Those less than a day old stay, since another command may need them."""
+    """Delete the snapshots whose hashes are not in `used`.
+
+    Snapshots less than a day old are kept, since another command may still need them.
+    """
     for path in directory.glob("*"):
         if path.stem not in used and path.stat().st_mtime < now - DAY:
             shutil.rmtree(path, ignore_errors=True)

@@ -72,7 +72,7 @@ def difference_line(name: str, action: Action, fields: Sequence[str] = (), held:
 
 
 def status_lines(document: Document, *, brief: bool = False) -> Iterator[Line]:
-    """Yield the status of a playset as a tree. With `brief`, only applications in progress are listed."""
+    """Yield the status of a playset as a tree. If `brief` is true, list only the applications in progress."""
     paused = " (paused)" * document["paused"]
     yield _line(f"{document['playset']}  {document['status']}{paused}: {document['reason']}", document["status"])
     yield Line(f"  controller: {document['controller'] or 'none is running'}; logs: {document['logs']}")
@@ -100,6 +100,6 @@ def _application_lines(application: Document, width: int) -> Iterator[Line]:
     notes = (reason if phase != "Healthy" or reason.startswith(DRIFT_UNKNOWN) else None, application["held"])
     yield from (Line(f"      {note}") for note in notes if note)
     hosts: defaultdict[str, list[str]] = defaultdict(list)
-    for host, word in application["hosts"].items():
-        hosts[word or "hosts"].append(host)
-    yield from (_line(f"      {word}: {_join_names(names)}", word) for word, names in hosts.items())
+    for host, status in application["hosts"].items():
+        hosts[status or "hosts"].append(host)
+    yield from (_line(f"      {status}: {_join_names(names)}", status) for status, names in hosts.items())

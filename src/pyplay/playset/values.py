@@ -1,7 +1,7 @@
 """Encode playbook values as JSON for the ledger. The result is called the *stored form*.
 
 The encoding keeps vault values encrypted, and remembers which strings may be rendered as templates. A plain JSON string
-is text that the user wrote, which may be rendered. Everything that JSON cannot express becomes a mapping with one key
+is trusted text, which may be rendered. Everything that JSON cannot express becomes a mapping with one key
 that starts with `!`:
 
 - `!unsafe`: a string that is only data, and must never be rendered
@@ -84,7 +84,7 @@ def digest(stored: Any) -> str:
 
 
 def to_yaml(stored: Any) -> str:
-    """Return a stored value as YAML for a run, with data marked `!unsafe` so that it is never a template."""
+    """Return a stored value as YAML for a run. Untrusted strings are tagged `!unsafe`, so they are never rendered."""
     return str(yaml.serialize(_node(stored), Dumper=yaml.SafeDumper))  # pyright: ignore[reportUnknownMemberType]
 
 

@@ -15,7 +15,7 @@ import yaml
 
 from pyplay.cli.playsets.project import Project, check_names
 from pyplay.playset.documents import application_document, reconcile_document, status_document
-from pyplay.playset.rollout.gates import survey
+from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.state import Phase
 from pyplay.playset.sync.jobs import application_directory
@@ -95,7 +95,7 @@ def plan(project: Project, *, probe: bool) -> int:
 def _pending_syncs(project: Project, result: Reconciled, *, probe: bool) -> list[dict[str, Any]]:
     playset, names, now = result.playset, project.params["app"], time.time()
     rollout = Order(playset, now, names).sync(result.enter(project.stores[playset.name].read(), now))
-    gates = survey(rollout, playset, now, names or None)
+    gates = compute_status(rollout, playset, now, names or None)
     members = [
         member
         for index, step in gates.steps.items()

@@ -25,7 +25,7 @@ from pyplay.ledger.locks import Locks
 from pyplay.playset.compare import Action
 from pyplay.playset.documents import reconcile_document
 from pyplay.playset.errors import PlaysetError, summary
-from pyplay.playset.rollout.gates import survey
+from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.transitions import recover, refresh, remove
 from pyplay.playset.rollout.verdict import OverallStatus, verdict
@@ -202,7 +202,7 @@ class Syncer:
 
 
 def _current_reason(managed: ManagedPlayset, only: Collection[str] | None) -> str:
-    return verdict(managed.seen, survey(managed.seen, managed.playset, time.time(), only), only).reason
+    return verdict(managed.seen, compute_status(managed.seen, managed.playset, time.time(), only), only).reason
 
 
 def _warn(text: str) -> None:

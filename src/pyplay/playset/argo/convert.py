@@ -111,6 +111,10 @@ def _strategy(node: Node) -> dict[str, Any] | None:
 
 
 def _ignored_fields(rules: Node) -> Iterator[str]:
+    """Yield the playset fields that correspond to the `ignoreApplicationDifferences` rules.
+
+    A rule with a `name` applies to only one application. Playsets have no such rules, so it is not converted.
+    """
     for rule in rules:
         if not rule["name"]:
             yield from (

@@ -15,7 +15,7 @@ _API_PATHS = {"github": "/api/v3", "gitlab": "/api/v4", "gitea": "/api/v1"}
 
 
 def selector(node: Node) -> Any:
-    """Return a label selector, in the short form if possible."""
+    """Convert a label selector. If it has no `matchExpressions`, the result is a plain `{label: value}` mapping."""
     labels = {parameter_name(str(key)): value.take() for key, value in node["matchLabels"].members().items()}
     labels.pop("argocd.argoproj.io/secret-type", None)
     conditions = [
@@ -80,6 +80,7 @@ def _merge(node: Node) -> dict[str, Any]:
 
 
 def _forge(node: Node, provider: str) -> dict[str, Any]:
+    """Convert the options that select a git hosting service (a *forge*) and its access token."""
     options: dict[str, Any] = {"provider": provider}
     if api := str(node["api"].take() or "").rstrip("/"):
         options["api"] = api if "/api/v" in api or "//api." in api else api + _API_PATHS[provider]

@@ -15,9 +15,13 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Node:
-    """One value in a manifest, with its `path`. Looking up a missing key gives a node whose `raw` is None.
+    """One value in a manifest. Looking up a missing key gives a node whose `raw` is None.
 
-    All nodes of a manifest share `used`, the paths that have been converted, and `notes`, the messages for the user.
+    Attributes:
+        raw: The value as it was loaded from YAML.
+        path: The location of the value in the manifest, such as `.spec.generators[0]`.
+        used: The paths that have been converted. All nodes of a manifest share this set.
+        notes: The messages for the user. All nodes of a manifest share this list.
     """
 
     raw: Any
@@ -36,7 +40,7 @@ class Node:
         return self.raw is not None
 
     def members(self) -> dict[str, Node]:
-        """Return the members of a mapping."""
+        """Return the child nodes by key, or an empty dict if the value is not a mapping."""
         return {key: self[key] for key in self.raw} if is_map(self.raw) else {}
 
     def take(self) -> Any:
@@ -49,7 +53,10 @@ class Node:
         return translate(self.raw, self.note) if isinstance(self.raw, str) else self.raw
 
     def take_as(self, **names: str) -> dict[str, Any]:
-        """Take the members that exist and return them under new keys. Each argument is `new_key="argoKey"`."""
+        """Call `take` on several keys, and return the values under new keys.
+
+        Each argument has the form `new_key="argoKey"`. Keys that the manifest does not have are omitted.
+        """
         return {new_key: self[argo_key].take() for new_key, argo_key in names.items() if self[argo_key]}
 
     def note(self, text: str) -> None:
@@ -57,7 +64,7 @@ class Node:
         self.notes.append(f"{self.path[1:]}: {text}")
 
     def note_unused(self) -> None:
-        """Add a note for each outermost part that was not used."""
+        """Add a note for each part that was not converted. If a whole subtree is unused, only its root gets a note."""
         if self.path in self.used or self.raw in (None, {}, []):
             return
         if not any(path.startswith((f"{self.path}.", f"{self.path}[")) for path in self.used):

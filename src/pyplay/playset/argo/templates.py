@@ -38,7 +38,10 @@ def parameter_name(name: str) -> str:
 
 
 def translate(text: str, note: Callable[[str], None]) -> str:
-    """Return `text` with its templates in Jinja. Untranslatable ones are kept, and reported through `note`."""
+    """Return `text` with its templates translated into Jinja.
+
+    A template that cannot be translated is left unchanged, and `note` is called with a message about it.
+    """
 
     def translate_match(match: re.Match[str]) -> str:
         first, *functions = (part.strip() for part in match[1].split("|"))
@@ -52,14 +55,17 @@ def translate(text: str, note: Callable[[str], None]) -> str:
 
 
 def _parameter(text: str) -> str | None:
+    """Translate a parameter reference, such as `.path.basename` or `index .path.segments 1`, or return None."""
     match = _PARAMETER.fullmatch(text)
     if not match or text in ("end", "else") or bool(match[3]) != text.startswith("index "):
         return None
     name = "path.path" if text == "path" else parameter_name(match[2])
+    # Without Go templates, everything after `metadata.labels.` is a single key, even if it contains dots.
     is_flat_label = not match[1] and match[2].startswith("metadata.")
     first, *keys = (*name.split(".", 1 if is_flat_label else -1), *match[3].replace('"', "").split())
     if not first.isidentifier():
         return None
+    # A key such as `items` needs brackets, because `.items` would find the method of the dict.
     return first + "".join(
         f"[{key}]" if key.isdecimal() else f".{key}" if key.isidentifier() and not hasattr(dict, key) else f'["{key}"]'
         for key in keys

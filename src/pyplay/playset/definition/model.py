@@ -42,7 +42,7 @@ class Policy(StrEnum):
 
 
 class EventKind(StrEnum):
-    """The transitions that are reported."""
+    """The kinds of state change that are shown in the output and sent to `notify` receivers."""
 
     WAITING = "waiting"
     PENDING = "pending"
@@ -64,7 +64,10 @@ class Amount:
     percent: bool = True
 
     def of(self, total: int) -> int:
-        """Return this amount as a count, out of `total`. A percentage rounds down, but only 0% gives 0."""
+        """Return the number of applications that this amount means if there are `total` in all.
+
+        A percentage is rounded down, but gives at least 1 unless it is 0%.
+        """
         return max(1, total * self.number // 100) if self.percent and self.number else self.number
 
 
@@ -91,7 +94,7 @@ class RolloutStep:
 
 @dataclass(frozen=True, slots=True)
 class Retry:
-    """How many times a failed sync is retried, and with what exponential back-off."""
+    """How many times a failed sync (a plan and apply of one application) is retried, and with what back-off."""
 
     limit: int = 0
     delay: float = 5
@@ -105,7 +108,10 @@ class Retry:
 
 @dataclass(frozen=True, slots=True)
 class Window:
-    """A weekly period in which syncs of the matching applications are allowed to start, or else forbidden."""
+    """A *sync window*: a weekly period that controls when syncs of the matching applications may start.
+
+    If `allows` is true, syncs may start during the period. Otherwise they are forbidden during the period.
+    """
 
     allows: bool
     days: Sequence[str] = DAYS
@@ -126,9 +132,9 @@ class Window:
 class Playset:
     """One playset. `docs/playsets.md` explains the keys.
 
-    `generators`, `template` and `notify` are unchanged from the file. `health` and `on_delete` are plays without
-    `hosts`, encoded by `values.encode`. A playset that syncs everything at once is not `rolling`, and has a single step
-    that matches every application.
+    `generators`, `template` and `notify` hold the YAML values from the file, unchanged. `health` and `on_delete` are
+    plays without `hosts`, encoded by `values.encode`. If the playset updates all applications at once, `rolling` is
+    false and `steps` holds a single step that matches every application.
     """
 
     name: str
@@ -158,7 +164,10 @@ class Playset:
     notify: Sequence[Mapping[str, Any]] = ()
 
     def destroys(self, *, cascade: bool | None) -> bool:
-        """Whether deleting an application destroys its resources. `cascade` is the command line's choice, if any."""
+        """Whether deleting an application destroys its resources.
+
+        `cascade` comes from the command line. Unless it is None, it overrides `preserve_on_deletion`.
+        """
         return not self.preserve_on_deletion if cascade is None else cascade
 
     def step_of(self, labels: Mapping[str, Any]) -> int | None:

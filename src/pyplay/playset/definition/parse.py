@@ -25,7 +25,10 @@ _UNITS = {"d": DAY, "h": 3600, "m": 60, "s": 1, "": 1}
 
 
 def parse_playsets(document: Any, path: str) -> list[Playset]:
-    """Return the playsets of the YAML document of the file `path`. Raises PlaysetError with all its errors."""
+    """Return the playsets in `document`, which was loaded from the file `path`.
+
+    Raises PlaysetError, which lists all errors in the file.
+    """
     Limits(trusted=True).check(document, path)
     if contains_decrypted(document):
         hint = "decrypt it, and encrypt individual values with `pyplay vault encrypt_string`"
@@ -33,16 +36,19 @@ def parse_playsets(document: Any, path: str) -> list[Playset]:
     errors = list(FILE.errors(document, path, Origin(path, 1, 1))) or list(_inconsistencies(document["playsets"]))
     if errors:
         raise PlaysetError(dict.fromkeys(errors))
-    return [_playset(written) for written in document["playsets"]]
+    return [_playset(raw) for raw in document["playsets"]]
 
 
-def seconds(written: Any) -> float:
+def seconds(raw: Any) -> float:
     """Convert a duration such as `1h30m` to seconds."""
-    return sum(float(number) * _UNITS[unit] for number, unit in re.findall(r"([\d.]+)([dhms]?)", str(written)))
+    return sum(float(number) * _UNITS[unit] for number, unit in re.findall(r"([\d.]+)([dhms]?)", str(raw)))
 
 
 def template_for(template: Mapping[str, Any], generator: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the playset's `template` with that of `generator` merged over it, and `playbook` in its long form."""
+    """Return the playset's `template`, overridden by the generator's own template.
+
+    The short form `playbook: site.yml` is expanded to `playbook: {path: site.yml}`.
+    """
     base, override = (
         {**part, "playbook": {"path": part["playbook"]}} if isinstance(part.get("playbook"), str) else part
         for part in (template, generator.get("template", {}))
@@ -51,6 +57,7 @@ def template_for(template: Mapping[str, Any], generator: Mapping[str, Any]) -> d
 
 
 def _inconsistencies(playsets: list[Any]) -> Iterator[Diagnostic]:
+    """Yield the errors that the schema cannot detect: duplicate names, and keys missing from a merged template."""
     names: set[str] = set()
     for playset in playsets:
         name, origin = playset["name"], origin_of(playset["template"])
@@ -66,50 +73,50 @@ def _inconsistencies(playsets: list[Any]) -> Iterator[Diagnostic]:
                 yield Diagnostic("playset-key", f"`template` needs `{key}`", origin, help=f"add `{key}`")
 
 
-def _convert_keys(written: Mapping[str, Any], **converters: Callable[[Any], Any]) -> dict[str, Any]:
+def _convert_keys(raw: Mapping[str, Any], **converters: Callable[[Any], Any]) -> dict[str, Any]:
     """Convert each key that is present with its converter. Missing keys are omitted, so their defaults apply."""
-    return {key: convert(written[key]) for key, convert in converters.items() if key in written}
+    return {key: convert(raw[key]) for key, convert in converters.items() if key in raw}
 
 
-def _playset(written: Mapping[str, Any]) -> Playset:
+def _playset(raw: Mapping[str, Any]) -> Playset:
     return Playset(
-        **_convert_keys(written, name=str, generators=tuple, policy=Policy, notify=tuple),
-        **_convert_keys(written, prune=bool, prune_resources=bool, self_heal=bool, allow_empty=bool),
-        **_convert_keys(written, preserve_on_deletion=bool, max_delete=_amount, max_parallel=int, timeout=seconds),
-        **_convert_keys(written, ignore_differences=tuple, preserved_fields=tuple, shared_resources=tuple),
-        **_convert_keys(written, retry=_retry, health=_play, on_delete=lambda tasks: _play({"tasks": tasks})),
-        **_convert_keys(written.get("health", {}), interval=seconds, progress_deadline=seconds),
-        **_strategy(written.get("strategy")),
-        template=written["template"],
-        windows=tuple(map(_window, written.get("windows", ()))),
+        **_convert_keys(raw, name=str, generators=tuple, policy=Policy, notify=tuple),
+        **_convert_keys(raw, prune=bool, prune_resources=bool, self_heal=bool, allow_empty=bool),
+        **_convert_keys(raw, preserve_on_deletion=bool, max_delete=_amount, max_parallel=int, timeout=seconds),
+        **_convert_keys(raw, ignore_differences=tuple, preserved_fields=tuple, shared_resources=tuple),
+        **_convert_keys(raw, retry=_retry, health=_play, on_delete=lambda tasks: _play({"tasks": tasks})),
+        **_convert_keys(raw.get("health", {}), interval=seconds, progress_deadline=seconds),
+        **_strategy(raw.get("strategy")),
+        template=raw["template"],
+        windows=tuple(map(_window, raw.get("windows", ()))),
     )
 
 
-def _play(written: Mapping[str, Any]) -> dict[str, Any]:
-    return {"gather_facts": written.get("gather_facts", False), "tasks": encode(written["tasks"])}
+def _play(raw: Mapping[str, Any]) -> dict[str, Any]:
+    return {"gather_facts": raw.get("gather_facts", False), "tasks": encode(raw["tasks"])}
 
 
-def _strategy(written: Any) -> dict[str, Any]:
-    if not is_map(written):
+def _strategy(raw: Any) -> dict[str, Any]:
+    if not is_map(raw):
         return {}
     steps = tuple(
         RolloutStep(
             **_convert_keys(step, match=parse_selector, max_update=_amount, soak=seconds, pause=bool, allow_empty=bool),
             origin=origin_of(step),
         )
-        for step in written["rolling"]
+        for step in raw["rolling"]
     )
-    return {"rolling": True, "steps": steps, "reverse_deletion": written.get("deletion_order") == "reverse"}
+    return {"rolling": True, "steps": steps, "reverse_deletion": raw.get("deletion_order") == "reverse"}
 
 
-def _amount(written: Any) -> Amount:
-    return Amount(int(str(written).removesuffix("%")), str(written).endswith("%"))
+def _amount(raw: Any) -> Amount:
+    return Amount(int(str(raw).removesuffix("%")), str(raw).endswith("%"))
 
 
-def _retry(written: Mapping[str, Any]) -> Retry:
-    return Retry(**_convert_keys(written, limit=int, delay=seconds, factor=int, max_delay=seconds))
+def _retry(raw: Mapping[str, Any]) -> Retry:
+    return Retry(**_convert_keys(raw, limit=int, delay=seconds, factor=int, max_delay=seconds))
 
 
-def _window(written: Mapping[str, Any]) -> Window:
-    times = _convert_keys(written, days=tuple, start=time.fromisoformat, duration=seconds, time_zone=ZoneInfo)
-    return Window(written["kind"] == "allow", match=parse_selector(written.get("match")), **times)
+def _window(raw: Mapping[str, Any]) -> Window:
+    times = _convert_keys(raw, days=tuple, start=time.fromisoformat, duration=seconds, time_zone=ZoneInfo)
+    return Window(raw["kind"] == "allow", match=parse_selector(raw.get("match")), **times)

@@ -1,4 +1,4 @@
-"""Selectors, which pick applications by their labels or parameter sets by their values, as in Kubernetes."""
+"""Selectors in the style of Kubernetes. They select applications by label, and parameter sets by value."""
 
 from __future__ import annotations
 
@@ -31,7 +31,10 @@ def _as_text(value: Any) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Condition:
-    """A condition on the value under `key`. Values are compared as text; for a list, any item may match."""
+    """A condition on the value under `key`.
+
+    Values are compared as text. If the value is a list, it is enough for one item to match.
+    """
 
     key: str
     operator: str
@@ -48,7 +51,7 @@ class Condition:
 
 @dataclass(frozen=True, slots=True)
 class Selector:
-    """Conditions that must all hold. Without any, it matches everything."""
+    """A set of conditions that must all hold. An empty selector matches everything."""
 
     conditions: tuple[Condition, ...] = ()
 
@@ -67,18 +70,18 @@ def as_list(value: Any) -> list[Any]:
     return value if is_list(value) else [value]
 
 
-def parse_selector(written: Any) -> Selector:
+def parse_selector(raw: Any) -> Selector:
     """Parse a `{key: value}` mapping, a list of conditions, or None (match all). Raises PlaysetError."""
-    if not is_map(written):
-        return Selector(tuple(map(_condition, written or ())))
-    if "key" in written and "operator" in written:
-        return Selector((_condition(written),))
-    return parse_selector([{"key": key, "operator": "In", "values": value} for key, value in written.items()])
+    if not is_map(raw):
+        return Selector(tuple(map(_condition, raw or ())))
+    if "key" in raw and "operator" in raw:
+        return Selector((_condition(raw),))
+    return parse_selector([{"key": key, "operator": "In", "values": value} for key, value in raw.items()])
 
 
-def _condition(written: Mapping[str, Any]) -> Condition:
-    operator, values = written["operator"], frozenset(map(_as_text, as_list(written.get("values", []))))
+def _condition(raw: Mapping[str, Any]) -> Condition:
+    operator, values = raw["operator"], frozenset(map(_as_text, as_list(raw.get("values", []))))
     if operator not in OPERATORS or bool(values) != (operator in ("In", "NotIn")):
         hint = "In and NotIn take `values`; Exists and DoesNotExist take none"
-        raise PlaysetError.of("playset-value", "the operator does not match the values", origin_of(written), help=hint)
-    return Condition(str(written["key"]), str(operator), values)
+        raise PlaysetError.of("playset-value", "the operator does not match the values", origin_of(raw), help=hint)
+    return Condition(str(raw["key"]), str(operator), values)

@@ -38,7 +38,10 @@ def _invalid_value(value: Any, name: str, origin: Origin | None, description: st
 
 @dataclass(frozen=True)
 class Scalar:
-    """A value that passes `test`. `description` is used in error messages, and `json` is its JSON Schema."""
+    """A value that passes `test`.
+
+    `description` tells the user what to write instead of an invalid value. `json` is the JSON Schema of the value.
+    """
 
     description: str
     test: Callable[[Any], object]
@@ -56,13 +59,16 @@ class Scalar:
         return self.json
 
 
-def choice(*words: str) -> Scalar:
-    """Return a shape that accepts any one of `words`."""
-    return Scalar(f"one of {', '.join(words)}", words.__contains__, {"enum": list(words)})
+def choice(*choices: str) -> Scalar:
+    """Return a shape that accepts any one of `choices`."""
+    return Scalar(f"one of {', '.join(choices)}", choices.__contains__, {"enum": list(choices)})
 
 
 def matching(description: str, pattern: str, *, numbers: bool = False) -> Scalar:
-    """Return a shape that accepts strings that match `pattern`. With `numbers`, it also accepts such numbers."""
+    """Return a shape that accepts the strings that match `pattern`.
+
+    If `numbers` is true, it also accepts a number whose text matches.
+    """
     types = (str, int, float) if numbers else (str,)
     json = {"type": ["string", "number"] if numbers else "string", "pattern": f"^(?:{pattern})$"}
     return Scalar(
@@ -94,9 +100,14 @@ class ListOf:
 
 @dataclass(frozen=True)
 class Record:
-    """A mapping with `fields`. It must have all `required` keys and exactly one of the `one_of` keys.
+    """A mapping with known keys.
 
-    `others` is the shape of other keys. At most one of the `exclusive` keys may be present.
+    Attributes:
+        fields: The shape of the value under each known key.
+        required: The keys that must be present.
+        one_of: Exactly one of these keys must be present.
+        others: The shape of the values under unknown keys. If it is None, unknown keys are errors.
+        exclusive: At most one of these keys may be present.
     """
 
     fields: Mapping[str, Shape]
@@ -106,7 +117,7 @@ class Record:
     exclusive: tuple[str, ...] = ()
 
     def errors(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
-        """Yield the errors of the mapping, or of its members."""
+        """Yield the errors of the mapping, or of its values."""
         if not is_map(value):
             yield _invalid_value(value, name, origin, f"a mapping of {', '.join(self.fields) or 'names to values'}")
             return
@@ -145,7 +156,7 @@ class Record:
 
 @dataclass(frozen=True)
 class Either:
-    """The shape `special` for values of the type `kind`, and `usual` for all others."""
+    """A choice of two shapes. A value of the type `kind` must match `special`, and any other must match `usual`."""
 
     usual: Shape
     kind: type
@@ -162,7 +173,10 @@ class Either:
 
 @dataclass(frozen=True)
 class Reference:
-    """A shape that is defined later under `name`, so that it can contain itself."""
+    """A forward reference to a shape, which allows a shape to contain itself.
+
+    `target` returns the shape. `name` is the shape's key under `$defs` in the JSON Schema.
+    """
 
     name: str
     target: Callable[[], Shape]

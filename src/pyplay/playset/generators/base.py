@@ -28,7 +28,7 @@ class Context:
 
     Attributes:
         playset: The playset's name.
-        inventory: Loads the given inventory sources. With no sources, it loads those from the command line.
+        inventory: Loads the given inventory sources. If none are given, it loads the sources from the command line.
         endpoint: Creates the client for a server or program, from a generator's options.
         outer: Inside a `matrix`, the parameters from the earlier generators.
     """
@@ -40,9 +40,9 @@ class Context:
     endpoint: Callable[[Mapping[str, Any]], Endpoint]
     outer: Parameters = field(default_factory=Parameters)
 
-    def text(self, written: Any) -> str:
-        """Return an option, rendered with the outer parameters."""
-        return self.templates.text(written, self.outer)
+    def text(self, raw: Any) -> str:
+        """Render the value of an option as one line of text, using the parameters in `outer`."""
+        return self.templates.text(raw, self.outer)
 
 
 def normalize(text: str, length: int = 253) -> str:
@@ -51,7 +51,10 @@ def normalize(text: str, length: int = 253) -> str:
 
 
 def validate_sets(value: Any, source: str, limits: Limits) -> list[Parameters]:
-    """Return `value` if it is a list of mappings within `limits`. Otherwise raise PlaysetError about `source`."""
+    """Return `value` if it is a list of mappings and stays within `limits`.
+
+    Otherwise raise PlaysetError. `source` says in the message where the value came from.
+    """
     if not is_list(value) or not all(is_map(item) and all(isinstance(key, str) for key in item) for item in value):
         hint = "a parameter set must be a mapping with string keys"
         raise PlaysetError.of("playset-generator", f"{source} did not return a list of parameter sets", help=hint)

@@ -25,9 +25,12 @@ _MAX_PAGES, _MAX_LISTING_ATTEMPTS = 1000, 4
 
 @dataclass(frozen=True)
 class Dialect:
-    """The URL routes and field names of one forge's API.
+    """The URL routes and field names of one forge's API. The defaults are those of GitHub.
 
-    The defaults are those of GitHub. `renamed` maps GitHub's name for a field to this forge's name.
+    Attributes:
+        page_size: The name of the query parameter that sets the page size.
+        unescaped: The special characters that are not percent-encoded in names.
+        renamed: Maps GitHub's name for a field to this forge's name.
     """
 
     api: str = "https://api.github.com"
@@ -76,7 +79,7 @@ class Forge:
         return self._listing(self._dialect.repositories.format(owner=self._escape(owner)), "full_name")
 
     def branches(self, repository: str, only: str | None) -> list[Any]:
-        """Return all branches, or just the branch named `only`. An empty repository has none."""
+        """Return the branches of a repository. If `only` is given, return at most the branch with that name."""
         route = self._route(repository) + self._dialect.branches
         if only and (branch := self._get_or_none(f"{route}/{self._escape(only)}")):
             return [branch]
@@ -93,7 +96,10 @@ class Forge:
         return any(self._get_or_none(self._route(repository) + route) for route in routes)
 
     def field(self, item: Any, name: str, kind: type[_T], default: _T | None = None) -> _T:
-        """Return the field with GitHub's dotted `name` from a response, after checking that its type is `kind`."""
+        """Return a field of `item`, which is part of a response, after checking that the field has the type `kind`.
+
+        `name` is the dotted name that GitHub uses. It is translated for other forges.
+        """
         name = self._dialect.renamed.get(name, name)
         value = value_at(item, name)
         value = default if value is None else value
@@ -136,7 +142,7 @@ class Forge:
         raise self.unexpected("a list that keeps changing")
 
     def _pages(self, route: str, key: str) -> tuple[dict[str, Any], int]:
-        """Return the items by `key`, and the number of pages.
+        """Return the items of all pages, indexed by the field `key`, and the number of pages.
 
         Only an empty page marks the end, because a server may return fewer items per page than were requested.
         """

@@ -66,6 +66,10 @@ def _list(elements: Any, context: Context) -> list[Parameters]:
 
 
 def _matrix(generators: Sequence[Mapping[str, Any]], context: Context) -> list[Parameters]:
+    """Return every combination of the generators' parameter sets.
+
+    A generator that contains templates may use the parameters of earlier generators, so it runs once per combination.
+    """
     product: list[Parameters] = [{}]
     for generator in generators:
         rows, product = product, []
@@ -78,6 +82,7 @@ def _matrix(generators: Sequence[Mapping[str, Any]], context: Context) -> list[P
 
 
 def _join(first: Parameters, second: Parameters, prefix: str = "") -> Parameters:
+    """Combine two parameter sets recursively. Raises PlaysetError if they have different values for one key."""
     joined = first | second
     for key in (key for key in first if key in second):
         if is_map(first[key]) and is_map(second[key]):
@@ -90,6 +95,7 @@ def _join(first: Parameters, second: Parameters, prefix: str = "") -> Parameters
 
 
 def _merge(options: Mapping[str, Any], context: Context) -> list[Parameters]:
+    """Return the first generator's sets, each overridden by the later generators' sets with the same merge keys."""
     base, *overrides = (
         _index_by_keys(generator, options["merge_keys"], context) for generator in options["generators"]
     )

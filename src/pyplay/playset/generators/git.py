@@ -58,11 +58,11 @@ def _path_parameters(directory: str, prefix: str | None, **more: str) -> Paramet
     return {str(prefix): parameters} if prefix else parameters
 
 
-def _select_entries(entries: Sequence[TreeEntry], written: Any, context: Context) -> list[TreeEntry]:
+def _select_entries(entries: Sequence[TreeEntry], raw: Any, context: Context) -> list[TreeEntry]:
     """Return the entries that some pattern includes and none excludes."""
     included: set[str] = set()
     excluded: set[str] = set()
-    for item in as_list(written):
+    for item in as_list(raw):
         rule = item if is_map(item) else {"path": item}
         pattern = context.text(rule["path"]).removeprefix("./").strip("/").split("/")
         paths = excluded if rule.get("exclude") else included
@@ -71,7 +71,10 @@ def _select_entries(entries: Sequence[TreeEntry], written: Any, context: Context
 
 
 def _matches(path: Sequence[str], pattern: Sequence[str]) -> bool:
-    """Whether a path matches a pattern, both split at `/`. `*` stays within a segment, and `**` spans any number."""
+    """Whether a path matches a pattern. Both are already split at `/`.
+
+    `*` matches within one segment, and `**` matches any number of segments.
+    """
     if pattern and pattern[0] == "**":
         return any(_matches(path[start:], pattern[1:]) for start in range(len(path) + 1))
     if not path or not pattern:

@@ -17,7 +17,10 @@ if TYPE_CHECKING:
 
 
 def from_inventory(options: Mapping[str, Any], context: Context) -> list[Parameters]:
-    """Return a parameter set for each selected host or group. With `flat_list`, one set lists them all."""
+    """Return a parameter set for each selected host or group.
+
+    If the option `flat_list` is set, return a single set instead, which lists those sets under `members`.
+    """
     inventory = context.inventory(())
     view = InventoryView(inventory)
     if "hosts" in options:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def from_plugin(options: Mapping[str, Any], context: Context) -> list[Parameters]:
-    """Return the parameter sets that the plugin responds with. It cannot set the keys `generator` or `values`."""
+    """Return the parameter sets from the plugin's response. The plugin cannot set the keys `generator` and `values`."""
     arguments = {"input": {"parameters": context.templates.value(options.get("parameters", {}), context.outer)}}
     stored = encode(arguments)
     if '{"!vault":' in json.dumps(stored):

@@ -1,6 +1,7 @@
 """The generators `scm` (repositories on GitHub, GitLab or Gitea) and `pull_request`.
 
-An item is selected if it passes any one of the `filters`. To pass a filter, it must meet all its conditions.
+An item is selected if it passes any one of the `filters`. To pass a filter, it must meet all of the filter's
+conditions. A *forge* is a git hosting service.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ _NO_FILTER: tuple[Mapping[str, Any], ...] = ({},)
 
 
 def from_scm(options: Mapping[str, Any], context: Context) -> Iterator[Parameters]:
-    """Yield a parameter set for each repository of an organization, or with `all_branches` for each branch."""
+    """Yield a parameter set for each repository of an organization. If `all_branches` is set, yield one per branch."""
     forge = Forge(options, context.endpoint(options))
     for item in forge.repositories(context.text(options["organization"])):
         full_name, labels = forge.field(item, "full_name", str), forge.labels(item, "topics")

@@ -1,9 +1,12 @@
-"""Decide which applications may be synced or removed now, and why the others must wait.
+"""Decide which applications may be synced (planned and applied) or removed now, and why the others must wait.
 
-A *member* is an application in the rollout. A *gate* is a reason that a step may not start yet: an earlier step is
-unhealthy or still *soaking* (staying healthy for a set time), or an operator has not promoted the step.
+A *member* is an application in the rollout. A *gate* is a reason why a step may not start yet. There are three:
 
-Nothing here is stored. It is recomputed from the members after every event, so it cannot be out of date.
+- An earlier step is not healthy.
+- An earlier step is still *soaking*, which means that it has to stay healthy for a set time.
+- The step needs `pyplay rollout promote`, and no operator has run it yet.
+
+The status is never stored. It is recomputed from the members after every event, so it cannot be out of date.
 """
 
 from __future__ import annotations
@@ -30,10 +33,10 @@ class RolloutStatus:
     """The status of a rollout at one moment. Steps are identified by index, and members by name.
 
     Attributes:
-        steps: The members of each step. Those that match no step are listed under None.
+        steps: The members of each step. Members that match no step are listed under None.
         admitted: The members whose sync or removal may start.
         waits: For each member that is queued but not admitted, the reason.
-        checks: For each member whose health a gate depends on, when its next health check is due.
+        checks: The time of the next health check, for each member that a later step is waiting for.
         soaking: For each step that is soaking, when the soak ends.
         current: The first step that is not complete.
         unpromoted: Whether the current step is waiting for `pyplay rollout promote`.
@@ -48,8 +51,10 @@ class RolloutStatus:
     unpromoted: bool = False
 
 
-def survey(rollout: Rollout, playset: Playset, now: float, only: Collection[str] | None = None) -> RolloutStatus:
-    """Return the rollout's status at `now`. With `only`, no other applications are admitted."""
+def compute_status(
+    rollout: Rollout, playset: Playset, now: float, only: Collection[str] | None = None
+) -> RolloutStatus:
+    """Return the rollout's status at the time `now`. If `only` is given, only those applications are admitted."""
     return _StatusBuilder(rollout, playset, now, only).run()
 
 
@@ -98,6 +103,10 @@ class _StatusBuilder:
             self.result.admitted.append(member)
 
     def _admit_removals(self) -> None:
+        """Admit the members whose resources are to be destroyed.
+
+        If the playset has `deletion_order: reverse`, the removals in a step wait for the removals in all later steps.
+        """
         gate = ""
         for members in reversed(self.result.steps.values()):
             leaving = [member for member in members if member.removal == "destroy"]
@@ -110,7 +119,10 @@ class _StatusBuilder:
                 gate = f"waiting for the removal of {format_names(leaving)}"
 
     def _admit(self, index: int, members: Sequence[Member], gate: str) -> None:
-        """Admit as many members of a step as `max_update` allows. A rollback passes every gate."""
+        """Admit as many members of a step as `max_update` allows.
+
+        If `gate` is not empty, the members wait for that reason. Members that are being rolled back ignore the gate.
+        """
         limit = max(1, self.playset.steps[index].max_update.of(len(members)))
         busy = [member for member in self.result.steps[index] if _counts_as_updating(member)]
         blocking = [member for member in members if self.playset.rolling and _blocks_step(member)]
@@ -154,7 +166,7 @@ class _StatusBuilder:
     def _reason_incomplete(self, index: int, members: Sequence[Member], *, is_gate: bool) -> str:
         """Return why later steps must wait for this step, or "". Also schedule the health checks that are needed.
 
-        `is_gate` means that a later step has members waiting to be synced.
+        `is_gate` is true if a later step has members that are waiting to be synced.
         """
         members = [member for member in members if member.override is not Override.SKIPPED]
         if unfinished := [member for member in members if member.phase is not Phase.HEALTHY or member.is_rolled_back]:
@@ -174,7 +186,10 @@ class _StatusBuilder:
 
 
 def _counts_as_updating(member: Member) -> bool:
-    """Whether `member` counts against `max_update`. A stalled member does not, but blocks its whole step."""
+    """Whether `member` counts against `max_update`.
+
+    A stalled member (one that has failed for good) does not count. It blocks its whole step instead.
+    """
     if member.job in (Job.SYNC, Job.RECOVER):
         return True
     is_excluded = member.stalled or member.removal or member.override is Override.SKIPPED

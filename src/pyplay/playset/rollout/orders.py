@@ -1,6 +1,8 @@
 """The commands that an operator can give to a rollout, such as `pyplay rollout pause`.
 
-Each method returns the new state of the rollout, or raises PlaysetError if the command does not apply.
+Each method returns the new state of the rollout, or raises PlaysetError if the command does not apply. A
+*member* is one application in the rollout, and to *sync* it is to plan and apply its playbook. `state.py` explains the
+fields of both.
 """
 
 from __future__ import annotations
@@ -8,7 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.playset.errors import PlaysetError
-from pyplay.playset.rollout.gates import survey
+from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.state import Member, Override, Phase, Rollout
 from pyplay.playset.rollout.transitions import restart
 from pyplay.startup.dataclass import dataclass, replace
@@ -21,7 +23,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Order:
-    """An operator's command at the time `now`, for the applications `names` (default: all that it applies to)."""
+    """An operator's command, given at the time `now`.
+
+    `names` selects the applications. If it is empty, the command affects every application that it can apply to.
+    """
 
     playset: Playset
     now: float
@@ -38,16 +43,16 @@ class Order:
         return replace(rollout, paused=False, fresh_after=self.now)
 
     def promote(self, rollout: Rollout) -> Rollout:
-        """Start the step that waits for approval, or end the current soak."""
-        gates = survey(replace(rollout, fresh_after=0), self.playset, self.now)
-        if gates.current is not None and gates.unpromoted:
-            return replace(rollout, promoted=(*rollout.promoted, gates.current), fresh_after=self.now)
-        if gates.current is not None and gates.current in gates.soaking:
-            return replace(rollout, soaked=(*rollout.soaked, gates.current), fresh_after=self.now)
+        """Start the step that is waiting for approval, or cut short the current step's waiting time (`soak`)."""
+        rollout_status = compute_status(replace(rollout, fresh_after=0), self.playset, self.now)
+        if rollout_status.current is not None and rollout_status.unpromoted:
+            return replace(rollout, promoted=(*rollout.promoted, rollout_status.current), fresh_after=self.now)
+        if rollout_status.current is not None and rollout_status.current in rollout_status.soaking:
+            return replace(rollout, soaked=(*rollout.soaked, rollout_status.current), fresh_after=self.now)
         raise self._refusal("no step is waiting for approval or soaking")
 
     def abort(self, rollout: Rollout) -> Rollout:
-        """Abandon the current revisions: applications that do not have them yet will not get them."""
+        """Stop rolling out the current revisions. Applications that do not have their revision yet will not get it."""
         members = [
             member for member in rollout.members.values() if member.phase is not Phase.HEALTHY and not member.override
         ]

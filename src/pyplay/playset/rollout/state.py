@@ -22,10 +22,10 @@ NEW_APPLICATION, NEW_REVISION, LEAVING = "new application", "new revision", "to 
 
 
 class Phase(StrEnum):
-    """How far an application is on the way to its target revision."""
+    """The progress of an application towards its target revision."""
 
-    WAITING = "Waiting"  # its turn has not come
-    PENDING = "Pending"  # admitted, but waiting for a free process, for its hosts or for its next attempt
+    WAITING = "Waiting"  # not yet allowed to start
+    PENDING = "Pending"  # may start, but needs a free process, idle hosts or the end of its retry delay
     PROGRESSING = "Progressing"  # its sync has started, and it is not healthy yet
     HEALTHY = "Healthy"
 
@@ -63,8 +63,11 @@ class Override(StrEnum):
 class Outcome:
     """How a job ended.
 
-    `health` is `HEALTHY` for success, `UNKNOWN` if hosts were unreachable, and `DEGRADED` for a failure. For a `DRIFT`
-    job, `DEGRADED` means that drift was found. `hosts` holds each host's status. A `final` failure is not retried.
+    Attributes:
+        health: `HEALTHY` for success, `UNKNOWN` if hosts were unreachable, and `DEGRADED` for a failure. For a `DRIFT`
+            job, `DEGRADED` means that drift was found.
+        hosts: The status of each host, such as "ok" or "failed".
+        final: Whether the failure must not be retried.
     """
 
     health: Health = Health.HEALTHY
@@ -79,9 +82,9 @@ class Member:
 
     Attributes:
         desired: The revision that the playset currently specifies.
-        generation: The rollout generation that introduced `desired`.
+        generation: The value of `Rollout.generation` when this revision became the desired one.
         live: The revision that the last sync tried to apply.
-        synced_at: When the last sync succeeded. None if it did not.
+        synced_at: When the last sync succeeded. None if that sync failed, is still running or must be repeated.
         fallback: The last healthy revision before `desired`, to which a rollback returns.
         phase: The current phase. `reason` explains it, and `since` is when it began.
         health: The health that the last job observed. `hosts` holds the status of each host.
@@ -132,6 +135,7 @@ class Member:
         """The revision that should be on the hosts."""
         if not (self.is_rolled_back and self.fallback):
             return self.desired
+        # If both revisions select hosts in the same way, roll back on the hosts that are selected today.
         same_hosts = all(self.fallback.spec.get(key) == self.desired.spec.get(key) for key in ("hosts", "inventory"))
         return replace(self.fallback, hosts=self.desired.hosts) if same_hosts else self.fallback
 
@@ -147,7 +151,7 @@ class Member:
 
     @property
     def is_broken(self) -> bool:
-        """Whether a sync has touched its hosts, and it is not known to be healthy."""
+        """Whether a sync has touched the application's hosts, and the application is not known to be healthy."""
         return self.health not in (Health.HEALTHY, Health.MISSING)
 
     def with_phase(self, phase: Phase, reason: str, now: float, **changes: Any) -> Member:
@@ -161,14 +165,15 @@ class Rollout:
 
     Attributes:
         members: The applications that the playset owns, by name.
-        generation: The number of reconciles that have introduced a new revision.
+        generation: A counter that goes up whenever the playset yields at least one new revision.
         strategy: A hash of the steps. If it changes, the indexes in `promoted` and `soaked` are no longer valid.
         promoted: The steps that an operator has allowed to start.
         soaked: The steps whose soak (waiting time) an operator has cut short.
-        fresh_after: Only health checks that began at or after this time can let the next step start.
+        fresh_after: Health checks that began before this time are too old to let the next step start.
         paused: Whether an operator has paused the rollout.
         error: Why the last reconcile failed.
-        alarms: By application name, the ownership conflicts and the removals that a safety limit holds back.
+        alarms: The problems that need an operator, by application name. Either the name is in use outside the playset,
+            or a safety limit holds back the application's removal.
         released: The names of former members. The playset may take their resources back without `adopt`.
     """
 

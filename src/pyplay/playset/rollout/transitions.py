@@ -1,4 +1,8 @@
-"""A rollout's transitions when revisions arrive, jobs end and controllers restart."""
+"""How the state of a rollout changes when a new revision arrives, a job ends or the controller restarts.
+
+A *member* is one application in the rollout, and to *sync* it is to plan and apply its playbook. A *stalled* member has
+run out of retries or missed its deadline. `state.py` explains the other fields.
+"""
 
 from __future__ import annotations
 
@@ -47,6 +51,7 @@ def desire(rollout: Rollout, playset: Playset, applications: Iterable[Applicatio
 
 
 def _set_desired(member: Member | None, application: Application, generation: int, now: float) -> Member:
+    """Return `member` with `application` as its desired revision. If `member` is None, create a new member."""
     if member is None:
         return Member(desired=application, generation=generation, reason=NEW_APPLICATION, since=now)
     if member.removal:
@@ -65,7 +70,10 @@ def _set_desired(member: Member | None, application: Application, generation: in
 
 
 def restart(member: Member, reason: str, now: float) -> Member:
-    """Reset the member's failures, and put it in the phase that its target requires. A running sync finishes first."""
+    """Reset the member's failures, and work out its phase again from its target revision.
+
+    If a sync or removal is running, the phase is left alone until that job ends.
+    """
     member = replace(member, failures=0, stalled=False, not_before=0, due=())
     if member.job in (Job.SYNC, Job.DESTROY, Job.RECOVER):
         return member
@@ -75,7 +83,10 @@ def restart(member: Member, reason: str, now: float) -> Member:
 
 
 def remove(rollout: Rollout, names: Iterable[str], now: float, *, destroy: bool, again: bool = False) -> Rollout:
-    """Mark the members `names` for removal. With `again`, removals that have failed are restarted."""
+    """Mark the named members for removal.
+
+    If `again` is true, members that are already marked start over, so that a failed removal is retried.
+    """
     members: list[Member] = []
     for member in (rollout.members[name] for name in names):
         removal = "destroy" if destroy else "forget"
@@ -85,7 +96,7 @@ def remove(rollout: Rollout, names: Iterable[str], now: float, *, destroy: bool,
 
 
 def refresh(rollout: Rollout, playset: Playset) -> Rollout:
-    """Request a health check for each healthy or stalled member, and with `self_heal` also a drift check.
+    """Request a health check for each healthy or stalled member. If `self_heal` is set, also request a drift check.
 
     A sync that could not reach its hosts is queued again. The member stays `stalled`, and so blocks its step until the
     sync succeeds.
@@ -104,7 +115,7 @@ def refresh(rollout: Rollout, playset: Playset) -> Rollout:
 
 
 def recover(rollout: Rollout, now: float) -> Rollout:
-    """Return the rollout as a new controller takes it over from one that was killed.
+    """Return the state from which a new controller continues after the previous controller was killed.
 
     Interrupted checks are dropped. Other jobs become `RECOVER` jobs, which keep their hosts reserved until the old
     processes have exited.
@@ -143,7 +154,7 @@ def finish(rollout: Rollout, playset: Playset, name: str, outcome: Outcome, now:
 
 
 def _after_drift_check(member: Member, outcome: Outcome, now: float) -> Member:
-    """Return the member after a drift check. A failed check is reported, but does not affect health."""
+    """Return the member after a drift check. If the check itself failed, the health stays the same."""
     if outcome.health is Health.DEGRADED:
         return restart(replace(member, synced_at=None), outcome.reason, now)
     if outcome.health is Health.UNKNOWN and member.phase is Phase.HEALTHY:
@@ -174,7 +185,8 @@ def _after_health_check(member: Member, playset: Playset, outcome: Outcome, now:
     if outcome.health is Health.HEALTHY:
         reason = member.reason if member.phase is Phase.HEALTHY else "its health checks passed"
         return member.with_phase(Phase.HEALTHY, reason, now, health=Health.HEALTHY, stalled=False)
-    # The deadline counts from the sync, not from the last success, or a flapping application would never reach it.
+    # The deadline counts from the sync. If it counted from the last successful check, a flapping application would
+    # never reach it.
     stalled = outcome.final or now >= (member.synced_at or 0) + playset.progress_deadline
     health = outcome.health if stalled or outcome.health is Health.UNKNOWN else Health.PROGRESSING
     return member.with_phase(Phase.PROGRESSING, outcome.reason, now, health=health, stalled=stalled)

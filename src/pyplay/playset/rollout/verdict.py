@@ -1,4 +1,4 @@
-"""Summarize a rollout as a status and a reason."""
+"""Summarize a rollout as a status and a reason. The rollout's *members* are its applications."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class OverallStatus(StrEnum):
 
     COMPLETE = "Complete"
     PROGRESSING = "Progressing"
-    WAITING = "Waiting"  # for a person, a window or a host
+    WAITING = "Waiting"  # for an operator, a sync window or a matching host
     FAILED = "Failed"
 
 
@@ -28,10 +28,12 @@ class Verdict(NamedTuple):
     reason: str
 
 
-def verdict(rollout: Rollout, gates: RolloutStatus, only: Collection[str] | None = None) -> Verdict:
-    """Return the overall status of all applications, or of those in `only`."""
-    members = [member for step in gates.steps.values() for member in step if only is None or member.name in only]
-    unmatched = [member for member in members if gates.waits.get(member.name) == UNMATCHED]
+def verdict(rollout: Rollout, rollout_status: RolloutStatus, only: Collection[str] | None = None) -> Verdict:
+    """Return the overall status of the applications. If `only` is given, all other applications are ignored."""
+    members = [
+        member for step in rollout_status.steps.values() for member in step if only is None or member.name in only
+    ]
+    unmatched = [member for member in members if rollout_status.waits.get(member.name) == UNMATCHED]
     skipped = [member for member in members if member.override is Override.SKIPPED]
     left_out = {member.name for member in (*unmatched, *skipped)}
     members = [member for member in members if member.name not in left_out]
@@ -41,17 +43,18 @@ def verdict(rollout: Rollout, gates: RolloutStatus, only: Collection[str] | None
         return Verdict(OverallStatus.FAILED, rollout.error)
     if stalled := [member for member in members if member.stalled]:
         return Verdict(OverallStatus.FAILED, f"{format_names(stalled)}: {stalled[0].health}: {stalled[0].reason}")
-    if active := [member for member in unfinished if member.name not in gates.waits]:
+    if active := [member for member in unfinished if member.name not in rollout_status.waits]:
         return Verdict(OverallStatus.PROGRESSING, f"waiting for {format_names(active)}")
-    if gates.soaking and only is None:
-        return Verdict(OverallStatus.PROGRESSING, f"waiting for step {min(gates.soaking) + 1} to soak")
+    if rollout_status.soaking and only is None:
+        return Verdict(OverallStatus.PROGRESSING, f"waiting for step {min(rollout_status.soaking) + 1} to soak")
     if alarms:
         return Verdict(OverallStatus.FAILED, alarms[0] + f" (and {len(alarms) - 1} more)" * (len(alarms) > 1))
     if unfinished:
-        wait = gates.waits[unfinished[0].name]
-        same_reason = [member for member in unfinished if gates.waits[member.name] == wait]
+        wait = rollout_status.waits[unfinished[0].name]
+        same_reason = [member for member in unfinished if rollout_status.waits[member.name] == wait]
         return Verdict(
-            OverallStatus.PROGRESSING if gates.checks else OverallStatus.WAITING, f"{format_names(same_reason)}: {wait}"
+            OverallStatus.PROGRESSING if rollout_status.checks else OverallStatus.WAITING,
+            f"{format_names(same_reason)}: {wait}",
         )
     exceptions = {
         "rolled back": [member for member in members if member.is_rolled_back],

@@ -24,7 +24,7 @@ _PLAIN_OUTPUT = {
 
 
 class Children:
-    """Starts each command in its own session, so that Ctrl-C reaches the controller but not a running sync."""
+    """Starts each command in its own session, so that Ctrl-C reaches the playset controller but not the commands."""
 
     def __init__(self, environ: Mapping[str, str]) -> None:
         self._environ = {**environ, **_PLAIN_OUTPUT}
@@ -33,7 +33,7 @@ class Children:
 
     def run(
         self,
-        words: Sequence[str],
+        args: Sequence[str],
         log: Path,
         *,
         lock: int,
@@ -41,10 +41,11 @@ class Children:
         environ: Mapping[str, str],
         out: IO[bytes] | None = None,
     ) -> tuple[int, str]:
-        """Run `pyplay` with the arguments `words`. Return its exit code and the end of what it appended to `log`.
+        """Run `pyplay` with `args`, and append its output to `log`. Return the exit code and the tail of that output.
 
-        The child inherits the file descriptor `lock`. Its standard output goes to `out`, if given. Raises OSError if
-        the child cannot start or exceeds `timeout`, or if `cancel` was called earlier.
+        The child inherits the file descriptor `lock`. If `out` is given, standard output goes there instead of to
+        `log`.
+        Raises OSError if the child cannot start or exceeds `timeout`, or if `cancel` was called earlier.
         """
         with log.open("ab+") as file:
             start = file.tell()
@@ -52,7 +53,7 @@ class Children:
                 if self._cancelled.is_set():
                     raise InterruptedError("cancelled")
                 process = subprocess.Popen(
-                    [sys.executable, "-P", "-m", "pyplay", *words], env={**self._environ, **environ},
+                    [sys.executable, "-P", "-m", "pyplay", *args], env={**self._environ, **environ},
                     stdin=subprocess.DEVNULL, stdout=out or file, stderr=file, pass_fds=(lock,), start_new_session=True,
                 )  # fmt: skip
                 self._running.add(process)
@@ -60,7 +61,7 @@ class Children:
                 code = process.wait(timeout)
             except subprocess.TimeoutExpired as error:
                 terminate_group(process)
-                raise TimeoutError(f"`pyplay {words[0]}` took more than {timeout:g} s") from error
+                raise TimeoutError(f"`pyplay {args[0]}` took more than {timeout:g} s") from error
             finally:
                 with self._lock:
                     self._running.remove(process)

@@ -28,10 +28,10 @@ class Reservations:
         self._planned: dict[Key, str] = {}
 
     def take(self, name: str, plan: Mapping[str, Any], shared: Sequence[str]) -> None:
-        """Reserve the resources in the JSON document `plan` for the application `name`.
+        """Reserve the resources of a plan for the application `name`. `plan` is the plan's JSON document.
 
-        Resources that match a pattern in `shared` are exempt. Raises PlaysetError if another application manages one of
-        the rest.
+        Resources that match a pattern in `shared` are exempt. Raises PlaysetError if another application manages any
+        other resource of the plan.
         """
         keys = {
             key
@@ -51,6 +51,11 @@ class Reservations:
             self._planned = {key: owner for key, owner in self._planned.items() if owner != name}
 
     def _conflicts(self, name: str, keys: set[Key]) -> Iterator[tuple[Key, str]]:
+        """Yield `(resource, other application)` for each resource that another application has reserved or applied.
+
+        In the ledger, an application's resources belong to a *stack* with the same name. Stacks that are not
+        applications are ignored.
+        """
         yield from ((key, self._planned[key]) for key in sorted(keys) if self._planned.get(key, name) != name)
         for scope in sorted({key.scope for key in keys}):
             entries = self._ledger.entries(scope)
@@ -60,6 +65,7 @@ class Reservations:
 
 
 def _keys(plan: Mapping[str, Any]) -> Iterator[Key]:
+    """Yield the ledger keys of the plan's resources, except those that are implied or whose names are secret."""
     for group in plan["groups"]:
         for step in group["steps"]:
             for resource in step["resources"]:

@@ -1,4 +1,4 @@
-"""The pyplay commands of one application, and the files that they need."""
+"""Run `pyplay plan`, `apply`, `playbook` and `destroy` for one application, and write the files that they need."""
 
 from __future__ import annotations
 
@@ -35,8 +35,8 @@ class Setup:
 
     Attributes:
         directory: Contains one directory per playset, with its logs and snapshots.
-        snapshots: Returns the snapshots of a playset.
-        inventory: Returns the inventory sources to use, given the `inventory` key of a spec.
+        snapshots: Returns a playset's snapshots, the stored copies of its playbooks' files.
+        inventory: Returns the inventory sources to use, given an application's `inventory` setting.
         options: The connection and password options from the command line, which are passed on.
         search_paths: The directories to search for roles and collections, by environment variable.
     """
@@ -49,7 +49,7 @@ class Setup:
 
 
 class CommandError(Exception):
-    """A command of an application failed with `outcome`."""
+    """A command of an application failed. `outcome` describes the failure."""
 
     def __init__(self, outcome: Outcome) -> None:
         super().__init__(outcome.reason)
@@ -60,8 +60,8 @@ class CommandError(Exception):
 class Commands:
     """Runs pyplay commands for one application. Any method may raise CommandError, AuthorError or OSError.
 
-    `scratch` is a directory for temporary files. `lock` is the descriptor of the application's lock, which the child
-    processes inherit.
+    `scratch` is a directory for temporary files. `lock` is the file descriptor of the application's lock, which the
+    child processes inherit.
     """
 
     setup: Setup
@@ -73,11 +73,11 @@ class Commands:
     lock: int
 
     def plan(self, *, save: bool = False) -> dict[str, Any]:
-        """Run `pyplay plan` and return its JSON document. With `save`, keep the plan file for `apply`."""
-        words = ["plan", "--json", f"--stack={self.application.name}", *self._selection(), str(self._playbook)]
-        words += [f"--out={self.scratch}/plan"] * save + ["--prune"] * self.playset.prune_resources
+        """Run `pyplay plan` and return its JSON document. If `save` is true, keep the plan file for `apply`."""
+        args = ["plan", "--json", f"--stack={self.application.name}", *self._selection(), str(self._playbook)]
+        args += [f"--out={self.scratch}/plan"] * save + ["--prune"] * self.playset.prune_resources
         with tempfile.TemporaryFile() as out:
-            code, errors = self._run([*words, *self.setup.options], self._search_paths, out=out)
+            code, errors = self._run([*args, *self.setup.options], self._search_paths, out=out)
             out.seek(0)
             try:
                 document = json.load(out)
@@ -95,14 +95,14 @@ class Commands:
 
     def destroy(self) -> Outcome:
         """Remove all resources that the ledger records for the application."""
-        words = [
+        args = [
             "destroy",
             "--auto-approve",
             f"--stack={self.application.name}",
             self._lock_timeout_option,
             *self._inventory(),
         ]
-        return self._on_hosts([*words, self._variables()], self._search_paths)
+        return self._on_hosts([*args, self._variables()], self._search_paths)
 
     def play(self, play: Mapping[str, Any], timeout: float | None = None) -> Outcome:
         """Run `play`, such as the health checks, on the application's hosts.
@@ -116,15 +116,15 @@ class Commands:
         environ = {**self._search_paths, "PYPLAY_LEDGER": "never"}
         return self._on_hosts(["playbook", *self._selection(), str(path)], environ, timeout)
 
-    def _on_hosts(self, words: list[str], environ: Mapping[str, str], timeout: float | None = None) -> Outcome:
-        code, output = self._run([*words, *self.setup.options], environ, timeout)
+    def _on_hosts(self, args: list[str], environ: Mapping[str, str], timeout: float | None = None) -> Outcome:
+        code, output = self._run([*args, *self.setup.options], environ, timeout)
         return _require_success(run_outcome(code, output, set(self.application.hosts)))
 
     def _run(
-        self, words: list[str], environ: Mapping[str, str], timeout: float | None = None, out: IO[bytes] | None = None
+        self, args: list[str], environ: Mapping[str, str], timeout: float | None = None, out: IO[bytes] | None = None
     ) -> tuple[int, str]:
         timeout = timeout or self.playset.timeout
-        return self.children.run(words, self.log, lock=self.lock, timeout=timeout, environ=environ, out=out)
+        return self.children.run(args, self.log, lock=self.lock, timeout=timeout, environ=environ, out=out)
 
     @property
     def _lock_timeout_option(self) -> str:
@@ -176,8 +176,8 @@ class Commands:
         with file_lock(self._snapshot.with_suffix(".lock")):
             if not target.is_dir():
                 with staging_directory(target) as staging:
-                    words = ["install", f"--requirements={file_in(self._snapshot, spec, spec['requirements'])}"]
-                    _require_success(run_outcome(*self._run([*words, f"--path={staging}"], {}), ()))
+                    args = ["install", f"--requirements={file_in(self._snapshot, spec, spec['requirements'])}"]
+                    _require_success(run_outcome(*self._run([*args, f"--path={staging}"], {}), ()))
         return {name: os.pathsep.join((str(target), *paths)) for name, paths in self.setup.search_paths.items()}
 
 

@@ -1,7 +1,8 @@
-"""The playset controller: the loop that runs the jobs that the rollout schedules, and records their outcomes.
+"""The playset controller: a loop that runs the scheduled jobs of each rollout and records their outcomes.
 
-Each job is written to the ledger before it starts. If the controller is killed, the next one can therefore tell what
-was in progress.
+A *job* syncs (plans and applies), checks or destroys one application. A *member* is an application's state in the
+rollout. Each job is written to the ledger, pyplay's database, before it starts. If the controller is killed, its
+successor can therefore tell what was in progress.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Protocol
 
 from pyplay.playset.definition.model import EventKind, Playset
-from pyplay.playset.rollout.gates import survey
+from pyplay.playset.rollout.gates import compute_status
 from pyplay.playset.rollout.schedule import busy_hosts, schedule
 from pyplay.playset.rollout.transitions import finish
 from pyplay.playset.rollout.verdict import OverallStatus, Verdict, verdict
@@ -28,7 +29,7 @@ if TYPE_CHECKING:
     from pyplay.playset.rollout.state import Member, Outcome, Rollout
     from pyplay.playset.sync.store import RolloutStore
 
-_POLL_SECONDS = 0.5  # seconds between checks of the ledger for operator orders
+_POLL_SECONDS = 0.5  # how often the ledger is checked for an operator's commands, such as `pyplay rollout pause`
 _MAX_THREADS = 1024
 
 
@@ -36,7 +37,7 @@ class Jobs(Protocol):
     """The interface for running jobs."""
 
     def run(self, playset: Playset, member: Member) -> Outcome:
-        """Do the member's job on its `live` application. It is called from several threads at once."""
+        """Run `member.job` on the revision `member.live`. Several threads call this method at once."""
         ...
 
     def cancel(self) -> None:
@@ -64,7 +65,7 @@ class ManagedPlayset:
 
 
 class Controller:
-    """Drives playsets. With `only`, it syncs and removes no other applications."""
+    """Drives the rollouts of playsets. If `only` is given, only those applications are synced or removed."""
 
     def __init__(
         self,
@@ -100,7 +101,7 @@ class Controller:
             self._emit(managed.playset, event)
 
     def run(self, on_poll: Callable[[], None], *, forever: bool = False) -> None:
-        """Run jobs until none is running or scheduled. With `forever`, keep going until `stop` is called.
+        """Run jobs until none is running or scheduled. If `forever` is true, keep going until `stop` is called.
 
         `on_poll` is called regularly while the loop runs.
         """
@@ -114,12 +115,13 @@ class Controller:
                     if not any(managed.running for managed in self.managed) and (self.stopping or not has_more_work):
                         return
                     self._wait(on_poll)
-            # After any other error, such as a closed stdout, running syncs are allowed to finish.
+            # Only Ctrl-C cancels the jobs. After an error such as a closed stdout, running jobs are allowed to finish.
             except KeyboardInterrupt:
                 self._jobs.cancel()
                 raise
 
     def _advance(self, managed: ManagedPlayset, threads: ThreadPoolExecutor) -> None:
+        """Schedule the next jobs of one playset, store them in the ledger, and then start them."""
         playset, now = managed.playset, self._clock()
         taken = {host for other in self.managed if other is not managed for host in busy_hosts(other.seen)}
 
@@ -146,7 +148,7 @@ class Controller:
         self.call_soon(record)
 
     def _announce(self, managed: ManagedPlayset, now: float) -> None:
-        current = verdict(managed.seen, survey(managed.seen, managed.playset, now, self._only), self._only)
+        current = verdict(managed.seen, compute_status(managed.seen, managed.playset, now, self._only), self._only)
         if current != managed.announced:
             managed.announced = current
             kinds = {OverallStatus.COMPLETE: EventKind.COMPLETED, OverallStatus.PROGRESSING: EventKind.PROGRESSING}
@@ -154,7 +156,10 @@ class Controller:
             self._emit(managed.playset, Event(now, managed.playset.name, kind, current.reason))
 
     def _wait(self, on_poll: Callable[[], None]) -> None:
-        """Wait for an event or a due job, but at most until the next full minute, when a window may open."""
+        """Wait until a callback arrives, a job becomes due, or another process changes a rollout.
+
+        The wait ends at the next full minute at the latest, because a sync window may open then.
+        """
         wake_times = [managed.wake_at for managed in self.managed if managed.wake_at is not None and not self.stopping]
         until = min([(self._clock() // 60 + 1) * 60, *wake_times])
         while True:

@@ -1,4 +1,7 @@
-"""Events: the transitions of applications and rollouts, for output and notifications."""
+"""Events report the state changes of applications and rollouts, for output and notifications.
+
+A *member* is the state of one application in a rollout (see `rollout/state.py`).
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,7 @@ def timestamp(moment: float) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """One transition. Without an `application` it is about the whole playset. Steps count from 1."""
+    """One state change. If `application` is None, the event is about the whole playset. `step` counts from 1."""
 
     time: float
     playset: str
@@ -70,5 +73,8 @@ def _kind(member: Member) -> EventKind:
 
 
 def _event_key(member: Member) -> tuple[EventKind, str]:
-    """Return the values whose change causes an event. A degraded application is announced only once."""
+    """Return the values that are compared to detect an event.
+
+    The reason is left out for a stalled member, so that its repeated failures are announced only once.
+    """
     return _kind(member), "" if member.stalled else member.reason

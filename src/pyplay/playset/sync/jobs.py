@@ -1,4 +1,7 @@
-"""Run a rollout's jobs as child processes, so that each application has its own variables, log and recap."""
+"""Run a rollout's jobs as child processes, so that each application has its own variables, log and recap.
+
+A *member* is the state of one application in a rollout. `rollout/state.py` lists the kinds of job.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,7 @@ _MIN_CHECK_TIMEOUT = 60
 
 
 def application_directory(directory: Path, playset: str, name: str) -> Path:
-    """Return where the logs of an application are."""
+    """Return the directory that holds an application's logs, lock and temporary files."""
     return directory / playset / "applications" / name
 
 
@@ -88,6 +91,7 @@ class ProcessJobs:
 
     @contextmanager
     def _commands(self, playset: Playset, application: Application, job: str) -> Generator[Commands]:
+        """Lock the application, rotate the job's log, and yield the object that runs the application's commands."""
         directory = application_directory(self._setup.directory, playset.name, application.name)
         log, scratch = directory / f"{job}.log", directory / "scratch"
         with file_lock(directory / "lock", partial(self._children.pause, time.monotonic() + playset.timeout)) as lock:

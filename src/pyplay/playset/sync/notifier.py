@@ -1,4 +1,4 @@
-"""Sending events to the receivers under `notify`."""
+"""Send events to the receivers (programs or URLs) that a playset lists under its `notify` key."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class Notifier:
             queue.shutdown()
 
     def notify(self, playset: Playset, event: Event) -> None:
-        """Queue an event for each receiver that wants it."""
+        """Queue an event for each receiver that subscribes to its kind."""
         for index, receiver in enumerate(playset.notify):
             if event.event in receiver.get("events", _DEFAULT_EVENTS):
                 queue = self._queues.setdefault((playset.name, index), ThreadPoolExecutor(1))

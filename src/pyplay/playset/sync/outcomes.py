@@ -34,6 +34,7 @@ def run_outcome(code: int, output: str, hosts: Collection[str]) -> Outcome:
     if code == 0:
         return Outcome(Health.HEALTHY, last_line[:_MAX_REASON], states)
     if failures := [match for match in _FAILURE.finditer(output) if states.get(match[1]) in ("failed", "unreachable")]:
+        # Report the last failure of the host whose name sorts first, so that the reason does not depend on timing.
         failure = min(reversed(failures), key=lambda match: match[1])
         message = _MESSAGE.search(failure[0])
         return _failure(f"{failure[1]}: {message[1] if message else states[failure[1]]}", states)

@@ -1,7 +1,8 @@
-"""Store a rollout in the ledger, pyplay's database.
+"""Store a rollout, the state of a playset's deployment, in the ledger (pyplay's database).
 
-There is one document for the playset, and one for each application, which names the playset that owns it. Every write
-also rewrites the playset's document, so that document's version shows whether anything has changed.
+The ledger stores *documents*: JSON values with a version number. The playset has one document. Each of its applications
+(*members*) has another, which includes the playset's name. Every write also rewrites the playset's document, so the
+version of that document shows whether anything has changed.
 
 The ledger groups resources into *stacks*. Each application has a stack with the same name.
 """
@@ -45,7 +46,7 @@ class RolloutStore:
         self._versions: dict[str, int] = {}
 
     def read(self) -> Rollout:
-        """Return the rollout. If it has not changed, this is the same object as last time."""
+        """Return the rollout. If it has not changed, the same object is returned as last time."""
         head = self._ledger.document(PLAYSET, self._name)
         if head.version != self._version:
             if head.body and head.body["format"] != _FORMAT:
@@ -58,7 +59,10 @@ class RolloutStore:
         return self._rollout
 
     def change(self, transition: Callable[[Rollout], Rollout]) -> Rollout:
-        """Apply `transition` to the rollout, and store and return the result. It is retried after a write conflict."""
+        """Apply `transition` to the rollout, then store and return the result.
+
+        If another process wrote first, the rollout is read again and `transition` is called again.
+        """
         for _ in range(_ATTEMPTS):
             old = self.read()
             new = transition(old)
@@ -71,7 +75,7 @@ class RolloutStore:
         raise PlaysetError.of("playset-state", message, help="try again")
 
     def foreign(self, names: Collection[str]) -> dict[str, str]:
-        """Return the owners of the `names` that belong to another playset or to an unrelated stack."""
+        """Find the `names` that another playset or an unrelated stack uses, and return who uses each of them."""
         if not names:
             return {}
         released = set(self.read().released)
@@ -98,6 +102,7 @@ class RolloutStore:
         if new == old:
             return
         gone = old.members.keys() - new.members.keys()
+        # A former member's name only needs to be remembered if the member left resources behind.
         released = (
             name
             for name in new.released

@@ -1,4 +1,4 @@
-"""Build the extra vars that are passed to an application's runs, encoded by `values.encode`."""
+"""Build the extra vars for an application's runs. Their values are in the JSON form of `values.encode`."""
 
 from __future__ import annotations
 
@@ -18,7 +18,8 @@ def extra_variables(playset: str, application: Application) -> dict[str, Any]:
     parameters = application.spec["parameters"]
     hidden = parameters.keys() & {"vars"}  # a parameter named `vars` would hide Ansible's own `vars` variable
     variables = {
-        # One member of a mapping may refer to another, unless a parameter has the mapping's name.
+        # In a variable's own definition, its name normally means the parameter. The exception is a mapping or list that
+        # shares its name with no parameter, because one of its items may refer to another.
         name: _bind_parameters(value, {name, *hidden} if name in parameters or isinstance(value, str) else hidden)
         for name, value in application.spec["vars"].items()
     }
