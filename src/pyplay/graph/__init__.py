@@ -3,8 +3,8 @@
 `strategy: graph` uses the graph to run independent tasks at the same time (see `engine/graph`), and `pyplay graph`
 draws it. The main steps are:
 
-1. `profiles.py` finds the variables that each task reads and sets, and `resources.py` what it touches on its host.
-2. `analysis.py` derives the dependencies between tasks from that.
+1. `profiles.py` finds the variables that each task reads and sets. `resources.py` finds what it touches on its host.
+2. `analysis.py` derives the dependencies between tasks from those findings.
 3. `build.py` turns tasks and dependencies into a `Graph`.
 4. `walk.py` tracks which nodes are ready on a host, and `slots.py` limits how many run at once.
 """

@@ -22,10 +22,10 @@ def dependents(needs: Needs) -> list[list[int]]:
 
 
 def sort(needs: Needs, soft_needs: Needs | None = None) -> list[int]:
-    """Return the nodes in topological order, preferring lower numbers. Nodes in or behind a cycle are omitted.
+    """Return the nodes in topological order, preferring lower numbers.
 
-    `soft_needs` are optional edges, which are ignored where they would form a cycle. If they are given, `needs` must
-    have no cycle.
+    A node is omitted if it is part of a cycle, or depends on one. `soft_needs` are optional edges, which are ignored
+    where they would form a cycle. If they are given, `needs` must have no cycle.
     """
     edges = needs if soft_needs is None else [{*hard, *soft} for hard, soft in zip(needs, soft_needs, strict=True)]
     reverse, missing = dependents(edges), [len(needed) for needed in edges]
@@ -42,7 +42,10 @@ def sort(needs: Needs, soft_needs: Needs | None = None) -> list[int]:
 
 
 def _first_needed(needs: Needs, done: Collection[int]) -> int:
-    """Return the lowest unfinished node if it is ready, or else a ready node that it depends on."""
+    """Choose the next node when the optional edges form a cycle, so that only `needs` can be honoured.
+
+    This is the lowest unfinished node or, if that is not ready, a ready node that it depends on.
+    """
     node = next(node for node in range(len(needs)) if node not in done)
     while missing := [other for other in needs[node] if other not in done]:
         node = min(missing)
@@ -81,7 +84,7 @@ def _shortest_cycle(needs: Needs, start: int, within: Collection[int]) -> list[i
 
 
 def ancestors(needs: Needs) -> list[int]:
-    """Return each node's transitive dependencies as a bit set."""
+    """Return each node's transitive dependencies as a bit set, in which bit `n` stands for node `n`."""
     bits = [0] * len(needs)
     for node in sort(needs):
         for other in needs[node]:
@@ -90,7 +93,10 @@ def ancestors(needs: Needs) -> list[int]:
 
 
 def essential_edges(needs: Needs) -> Iterator[tuple[int, int]]:
-    """Yield the transitive reduction: the (node, dependency) pairs that no longer path implies."""
+    """Yield the `(node, dependency)` pairs of the transitive reduction.
+
+    An edge is left out if the node also reaches that dependency indirectly.
+    """
     bits = ancestors(needs)
     for node, needed in enumerate(needs):
         implied = 0

@@ -1,8 +1,13 @@
 """Find all dependencies among a list of tasks.
 
-Dependencies come from `depends_on`, from variables (`references.py`), from paths and other resources (`resources.py`),
-and from tasks whose effects are unknown (`barriers.py`). Paths may depend on host variables, so hosts are divided into
-groups that render them equally, and each group gets its own dependencies.
+Dependencies come from:
+
+- `depends_on` and variables (`references.py`)
+- paths and other resources (`resources.py`)
+- *barriers*, which are tasks whose effects are unknown, and which therefore keep their position (`barriers.py`)
+
+Paths may depend on host variables. Hosts are therefore divided into groups on which the paths are the same, and each
+group gets its own dependencies. A `Unit` is a task or a block.
 """
 
 from __future__ import annotations
@@ -33,8 +38,10 @@ if TYPE_CHECKING:
 class HostGroup(NamedTuple):
     """Hosts on which the tasks touch the same resources.
 
-    `uses` holds what each task reads and writes there. `preview` renders options for these hosts, and `links` are the
-    symbolic and hard links that tasks create on them.
+    Attributes:
+        uses: What each task reads and writes on these hosts.
+        preview: Renders task options for these hosts before the tasks run.
+        links: The symbolic and hard links that tasks create on these hosts.
     """
 
     hosts: Sequence[str | None]
@@ -50,7 +57,7 @@ class Analysis:
         wanted: Returns whether a task will run at all. For example, tags may exclude it.
         guarded: Whether all `items` are inside a block that has a `rescue`.
         symbolic: Whether facts are unavailable because no run has started (see `Preview`).
-        unseen: Returns whether the variable of a given name may be set by a task that `profiles` does not cover.
+        unseen: Takes a variable name, and returns whether a task that is not in `profiles` may set the variable.
     """
 
     def __init__(
@@ -74,11 +81,11 @@ class Analysis:
             self.tasks, profiles, {task for body in self._guarded_task_lists(items) for task in body}
         )
         self.ordered = self._reorder([*self._named, *(dep for dep in forward if not unseen(dep.detail))])
-        """The units in a valid sequential order: `items` itself, unless a task had to move."""
+        """The tasks and blocks in a valid sequential order. This is `items` itself, unless a task had to move."""
 
     @property
     def rescued(self) -> set[Task]:
-        """The tasks whose failure a block among `items` rescues."""
+        """The tasks that are inside a block with a `rescue`. Only the blocks among `items` count."""
         return {task for body in _rescued_bodies(self.items) for task in body}
 
     def groups(self) -> Iterator[HostGroup]:
@@ -98,8 +105,8 @@ class Analysis:
     def across_hosts(self, groups: Sequence[HostGroup]) -> list[Dependency]:
         """Return the dependencies that must finish on all hosts before any host continues.
 
-        `groups` is the result of `groups()`. If hosts may share a machine, this is every dependency. Otherwise it is
-        only the barriers, and the `depends_on` entries that name a conditional task.
+        `groups` is the result of `groups()`. If several hosts may be the same machine, every dependency is returned.
+        Otherwise only the barriers are returned, and the `depends_on` entries that name a conditional task.
         """
         tasks, machines = tasks_of(self.ordered), self.profiles.variables.machines
         if len(machines) == 1:
@@ -112,6 +119,7 @@ class Analysis:
 
     @cached_property
     def _host_independent(self) -> tuple[list[Dependency], list[Dependency]]:
+        """The dependencies that are the same on every host: those from names and variables, and those from barriers."""
         tasks = tasks_of(self.ordered)
         barriers = [*self._fences(tasks), *barrier_dependencies(tasks, lambda task: self.profiles[task].barrier)]
         for body in self._guarded_task_lists(self.ordered):
@@ -130,6 +138,7 @@ class Analysis:
         return HostGroup(hosts, uses, preview, links)
 
     def _reorder(self, needs: list[Dependency]) -> Sequence[Unit]:
+        """Return `items`, reordered if any of `needs` makes a task wait for a later task."""
         if not _forward_dependencies(self.tasks, needs):
             return self.items
         variables = list(variable_dependencies(self.tasks, self.profiles))
@@ -140,6 +149,7 @@ class Analysis:
         return ordered
 
     def _fences(self, tasks: Sequence[Task]) -> Iterator[Dependency]:
+        """Yield the dependencies around *fences*: tasks at which all hosts must synchronize."""
         return barrier_dependencies(tasks, lambda task: self.profiles[task].fence, absolute=True)
 
     def _guarded_task_lists(self, items: Sequence[Unit]) -> list[list[Task]]:
@@ -159,7 +169,10 @@ def _forward_dependencies(tasks: Sequence[Task], dependencies: Iterable[Dependen
 
 
 def _reject_order(dependencies: Iterable[Dependency]) -> None:
-    """Raise PlaybookError if there are any `dependencies`. Each is on a later task that cannot be moved up."""
+    """Raise PlaybookError unless `dependencies` is empty.
+
+    The caller passes the dependencies in which a task waits for a later task that cannot be moved up.
+    """
     errors = [
         Diagnostic(
             "later-task", f"'{dep.task.label}' waits for '{dep.needs.label}', which cannot run first", dep.origin,

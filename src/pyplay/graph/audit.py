@@ -1,6 +1,7 @@
 """Find pairs of tasks that may run at the same time although they seem to share a file, name or variable.
 
-This implements `pyplay graph --audit`. The findings are hints for the user, and never become edges.
+This implements `pyplay graph --audit`. The findings are hints for the user, and never become edges of the graph.
+A task's *footprint* says which options of its module name things that it reads or writes (see `footprints.py`).
 """
 
 from __future__ import annotations
@@ -43,9 +44,9 @@ class Finding(NamedTuple):
 
 
 class _Clue(NamedTuple):
-    """A word that a task either creates (`provides`) or only mentions.
+    """A word, such as a file name, that a task either creates or only mentions. `provides` is true if it creates it.
 
-    A provider is related to each task that mentions the word. Two providers of the same word are not related.
+    A task that creates the word is related to each task that mentions it. Two tasks that create it are not related.
     """
 
     kind: str
@@ -56,7 +57,7 @@ class _Clue(NamedTuple):
 def audit(
     draft: Draft, group: HostGroup, profiles: Profiles, steps: Mapping[Task, Sequence[Step]], links: Links
 ) -> list[Finding]:
-    """Return the suspicious pairs of tasks in the built graph `draft`.
+    """Return the suspicious pairs of tasks in `draft`, whose graph must already be built.
 
     The audit accepts weaker evidence than an edge does, such as a path inside a shell command. `steps` are the tasks'
     entries in a plan, if there is one.
@@ -73,6 +74,7 @@ def audit(
         for task, other, what in pairs:
             first, second = sorted((task, other), key=draft.entries.__getitem__)
             low, high = draft.entries[first], draft.entries[second]
+            # Report the pair only if neither task is an ancestor of the other. `before` holds bit sets.
             if low != high and not (before[high] >> low | before[low] >> high) & 1:
                 shared = "(hidden by no_log)" if task.no_log or other.no_log else what
                 findings.setdefault((low, high), Finding(first, second, shared))
@@ -99,7 +101,10 @@ def _sharing_words(clues: Mapping[Task, Iterable[_Clue]]) -> Iterator[Finding]:
 
 
 def _texts(task: Task, group: HostGroup) -> list[str]:
-    """Return the task's lookups and option values that may mention things which its footprint does not cover."""
+    """Return the texts in which a task may mention a file or name that its footprint does not cover.
+
+    These are its lookups and some of its option values.
+    """
     footprint = footprint_of(task)
     lookups = [text for text in templates_in((task.args, task.loop, task.vars)) if "lookup" in text or "query" in text]
     values = [
@@ -111,6 +116,7 @@ def _texts(task: Task, group: HostGroup) -> list[str]:
 
 
 def _suspected_uses(task: Task, group: HostGroup, steps: Sequence[Step]) -> Iterator[Use]:
+    """Yield what `task` may read or write, including paths that its options mention or that a plan reports."""
     footprint = footprint_of(task)
     yield from (use for use in group.uses[task] if not use.assumed)
     writes = task.changed_when != (False,) and not footprint.independent
@@ -128,14 +134,14 @@ def _suspected_uses(task: Task, group: HostGroup, steps: Sequence[Step]) -> Iter
 def _name_clues(task: Task, group: HostGroup) -> Iterator[_Clue]:
     """Yield the names of files, packages, services and accounts that `task` makes or mentions."""
     footprint, texts = footprint_of(task), _texts(task, group)
-    written = [use.key[1:] for use in group.uses[task] if use.key[0] == PATH and use.writes and not use.assumed]
+    written_paths = [use.key[1:] for use in group.uses[task] if use.key[0] == PATH and use.writes and not use.assumed]
     created = [name for text in texts for name in _REDIRECTION.findall(text)]
     created += group.preview.texts([task.args.get(option) for option in footprint.writes], task)
     if footprint.resource or footprint.database == PACKAGES:
         names = [name.removesuffix(".service") for name in group.preview.texts(task.args.get("name"), task)]
         created += names
         yield from (_Clue(_PRODUCT, name, provides=True) for name in names if UNKNOWN not in name)
-    yield from (_Clue(_PRODUCT, step.partition(".")[0], provides=False) for key in written for step in key)
+    yield from (_Clue(_PRODUCT, step.partition(".")[0], provides=False) for key in written_paths for step in key)
     urls = group.preview.texts(task.args.get("url"), task)  # the host may serve what another task writes
     url_names = {posixpath.basename(url) for url in urls}
     yield from (_Clue(_NAME, name, provides=True) for name in map(posixpath.basename, created) if name not in url_names)

@@ -25,9 +25,9 @@ def barrier_dependencies(
 
     `why(task)` returns the reason that the task is a barrier, or "" if it is not one.
 
-    Unless `absolute` is set, a barrier only orders the tasks that share its innermost `depends_on`. The commands in a
-    block with `depends_on` therefore keep their order without holding up other tasks, and a task with its own
-    `depends_on` is in effect no barrier.
+    If `absolute` is false, a barrier that is under a `depends_on` only orders the other tasks under the same
+    (innermost) `depends_on`. The commands in a block with `depends_on` therefore keep their order without holding up
+    other tasks. A task with its own `depends_on` is alone in its group, so it orders nothing.
     """
     last_barrier: dict[DependsOn | None, tuple[Task, str]] = {}
     tasks_since: defaultdict[DependsOn | None, list[Task]] = defaultdict(list)

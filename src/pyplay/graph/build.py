@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 class Item(NamedTuple):
-    """The planned change of a task, or of its loop item `key`."""
+    """A change that a plan predicts for a task. If the task has a loop, `key` identifies the loop item."""
 
     key: str
     change: str
@@ -64,7 +64,10 @@ class Draft:
 
 
 def add_nodes(draft: Draft) -> None:
-    """Add a node for each task. A loop with several planned items gets a node per item, and one that joins them."""
+    """Add a node for each task.
+
+    If a plan has several items for a loop, each item gets a node, and one more node marks the end of the loop.
+    """
     _add_units(draft, draft.items, ())
 
 
@@ -108,7 +111,7 @@ def add_references(draft: Draft) -> None:
 
 
 def add_root(draft: Draft) -> None:
-    """Add the final node, which depends on every node that nothing else depends on."""
+    """Add the final node. It waits for all nodes that have no other dependents."""
     last = roots(draft.graph)
     draft.graph.needs[draft.graph.add(Node(NodeKind.ROOT, "end"))].update(dict.fromkeys(last, Edge(Reason.ROOT)))
 
@@ -116,7 +119,7 @@ def add_root(draft: Draft) -> None:
 def split_replacements(draft: Draft) -> None:
     """Split each node that replaces a resource into a removal and a creation.
 
-    The removal comes first. With `create_before_destroy`, it comes after all other nodes instead.
+    Normally the removal comes first. If `create_before_destroy` is set, the removal comes after all other nodes.
     """
     graph, root = draft.graph, len(draft.graph.nodes) - 1
     last = list(graph.needs[root])
@@ -152,7 +155,7 @@ def build(draft: Draft) -> Graph:
 
 
 def _add_units(draft: Draft, items: Iterable[Unit], enclosing: tuple[int, ...]) -> list[tuple[int, int]]:
-    """Add the units of one section, and return the first and the last node of each."""
+    """Add the tasks and blocks of one section, and return the first and the last node of each."""
     return [
         _add_block(draft, unit, enclosing) if isinstance(unit, Block) else _add_task(draft, unit, enclosing)
         for unit in units_of(items)
@@ -182,6 +185,7 @@ def _kind_of(task: Task) -> NodeKind:
 
 
 def _add_block(draft: Draft, block: Block, enclosing: tuple[int, ...]) -> tuple[int, int]:
+    """Add a block with one node before each section and one at its end. Return its first and last node."""
     graph, label, edge = draft.graph, label_of(block), Edge(Reason.BLOCK, block.origin)
     first, previous, predecessors = len(graph.nodes), -1, list[int]()
     sections = {NodeKind.BLOCK: block.tasks, NodeKind.RESCUE: block.rescue, NodeKind.ALWAYS: block.always}
@@ -200,8 +204,8 @@ def _add_block(draft: Draft, block: Block, enclosing: tuple[int, ...]) -> tuple[
 def _connect(draft: Draft, dependencies: Iterable[Dependency]) -> None:
     """Add an edge for each dependency.
 
-    An edge never crosses the boundary of a block. A task outside the block depends on the block's last node instead,
-    and a dependency on an outside task is attached to the block's first node.
+    An edge never crosses the boundary of a block. If an outside task needs a task in the block, it waits for the
+    block's last node. If a task in the block needs an outside task, the block's first node waits for that task.
     """
     for task, needs, reason, origin, detail in dependencies:
         own, other = draft.blocks[task], draft.blocks[needs]
@@ -215,5 +219,8 @@ def _connect(draft: Draft, dependencies: Iterable[Dependency]) -> None:
 
 
 def _section(graph: Graph, node: int) -> int:
-    """Return the node that opens the section (block, rescue or always) of `node`. It is the first dependency."""
+    """Return the node that opens the section (block, rescue or always) that contains `node`.
+
+    `_add_block` makes that node the first dependency of every node in the section.
+    """
     return next(iter(graph.needs[node]))

@@ -31,7 +31,7 @@ def document_of(
     """Return the document for `pictures`.
 
     Every string passes through `safe`, which makes it safe to print. File locations inside `directory` are made
-    relative. With `reduced`, edges that a longer path implies are left out.
+    relative. If `reduced` is true, an edge is left out when its nodes are also connected indirectly.
     """
 
     def place(origin: Origin | None) -> str:

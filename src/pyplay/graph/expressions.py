@@ -1,4 +1,4 @@
-"""Find what a template or expression reads from its syntax tree, without rendering it."""
+"""Inspect the syntax tree of a template or expression to find what it reads, without rendering it."""
 
 from __future__ import annotations
 
@@ -37,9 +37,9 @@ class TextReads(NamedTuple):
         names: The variables that the template may read.
         files: The template files that it includes.
         opaque: If the template may read more than `names` and `files`, the reason. Otherwise empty.
-        strict: The template fails unless all its variables are defined.
-        random: Rendering the template twice may give different values.
-        any_name: The template computes variable names, so it may read any variable.
+        strict: Whether the template fails unless all its variables are defined.
+        random: Whether rendering the template twice may give different values.
+        any_name: Whether the template computes variable names, and so may read any variable.
     """
 
     names: tuple[str, ...] = ()
@@ -51,7 +51,7 @@ class TextReads(NamedTuple):
 
 
 def analyze_text(jinja: jinja2.Environment, text: str, *, bare: bool = False) -> TextReads:
-    """Return what the template `text` reads. `bare` means that it is an expression without `{{ }}`."""
+    """Return what the template `text` reads. If `bare` is true, `text` is an expression without `{{ }}`."""
     try:
         parts = list((parse_expression(jinja, text) if bare else jinja.parse(text)).find_all(nodes.Node))
     except (jinja2.TemplateSyntaxError, RecursionError):

@@ -1,7 +1,9 @@
-"""Look up a task's footprint (what its module reads and writes), and list files with indirect effects.
+"""Look up a task's *footprint*, which describes what its module reads and writes.
 
-The footprints of built-in modules are in the action table. The effects of modules from users and collections are
-unknown, so such tasks are barriers: they keep their position relative to all other tasks.
+The footprints of built-in modules are in `playbook/action_table.py`. The effects of modules from users and collections
+are unknown, so their tasks keep their position relative to all other tasks.
+
+This module also lists the files that affect tasks indirectly, such as /etc/resolv.conf for a download.
 """
 
 from __future__ import annotations
@@ -32,7 +34,7 @@ LOGIN_FILES = frozenset({
     "/etc/environment", "/etc/group", "/etc/nsswitch.conf", "/etc/pam.d", "/etc/passwd", "/etc/security", "/etc/shadow",
     "/etc/sudoers", "/etc/sudoers.d",
 })  # fmt: skip
-"""The files that affect the user that later tasks run as."""
+"""The files that affect how later tasks log in or become another user."""
 
 _PACKAGE_MODULES = frozenset({
     "apk", "apt_rpm", "flatpak", "gem", "homebrew", "npm", "openbsd_pkg", "opkg", "pacman", "pipx", "pkgng", "portage",

@@ -1,6 +1,6 @@
 """Track the tasks of a play as a run loads them, including the tasks of dynamic includes.
 
-Lifecycle rules use this to resolve task names, and to find the tasks that depend on a resource that is being replaced.
+The `lifecycle` keyword needs this to resolve task names, and to find the tasks that depend on a replaced resource.
 """
 
 from __future__ import annotations
@@ -25,7 +25,10 @@ if TYPE_CHECKING:
 
 
 class Lineage:
-    """The tasks of `play` loaded so far, and which include loaded each. `names` looks tasks up by name."""
+    """The tasks of `play` that have been loaded so far, and the include that loaded each of them.
+
+    The attribute `names` looks tasks up by name.
+    """
 
     def __init__(self, play: Play) -> None:
         self.names = TaskNames(compile_play(play))

@@ -1,6 +1,7 @@
 """Track the symbolic and hard links that tasks create, so that access through a link counts for its target.
 
-Paths are represented as keys, such as `("path", "etc", "hosts")`; see `resources.path_key`.
+A *use* is a task's read or write of a path. Paths are represented as keys, such as `("path", "etc", "hosts")`. Both are
+defined in `resources.py`.
 """
 
 from __future__ import annotations
@@ -26,8 +27,8 @@ Links: TypeAlias = list[tuple[tuple[str, ...], str]]
 _Index: TypeAlias = dict[tuple[str, ...], Links]
 _LN = re.compile(r"""\bln (?:-\S+ )*['"]?([^\s'";&|]+)['"]? ['"]?([^\s'";&|]+)""")
 _RECURSIVE_OPTIONS = frozenset({"follow", "recurse", "remote_src"})
-_MAX_ALIASES = 16  # per use, because links may form a cycle
-_MAX_LINKS = 64  # followed per use, because a host's facts may list any number of links
+_MAX_ALIASES = 16  # the most alternative paths for one use, because links may form a cycle
+_MAX_LINKS = 64  # the most links to follow for one use, because a host's facts may list any number of links
 
 
 def makes_link(task: Task) -> bool:
@@ -52,27 +53,29 @@ def follow_links(links: Links, task: Task, uses: Iterable[Use]) -> list[Use]:
     """Return the `uses` of `task`, plus a use of the target for each path that goes through one of `links`."""
     if not links:
         return list(uses)
-    at: _Index = {}
-    below: _Index = {}
+    links_at: _Index = {}
+    links_below: _Index = {}
     descends = not _RECURSIVE_OPTIONS.isdisjoint(task.args)
     for link in dict.fromkeys(links):
         key = link[0]
-        at.setdefault(key, []).append(link)
+        links_at.setdefault(key, []).append(link)
         for depth in range(len(key)):
-            below.setdefault(key[:depth], []).append(link)
-    return list(dict.fromkeys(alias for use in uses for alias in _aliases(use, at, below, descends=descends)))
+            links_below.setdefault(key[:depth], []).append(link)
+    return list(
+        dict.fromkeys(alias for use in uses for alias in _aliases(use, links_at, links_below, descends=descends))
+    )
 
 
-def _aliases(use: Use, at: _Index, below: _Index, *, descends: bool) -> list[Use]:
+def _aliases(use: Use, links_at: _Index, links_below: _Index, *, descends: bool) -> list[Use]:
     """Return `use`, and an equivalent use for every other path that reaches the same file through links.
 
-    `at` indexes the links by their own key, and `below` by each of their parent directories. If a limit is exceeded,
-    the task is assumed to touch every path.
+    `links_at` indexes the links by their own key, and `links_below` indexes them by each parent directory. If there
+    are too many links or aliases, the task is assumed to touch every path.
     """
     aliases, followed = [use], 0
     for alias in aliases:
-        above = (at.get(alias.key[: depth + 1], ()) for depth in range(len(alias.key)))
-        for link, target in chain(*above, below.get(alias.key, ()) if descends or alias.assumed else ()):
+        above = (links_at.get(alias.key[: depth + 1], ()) for depth in range(len(alias.key)))
+        for link, target in chain(*above, links_below.get(alias.key, ()) if descends or alias.assumed else ()):
             key, exact = path_key("/".join((target, *alias.key[len(link) :])))
             if (other := alias._replace(key=key, assumed=alias.assumed or not exact)) not in aliases:
                 aliases.append(other)  # it may lead through another link

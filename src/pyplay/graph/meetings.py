@@ -1,4 +1,7 @@
-"""Dependencies across hosts, where a task may start only after its dependency has finished on every host."""
+"""Dependencies across hosts, where a task may start only after its dependency has finished on every host.
+
+A *job* is one task on one host. `Slots` is the queue that starts jobs when there is capacity for them.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +32,7 @@ class HostBarriers:
         self._waiting_jobs: defaultdict[Task, list[Job]] = defaultdict(list)
 
     def add(self, task: Task, job: Job) -> None:
-        """Queue a job of `task`. The caller has checked that its dependencies on its own host have finished."""
+        """Queue a job of `task`. The task's dependencies on the job's own host must already have finished."""
         if self._missing[task]:
             self._waiting_jobs[task].append(job)
         else:

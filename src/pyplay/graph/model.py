@@ -30,7 +30,7 @@ class Reason(StrEnum):
 
     @property
     def is_need(self) -> bool:
-        """Whether the playbook shows that one task builds on the other, so the order is not just a precaution."""
+        """Whether one task really builds on the other, as opposed to being ordered only as a precaution."""
         return self in (Reason.DEPENDS_ON, Reason.REFERENCE, Reason.RESOURCE)
 
 
@@ -68,8 +68,10 @@ class NodeKind(StrEnum):
 class Node(NamedTuple):
     """One node of the graph.
 
-    `change` is the change that a plan predicts for it, if any. `previous` is set only on the `RESCUE`, `ALWAYS` and
-    `END` nodes of a block, and is the number of the node that opens the preceding section.
+    Attributes:
+        change: The change that a plan predicts for the node, if any.
+        previous: For the `RESCUE`, `ALWAYS` and `END` nodes of a block, the number of the node that opens the
+            preceding section. For all other nodes, -1.
     """
 
     kind: NodeKind
@@ -102,7 +104,10 @@ class Graph:
         return len(self.nodes) - 1
 
     def connect(self, node: int, needed: int, edge: Edge) -> None:
-        """Make `node` wait for `needed`. An existing edge is kept, unless its reason is the weak `Reason.ORDER`."""
+        """Make `node` wait for `needed`.
+
+        If that edge already exists, it is replaced only if its reason is `Reason.ORDER`, which is the weakest.
+        """
         existing = self.needs[node].get(needed)
         if existing is None or existing.reason is Reason.ORDER:
             self.needs[node][needed] = edge

@@ -1,6 +1,7 @@
 """Resolve the references in `depends_on` and `replace_triggered_by` to tasks.
 
-A reference is a task's name, id or address, the name of a block, or `role:NAME`.
+A reference is a task's name, id or address, the name of a block, or `role:NAME`. An *address* identifies a task by the
+path of plays, roles and includes that leads to it (see `playbook/addresses.py`).
 """
 
 from __future__ import annotations
@@ -58,14 +59,14 @@ class TaskNames:
         return self.position(task) < self.position(other)
 
     def position(self, task: Task) -> tuple[int, ...]:
-        """Return a key that sorts tasks as they are written, included ones after their include."""
+        """Return a key that sorts tasks in playbook order. Included tasks come right after their include."""
         return self._positions.get(task, ())
 
     def resolve(self, reference: object, referrer: Task, keyword: str = "depends_on") -> list[Task]:
-        """Return the tasks that `reference` refers to when it is written in the task `referrer`.
+        """Return the tasks that `reference` refers to. `referrer` is the task in which the reference appears.
 
-        If several tasks have the name, those in the same file or role invocation are preferred, and then those that
-        come before `referrer`. Raises PlaybookError if there is no such task.
+        If several tasks have the name, prefer those in the same file or role invocation as `referrer`. Among these,
+        prefer the ones that come before `referrer`. Raises PlaybookError if no task has the name.
         """
         name = str(reference)
         if name not in self._tasks:
@@ -95,5 +96,6 @@ def names_of(task: Task) -> Iterator[str]:
 
 
 def _common_steps(task: Task, other: Task) -> int:
+    """Return how many leading parts the addresses of two tasks share. A higher number means that they are closer."""
     equal = map(str.__eq__, task.address.split(SEPARATOR)[:-1], other.address.split(SEPARATOR)[:-1])
     return sum(takewhile(bool, equal))

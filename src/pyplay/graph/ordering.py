@@ -1,4 +1,7 @@
-"""Reorder tasks so that each comes after the tasks that it depends on, even if they are written later."""
+"""Reorder tasks so that each runs after its dependencies, even if those come later in the playbook.
+
+Reordering moves whole *units*: single tasks, and blocks with `rescue` or `always`.
+"""
 
 from __future__ import annotations
 

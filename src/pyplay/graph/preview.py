@@ -37,10 +37,12 @@ _MAX_DEPTH = 20
 
 
 class Preview:
-    """Renders options for one host, without calling lookups that have side effects.
+    """Renders task options for one host, without calling lookups that have side effects.
 
-    `changing` names the variables that tasks will set, whose values are therefore unknown. With `symbolic`, a fact that
-    has not been gathered is shown as `<name>`. `consulted` collects the names of all variables that were read.
+    `changing` names the variables that tasks will set, whose values are therefore unknown. If `symbolic` is true, a
+    fact that has not been gathered is shown as `<name>`.
+
+    The attribute `consulted` collects the names of all variables that were read.
     """
 
     def __init__(
@@ -50,7 +52,7 @@ class Preview:
         self.consulted: set[str] = set()
 
     def texts(self, raw: Any, task: Task) -> list[str]:
-        """Return the values of an option across all items of the task's loop."""
+        """Render the option value `raw` for every item of the task's loop, and return the results in one flat list."""
         if not any(templates_in(raw)):
             return list(_flatten(raw))
         return list(dict.fromkeys(text for row in self.rows(raw, task) for text in row))
@@ -67,7 +69,7 @@ class Preview:
         return [f"{place}/{path}" for place in search_path(play, task) for path in (f"{folder}/{name}", name)]
 
     def rows(self, raw: Any, task: Task) -> list[list[str]]:
-        """Return the values of an option for each item of the task's loop."""
+        """Render the option value `raw`, and return one list of strings for each item of the task's loop."""
         templar = self._variables.templar(self._host, task)
         items = self._items(task, templar)
         unknown_names = loop_variables(task) - (items[0].keys() if items else set[str]())
@@ -113,6 +115,7 @@ class Preview:
     def _render_part(
         self, part: Trusted, task: Task, templar: Templar, unknown_names: Collection[str], depth: int
     ) -> Any:
+        """Render one `{{ }}`. If that fails and it only names a variable, render what is known of that variable."""
         value = self._try_render(part, task, templar, unknown_names)
         if value is not MISSING:
             return value
@@ -124,6 +127,7 @@ class Preview:
         return f"<{name}>" if self._symbolic and _FACT.fullmatch(name) else UNKNOWN
 
     def _try_render(self, raw: Any, task: Task, templar: Templar, unknown_names: Collection[str]) -> Any:
+        """Render `raw`, or return `MISSING` if that fails or if the result may differ when the task runs."""
         reads = Reads()
         for text in templates_in(raw):
             self._variables.follow(text, task, reads)

@@ -68,7 +68,10 @@ class Profile(NamedTuple):
 
 
 class Profiles(dict[Task, Profile]):
-    """Maps tasks to their profiles, computed on first access. `changing` holds all variables that these tasks set."""
+    """Maps each task to its profile, which is computed on first access.
+
+    The attribute `changing` holds the names of all variables that the profiled tasks set.
+    """
 
     def __init__(self, variables: PlayVariables) -> None:
         super().__init__()
@@ -126,6 +129,7 @@ class Profiles(dict[Task, Profile]):
         return texts_on_any_host(self.variables, self.changing, task.args.get("src"), task)
 
     def _read_files(self, task: Task, reads: Reads) -> None:
+        """Add to `reads` the variables that the template files in `reads.files` use, following their includes."""
         if not reads.files:
             return
         templar, seen = self.variables.templar(None, task), set[str | None]()
@@ -151,7 +155,7 @@ def names_set_by(task: Task) -> tuple[str, ...]:
 
 
 def loads_variables(task: Task) -> bool:
-    """Whether the purpose of `task` is to set variables whose names are not in the playbook."""
+    """Whether `task` exists to set variables that the playbook does not name, as `include_vars` and `setup` do."""
     if traits_of(task.resolved_action).loads_variables or task.resolved_action.endswith("_facts"):
         return True
     return any(name in (RAW, VARIABLE) or has_template(name) for name in names_set_by(task))
@@ -163,12 +167,15 @@ def may_return_facts(task: Task) -> bool:
 
 
 def sets_any_name(task: Task) -> bool:
-    """Whether a variable of any name may be defined after `task`."""
+    """Whether `task` may define variables with arbitrary names."""
     return is_include(task) or (loads_variables(task) and traits_of(task.resolved_action).shown != "facts")
 
 
 def fence_of(task: Task) -> str:
-    """Return why all hosts must synchronize at `task`, or "" if they need not. Variables are not considered."""
+    """Return why all hosts must synchronize at `task`, or "" if they need not.
+
+    This ignores the variables that the task reads, which `Profiles` checks separately.
+    """
     traits = traits_of(task.resolved_action)
     if task.kind is not TaskKind.TASK:
         return {TaskKind.META: "it controls the play's flow", TaskKind.HANDLER: "it is a handler"}.get(
@@ -188,6 +195,7 @@ def fence_of(task: Task) -> str:
 
 
 def _barrier_of(task: Task) -> str:
+    """Return why `task` is a barrier, judging by its module and keywords, or "" if it is not one."""
     footprint = footprint_of(task)
     if not footprint.independent:
         return f"it runs {task.action}"
@@ -218,14 +226,15 @@ def _expressions(task: Task) -> Iterator[Any]:
         yield from conditions
     yield from task.loop_control.break_when if task.loop_control else ()
     yield from task.register.values() if is_map(task.register) else ()
-    written = [task.args.get(traits_of(task.resolved_action).expression)]
+    option_values = [task.args.get(traits_of(task.resolved_action).expression)]
     if (rules := task.lifecycle) is not None:
-        written += rules.conditions
-    for value in written:
+        option_values += rules.conditions
+    for value in option_values:
         yield from value if is_list(value) else (value,)
 
 
 def _other_values(task: Task) -> list[Any]:
+    """Return the values of `task` that may contain templates, apart from its arguments, loop and conditions."""
     values: list[Any] = [task.action, task.outer, task.apply, *filter(None, _keywords(task))]
     values += (
         variables[name]
@@ -241,12 +250,16 @@ def _other_values(task: Task) -> list[Any]:
 
 
 def _actions(task: Task) -> list[Task]:
+    """Return the tasks that the `lifecycle` keyword of `task` attaches to it."""
     rules = task.lifecycle
     return [] if rules is None else rules.actions
 
 
 def _template_text(path: str) -> str | None:
-    """Return the text of a template file, or None if it is unreadable, too big, encrypted or sets delimiters."""
+    """Return the text of a template file.
+
+    Return None if the file is unreadable, too big or encrypted, or if it changes Jinja's delimiters.
+    """
     try:
         if not outside.is_file(path) or outside.stat(path).st_size > _MAX_TEMPLATE_BYTES:
             return None

@@ -91,7 +91,7 @@ def triggering_tasks(reference: Reference, referrer: Task, names: TaskNames) -> 
 
 
 def _may_have_item(task: Task, item: Any) -> bool:
-    """Whether the loop of `task` may contain `item`. It can be ruled out only if neither uses a template."""
+    """Whether the loop of `task` may contain `item`. If the loop or `item` uses a template, the answer is yes."""
     if not is_list(task.loop) or task.loop_with or (task.loop_control and task.loop_control.label is not None):
         return True
     return any(templates_in((item, task.loop))) or loop_key(item) in map(loop_key, task.loop)
@@ -100,7 +100,8 @@ def _may_have_item(task: Task, item: Any) -> bool:
 def fact_dependencies(tasks: Sequence[Task], profiles: Profiles) -> Iterator[Dependency]:
     """Order each task after the third-party modules that may supply a fact that it reads.
 
-    Only tasks with `depends_on` are considered as sources. Without it, a third-party module is a barrier anyway.
+    Only modules whose tasks have `depends_on` need this. Any other third-party module is a *barrier*, which all later
+    tasks wait for anyway.
     """
     sources: list[Task] = []
     for task in tasks:
@@ -111,7 +112,10 @@ def fact_dependencies(tasks: Sequence[Task], profiles: Profiles) -> Iterator[Dep
 
 
 def _possible_fact(task: Task, profiles: Profiles) -> str:
-    """Return a variable that `task` reads and that can only come from a module's facts, or "" if there is none."""
+    """Return the name of a variable that `task` reads but that nothing visibly defines, or "" if there is none.
+
+    Such a variable can only be a fact that a module returns.
+    """
     item = (task.loop_control and task.loop_control.loop_var) or "item"
     names = (name for name in profiles[task].reads if name not in profiles.changing and name != item)
     return next(
@@ -142,10 +146,10 @@ def variable_dependencies(tasks: Sequence[Task], profiles: Profiles) -> Iterator
 
 
 def forward_references(tasks: Sequence[Task], profiles: Profiles, rescued: Collection[Task]) -> Iterator[Dependency]:
-    """Yield a dependency for each task that reads a variable which only a later task sets.
+    """Yield a dependency wherever a task reads a variable that is not set until a later task.
 
-    This happens only if the task would otherwise fail, and no `rescue` handles that failure. A play that works from top
-    to bottom is therefore never reordered.
+    A dependency is yielded only if the reading task would otherwise fail, and no `rescue` would handle the failure. A
+    play that works from top to bottom is therefore never reordered.
     """
     waiting: defaultdict[str, list[Task]] = defaultdict(list)
     defined: set[str] = set()

@@ -3,6 +3,8 @@
 Everything that a task can touch is identified by a *key*, such as `("path", "etc", "hosts")`, `("user", "alice")` or
 `("packages",)`. Keys form a tree, and a key includes all keys below it. So `("path", "etc")` is all of /etc, and
 `("user",)` is every user.
+
+A module's *footprint* says which of its options name such things (see `footprints.py`).
 """
 
 from __future__ import annotations
@@ -31,7 +33,7 @@ _NETWORK = ("network",)
 _MERGED_INTO_USR = ("bin", "lib", "lib64", "sbin")  # on most systems, /bin is a link to /usr/bin, and so on
 _STANDARD_DIRS = frozenset(
     (PATH, *filter(None, path.split("/")))
-    for path in "/ etc home mnt opt root run srv tmp usr usr/lib usr/local var var/lib var/log var/tmp".split()  # noqa: SIM905  # one line
+    for path in "/ etc home mnt opt root run srv tmp usr usr/lib usr/local var var/lib var/log var/tmp".split()  # noqa: SIM905  # shorter than a list
 )
 """The directories that are assumed to exist on every host."""
 
@@ -39,8 +41,9 @@ _STANDARD_DIRS = frozenset(
 class Use(NamedTuple):
     """A task's read or write of `key` and every key below it.
 
-    `assumed` means that the key is a cautious guess: the task may touch only part of it, or nothing. `parents` means
-    that the task creates missing parent directories.
+    Attributes:
+        assumed: Whether the key is a cautious guess. The task may touch only part of it, or nothing.
+        parents: Whether the task creates missing parent directories.
     """
 
     key: tuple[str, ...]
@@ -111,6 +114,7 @@ def _path_uses(task: Task, footprint: Footprint, preview: Preview) -> Iterator[U
 
 
 def _relative_source(task: Task, path: str, preview: Preview) -> Iterator[Use]:
+    """Yield reads of the places where a relative `src` may be found."""
     row = traits_of(task.resolved_action)
     on_host = row.name in ("assemble", "file")  # the target of a link is relative to the link
     for place in ["/"] if on_host else preview.sources(path, task, row.subdir):
@@ -158,17 +162,17 @@ def path_key(path: str) -> tuple[tuple[str, ...], bool]:
 
 
 def _account_uses(task: Task, footprint: Footprint, preview: Preview) -> Iterator[Use]:
-    written = [("user", user, task.origin) for user in (task.become_user, task.remote_user)]
+    accounts = [("user", user, task.origin) for user in (task.become_user, task.remote_user)]
     if footprint.writes:
         options = [name for name in _ACCOUNT_OPTIONS if name in task.args]
-        written += [
+        accounts += [
             (_ACCOUNT_OPTIONS[name], task.args[name], task.arg_origins.get(name, task.origin)) for name in options
         ]
-    for what, raw, origin in written:
+    for kind, raw, origin in accounts:
         for name in preview.texts(raw, task) if raw else ():
             if name != "root" and not name.isdigit():
-                yield _named_use(what, name, origin, writes=False)
-                if what == "group":  # creating a user also creates a group of the same name
+                yield _named_use(kind, name, origin, writes=False)
+                if kind == "group":  # creating a user also creates a group of the same name
                     yield _named_use("user", name, origin, writes=False)
 
 
@@ -183,8 +187,11 @@ def _named_use(kind: str, name: str, origin: Origin | None, *, writes: bool) -> 
 class _KeyNode:
     """A node in the tree of keys, with the tasks that most recently used the key.
 
-    `writer` is the last task that wrote the key, and `readers` are the tasks that have read it since. `creator` is the
-    task that may have created the directory. `below` holds the child nodes.
+    Attributes:
+        below: The child nodes.
+        writer: The last task that wrote the key.
+        readers: The tasks that have read the key since that write.
+        creator: The task that may have created the directory.
     """
 
     __slots__ = ("below", "creator", "readers", "tolerant_writers", "writer")
@@ -198,10 +205,9 @@ class _KeyNode:
         self.tolerant_writers: list[Task] = []
 
     def record(self, task: Task, use: Use) -> Iterator[tuple[Task, bool]]:
-        """Record that `task` makes `use`, and yield the earlier tasks that it must wait for.
+        """Record a `use` by `task`, and yield `(earlier task, only_parent)` for each task that it must wait for.
 
-        Each comes with a flag, which is true if the only reason is that one of the two tasks may create a parent
-        directory.
+        `only_parent` is true if the order matters only because one of the two tasks may create a parent directory.
         """
         node = self
         for depth, step in enumerate(use.key):

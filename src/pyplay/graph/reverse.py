@@ -15,11 +15,13 @@ if TYPE_CHECKING:
 
 
 def in_reverse(removals: Sequence[Removal], edges: Sequence[tuple[str, str]]) -> list[Removal]:
-    """Return `removals` sorted so that a task's resources are removed before those of the tasks that it needs.
+    """Return `removals` sorted so that a task's resources are removed before the resources of its dependencies.
 
-    All `removals` belong to one machine or endpoint, and arrive in the ledger's order. Each of `edges` holds the
-    address of a task and that of its dependency. A dependency between the resources themselves, such as that of a file
-    on its directory, overrides a conflicting edge.
+    All `removals` must belong to one machine or API endpoint, and be in the order in which the ledger lists them. Each
+    edge is a pair of task addresses: `(task, dependency)`.
+
+    Resources also depend on each other, as a file depends on its directory. If such a dependency conflicts with an
+    edge, the edge is ignored.
     """
     addresses = dict.fromkeys(address for task, needed in edges for address in (needed, task))
     # Each task has two nodes, its start and its end. The nodes of its resources are ordered between them.

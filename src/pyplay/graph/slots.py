@@ -1,7 +1,7 @@
 """Limit how many of the ready tasks run at the same time.
 
-A job needs one slot from the overall limit, and one for each of its `claims`. It takes all of them at once or none, and
-holds them only while it runs, so jobs cannot deadlock.
+A *job* is one task on one host. It needs one slot from the overall limit, plus one slot for each entry in `Job.claims`.
+It takes all of them at once or none, and holds them only while it runs, so jobs cannot deadlock.
 """
 
 from __future__ import annotations
@@ -17,7 +17,10 @@ PER_HOST = 10
 
 
 class SlotRequest(NamedTuple):
-    """A request for one of the `capacity` slots of `key`, which identifies a host, a throttled task or a lock."""
+    """A request for one slot of a limited resource.
+
+    `key` identifies the resource: a host, a throttled task or a lock. `capacity` is the number of slots that it has.
+    """
 
     key: Hashable
     capacity: int
@@ -67,5 +70,6 @@ class Slots:
             self._wake(key)
 
     def _wake(self, key: Hashable) -> None:
+        """Move the first job that is waiting for a slot of `key` back to the ready queue."""
         if parked := self._parked.get(key):
             heapq.heappush(self._ready, (heapq.heappop(parked), key))

@@ -68,4 +68,5 @@ def label_of(unit: Unit) -> str:
 
 
 def _marks_end_of_role(item: Unit) -> bool:
+    """Whether `item` is the internal `meta` task that the compiler adds after a role. The graph ignores it."""
     return isinstance(item, Task) and item.implicit and item.args.get("_raw_params") != "flush_handlers"

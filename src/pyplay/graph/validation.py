@@ -22,7 +22,10 @@ def check_cycles(graph: Graph) -> None:
 
 
 def validate(graph: Graph) -> None:
-    """Raise PlaybookError for cycles. Raise ValueError, a bug in pyplay, unless there is exactly one root."""
+    """Raise PlaybookError if the graph has a cycle.
+
+    Raise ValueError if it does not have exactly one root, which would be a bug in pyplay.
+    """
     check_cycles(graph)
     if (count := len(roots(graph))) != 1:
         raise ValueError(f"the graph has {count} roots")

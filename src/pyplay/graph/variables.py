@@ -37,7 +37,7 @@ _ROUTE_VARIABLES = ("ansible_connection", "ansible_host", "ansible_port", "ansib
 
 @dataclass(slots=True)
 class Reads:
-    """Accumulates the `TextReads` of several templates, and has the same attributes.
+    """What several templates read in total. Most attributes are those of `expressions.TextReads`.
 
     `names` maps each variable to the location that reads it. `required` holds the variables that must be defined.
     """
@@ -55,7 +55,10 @@ class Reads:
 
 
 class PlayVariables:
-    """The variables that the tasks of `play` see on `hosts`. Without `hosts`, only host-independent variables."""
+    """The variables that the tasks of `play` see on `hosts`.
+
+    If `hosts` is empty, only the variables that do not depend on a host are visible.
+    """
 
     def __init__(self, templars: Templars, play: Play, hosts: Sequence[str] = ()) -> None:
         self._templars, self.play = templars, play
@@ -115,8 +118,8 @@ class PlayVariables:
     ) -> None:
         """Add to `reads` the variables that `text` reads on any host, directly or through other variables.
 
-        `bare` means that `text` is an expression without `{{ }}`. If `text` is `always_rendered`, its variables may be
-        added to `reads.required`.
+        If `bare` is true, `text` is an expression without `{{ }}`. `always_rendered` means that the task is certain to
+        render `text`. Only in that case are the variables that it cannot do without added to `reads.required`.
         """
         pending = [(text, self._analyze(text, bare=bare), always_rendered)]
         while pending:
@@ -165,7 +168,7 @@ class PlayVariables:
 
 
 def templates_in(value: Any) -> Iterator[Trusted]:
-    """Yield the templates that a user wrote in a raw value, at any depth."""
+    """Yield the trusted templates in an unrendered value, at any depth."""
     pending, seen = [value], set[int]()
     while pending:
         member = pending.pop()
@@ -178,7 +181,10 @@ def templates_in(value: Any) -> Iterator[Trusted]:
 
 
 def _identity(value: Any) -> Hashable:
-    """Return a key for comparing values. Hosts that inherit a list or mapping from one group share the object."""
+    """Return a hashable key for comparing values.
+
+    Lists and mappings are compared by identity. That is enough, because hosts that inherit one from a group share it.
+    """
     if isinstance(value, str | int | float):
         return value.__class__, value
     return None if value.__class__ is dict and not value else id(value)

@@ -1,7 +1,10 @@
 """One host's progress through a graph: which nodes are ready, and which are skipped because of a failure.
 
-Every node gets a *cause*, which flows along the edges. It is `FINE` if the node should run, `UNUSED` if the node is in
-a `rescue` that is not needed, and otherwise the number of the failed node that prevents it from running.
+Every node gets a *cause*, which it passes on to the nodes that depend on it. The cause is one of:
+
+- `FINE`: the node should run.
+- `UNUSED`: the node is in a `rescue` that is not needed.
+- The number of a failed node, which prevents this node from running.
 """
 
 from __future__ import annotations
@@ -42,7 +45,8 @@ class HostWalk:
         self.route = route
         self._missing = [len(needed) for needed in route.graph.needs]
         self._causes: dict[int, int] = {}
-        # By the node that opens a section: whether its block was entered, and the failure that is not rescued yet.
+        # The state of each open section of a block, keyed by the section's first node. It is a pair: whether the block
+        # was entered, and the failure that has not been rescued yet (or `FINE`).
         self._sections: dict[int, tuple[bool, int]] = {}
 
     def begin(self) -> list[ReadyNode]:
@@ -67,6 +71,7 @@ class HostWalk:
         return ready
 
     def _release(self, node: int, cause: int) -> Iterator[int]:
+        """Pass `cause` on to the dependents of the finished `node`, and yield those that have become ready."""
         for other in self.route.dependents[node]:
             if cause != FINE and self.route.graph.needs[other][node].reason is not Reason.ORDER:
                 self._causes[other] = min(cause, self._causes.get(other, cause))
