@@ -40,15 +40,22 @@ INTENT = "intent"
 PROJECTS = "projects"
 """One document per stack, with the names of the projects that use it. See `pyplay.ledger.projects`."""
 
+MOVES = "moves"
+"""One document per renaming, with its moves. Its name is a `timed_name`."""
+
 _ATTEMPTS = 20
 
 
-def new_run(stack: str, operation: str) -> Document:
-    """Return the document for a run that begins now. The names of runs sort by their start time."""
+def timed_name() -> str:
+    """Return a unique name for something that happens now. Such names sort by time."""
     seconds, fraction = divmod(time.time(), 1)
     moment = time.strftime("%Y%m%d-%H%M%S", time.gmtime(seconds))
-    name = f"{moment}-{int(fraction * 0x1000):03x}{os.urandom(2).hex()}"
-    return Document(RUN, name, {"stack": stack, "operation": operation, "who": who_am_i(), "began": now()})
+    return f"{moment}-{int(fraction * 0x1000):03x}{os.urandom(2).hex()}"
+
+
+def new_run(stack: str, operation: str) -> Document:
+    """Return the document for a run that begins now."""
+    return Document(RUN, timed_name(), {"stack": stack, "operation": operation, "who": who_am_i(), "began": now()})
 
 
 def update(ledger: Ledger, read_and_change: Callable[[], Batch]) -> None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.ledger.model import Claim, Entry, Key, Ownership
+from pyplay.ledger.model import ChangeRecord, Claim, Entry, Key, Ownership
 from pyplay.resources.model import ResourceId
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
@@ -77,6 +77,12 @@ def move_entry(entry: Entry, moves: Sequence[Move]) -> Entry:
     key = Key(apply_moves(entry.key.scope, "host", moves), *_move_id(entry.key.id, moves))
     claims = _distinct(_move_claim(claim, moves) for claim in entry.claims)
     return replace(entry, key=key, needs=tuple(_move_id(need, moves) for need in entry.needs), claims=claims)
+
+
+def move_change(record: ChangeRecord, moves: Sequence[Move]) -> ChangeRecord:
+    """Return the record of a change with the new names."""
+    previous = record.previous and move_entry(record.previous, moves)
+    return replace(record, entry=move_entry(record.entry, moves), previous=previous)
 
 
 def merge_entries(older: Entry, newer: Entry) -> Entry:

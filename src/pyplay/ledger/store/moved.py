@@ -8,7 +8,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.base import Batch
-from pyplay.ledger.documents import MACHINE, update
+from pyplay.ledger.documents import MACHINE, MOVES, timed_name, update
+from pyplay.ledger.model import Document
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
 from pyplay.ledger.projects import move_projects
 from pyplay.ledger.store.sql import SqlLedger
@@ -17,7 +18,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
-    from pyplay.ledger.model import ChangeRecord, Document, Entry, Key
+    from pyplay.ledger.model import Entry, Key
 
 
 class MovedLedger(SqlLedger):
@@ -66,16 +67,6 @@ class MovedLedger(SqlLedger):
         wanted, scopes = set(keys), {key.scope for key in keys}
         return {key: entry for scope in scopes for key, entry in self.entries(scope).items() if key in wanted}
 
-    def changes(self, run: str) -> list[ChangeRecord]:
-        """Return what a run changed, under the new names."""
-        moves = self._moves
-        return [
-            replace(
-                item, entry=move_entry(item.entry, moves), previous=item.previous and move_entry(item.previous, moves)
-            )
-            for item in self._stored.changes(run)
-        ]
-
     def document(self, kind: str, name: str) -> Document:
         """Return a document. A machine's document moves with its host, so that no other machine inherits it."""
         own = self._stored.document(kind, name)
@@ -107,7 +98,10 @@ class MovedLedger(SqlLedger):
         for scope in {*self.scopes(), *hosts}:
             update(self._stored, lambda scope=scope: self._batch(scope))
         self._moves_stored = True
-        return self.serial() != serial
+        if self.serial() == serial:
+            return False
+        self._stored.write(Batch(put=[Document(MOVES, timed_name(), [list(move) for move in self._moves])]))
+        return True
 
     def _batch(self, scope: str) -> Batch:
         stored, entries = self._before_and_after(scope)

@@ -173,3 +173,10 @@ def test_destroy_does_not_bring_back_drift_that_was_put_back(pyplay: CommandLine
         apply(pyplay, later)
     assert pyplay("destroy", "site.yml", "--auto-approve").code == 0
     assert tree(pyplay) == {"found": "original"}
+
+
+def test_undo_follows_what_was_renamed_after_the_run(pyplay: CommandLine) -> None:
+    pyplay.write({"t/other": ""})
+    apply(pyplay, [copy("made")])
+    assert pyplay("ledger", "mv", "stack:site.yml", "stack:main.yml").code == 0
+    assert "Done: 1 removed." in pyplay("undo", "last", "--auto-approve").out

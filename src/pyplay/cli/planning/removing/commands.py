@@ -16,8 +16,9 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.engine.planning.owed import read_owed, write_owed
 from pyplay.graph.reverse import in_reverse
-from pyplay.ledger.documents import RUN
+from pyplay.ledger.documents import MOVES, RUN
 from pyplay.ledger.locks import scope_lock
+from pyplay.ledger.moves import Move, apply_moves, move_change
 from pyplay.ledger.projects import other_projects
 from pyplay.plan.removals.actions import with_actions
 from pyplay.plan.removals.document import orphans_document
@@ -88,9 +89,11 @@ def undo(params: Mapping[str, Any]) -> int:
     """Undo the changes of one run, and return the exit code. Raises AuthorError."""
     with _open_session(params) as (session, ledger):
         run = _find_run(ledger, params["run"])
-        changes, stack = RunUndo(run.name, ledger.changes(run.name)), run.body["stack"]
+        moves = [Move(*move) for later in ledger.documents(MOVES) if later.name > run.name for move in later.body]
+        changes = RunUndo(run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
+        stack = apply_moves(run.body["stack"], "stack", moves)
         if params["run"] == "last" and session.settings.ledger_url:
-            _check_own_run(ledger, run, project_of(session))
+            _check_own_run(ledger, stack, project_of(session))
         remover = Remover(session, ledger, changes.settled)
         with _lock_scopes(remover, changes.scopes, stack, "undo") as covered:
             removals, errors = list[Removal](), list["Diagnostic"]()
@@ -116,9 +119,9 @@ def undo(params: Mapping[str, Any]) -> int:
             return _confirm_and_remove(remover, probed, stack, "undo")
 
 
-def _check_own_run(ledger: Ledger, run: Document, project: str) -> None:
-    """Raise OptionsError if `run` belongs to another project that shares the ledger."""
-    if others := other_projects(ledger, run.body["stack"], project):
+def _check_own_run(ledger: Ledger, stack: str, project: str) -> None:
+    """Raise OptionsError if `stack`, which the last run applied, belongs to another project that shares the ledger."""
+    if others := other_projects(ledger, stack, project):
         message = f"the last run belongs to another project, {others[-1]}"
         raise OptionsError.of("other-project", message, help="give the run's name; `pyplay ledger runs` lists them")
 
