@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class FactNames:
-    """A set of fact names: `names`, and all that begin with one of `prefixes`."""
+    """A set of fact names. It contains `names`, and every name that starts with one of `prefixes`."""
 
     names: tuple[str, ...] = ()
     prefixes: tuple[str, ...] = ()
@@ -39,7 +39,8 @@ class ActionTraits:
     """One row of the table. It describes an action, a module, or a statement such as `include_tasks`.
 
     The *controller side* of an action is the code that runs in a worker before and after the module, like an action
-    plugin in Ansible. A *plan* is the prediction that `pyplay plan` makes.
+    plugin in Ansible. A *plan* is the prediction that `pyplay plan` makes. For a boolean attribute, the description
+    says what is the case if the attribute is true.
 
     Attributes:
         name: The action's name within `collection`.
@@ -51,15 +52,15 @@ class ActionTraits:
         bare: The action is commonly written without any argument, like `ping:`.
         local_file: The options that may name a file on the controller.
         subdir: The directory of a role in which the action's files are searched, such as `templates`.
-        terse_errors: The error for an unknown option does not list the valid options. This matches ansible-core,
-            whose message scripts may rely on.
+        terse_errors: The error for an unknown option does not list the valid options. This matches ansible-core's
+            message, on which users' scripts may rely.
         talks: The action may connect to its host.
         computes: The result is known as soon as the arguments are evaluated, as for `set_fact` and `debug`.
         once_per_batch: The action runs once for all hosts of the batch, regardless of `run_once`.
         ordered: The results are processed in the order of the hosts, not in the order of arrival.
         passes_async: The controller side supports `async`, by running the module in the background.
-        ahead: The module that the action calls, if it makes exactly one call and that call may be sent to the host
-            before the previous task has finished (look-ahead).
+        ahead: The name of the only module that the action calls. It is set only if that call may be sent to the host
+            before the previous task has finished (*look-ahead*).
         harmless: The controller side only chooses a module or prints a message. It is therefore safe to run even
             if the action's name was computed from data that a host returned.
         detects: A fact decides which module runs. For example, `package` runs the host's package manager.
@@ -68,10 +69,10 @@ class ActionTraits:
         facts: The facts that the built-in module may return. Other facts are not accepted, because a compromised
             host could use them to override the user's variables.
         sets_variables: The action may set variables whose names do not start with `ansible_`.
-        args_are_variables: The arguments become variables, as with `set_fact`. Text that the user wrote stays
-            trusted, which means that templates in it may be rendered.
-        makes: The options that name all the paths that the action creates on a host. None means that it may create
-            any path.
+        args_are_variables: The arguments become variables, as with `set_fact`. Trusted text stays trusted, which
+            means that templates in it may be rendered.
+        makes: The options whose values are the only paths that the action creates on a host. None means that it may
+            create any path.
         reads: The action only reads. In check mode its result is unreliable if an earlier task would have created
             the thing that it reads.
         shown: How reporters present the result.
@@ -81,15 +82,15 @@ class ActionTraits:
         regroups: The action changes the inventory.
         loads_variables: The action exists to set variables whose names do not appear in the playbook.
         touches: What the action reads and writes on its host. The graph strategy orders tasks by this.
-        surveys: The kinds of resource and the absolute paths that the action reads although no option names them.
+        surveys: What the action reads although no option names it, as kinds of resource and absolute paths.
             For example, `getent` reads users, groups and /etc/.
         fence: Under the graph strategy, no other task runs on any host while this action runs.
         waits: The action waits for a condition on its host. A plan does not run such actions.
-        may_stop: The action exists to stop hosts or change the flow of the play. A plan therefore lists the task
-            if it cannot predict the outcome.
+        may_stop: The action exists to stop hosts or change the flow of the play. If a plan cannot predict the
+            outcome, it therefore lists the task.
         whole_file: The playbook determines the whole content of the file that the action writes.
         moving_source: The source can change while the arguments stay the same, like a URL or a git branch.
-        exact_check: Check mode is cheap, and if there is nothing to change it returns the same result as a real run.
+        exact_check: Check mode is cheap. If there is nothing to change, it returns the same result as a real run.
     """
 
     name: str
@@ -266,7 +267,7 @@ TABLE: tuple[ActionTraits, ...] = (
     _statement("import_playbook"),
     _statement("import_role"),
     _statement("import_tasks"),
-    _statement("include_role", sets_variables=True, writes_here=True),  # the included tasks may do both
+    _statement("include_role", sets_variables=True, writes_here=True),  # on behalf of the included tasks
     _statement("include_tasks", sets_variables=True, writes_here=True),
     _local(
         "include_vars",

@@ -6,8 +6,8 @@ assigns them. An address is a path of steps, and never contains line numbers:
     site.yml > Web servers > role:nginx > tasks/setup.yml > Install packages
 
 - Each step is a playbook, play, role, file or task.
-- A task's step is `id:ID` if it has an `id`, otherwise its unrendered name, otherwise `(module)`.
-- The step of a role, import or include with arguments ends with a digest of them, as in `role:nginx@1f3a…`.
+- The step of a task with an `id` is `id:ID`. Other tasks use their unrendered name, or `(module)` if they have no name.
+- If a role, import or include has arguments, its step ends with their digest, as in `role:nginx@1f3a…`.
 - If two siblings have the same step, the second gets the suffix `#2`, the third `#3`, and so on.
 - A loop item appends `[key]` to its task's address.
 """
@@ -57,13 +57,14 @@ def file_step(path: str, directory: str) -> str:
 
 
 def loop_key(label: Any, directory: str = "") -> str:
-    """Return the `[key]` suffix of a loop item's address. `label` is the item's label, or else the item itself.
+    """Return the `[key]` suffix of a loop item's address.
 
-    A string or number is its own key. For a mapping, the key is the value of `name`, `key` or `item`. Any other item
-    gets `[]`. A path inside `directory` is made relative.
+    `label` is the item's `loop_control.label`, or the item itself if there is no label. A string or number is its own
+    key. For a mapping, the key is the value of `name`, `key` or `item`. Any other item gets `[]`. If the key is a path
+    inside `directory`, it is made relative.
 
-    The key is never a digest of the item, because items may contain time stamps, which change between runs, and
-    secrets, which could be guessed from a digest.
+    The key is never a digest of the item. Items may contain time stamps, which change between runs. They may also
+    contain secrets, which could be guessed from a digest.
     """
     if is_map(label):
         label = next((label[name] for name in ("name", "key", "item") if name in label), None)
@@ -76,7 +77,7 @@ def loop_key(label: Any, directory: str = "") -> str:
 def _digest(value: Any, cache: dict[int, str]) -> str:
     """Return a digest of `value` as 12 hex digits. The order of a mapping's keys does not affect it.
 
-    `cache` holds digests by object id, so that a value that YAML aliases repeat is hashed only once.
+    `cache` holds digests by object id, so that a value is hashed only once even if YAML aliases repeat it.
     """
     from hashlib import blake2s  # noqa: PLC0415  # the import takes 3 ms and is often not needed
 

@@ -1,7 +1,8 @@
 """Parse the module name and arguments of a task, in every syntax that Ansible accepts.
 
 The task parser calls `read_action`. Free-form text is stored as the argument `_raw_params` (`RAW`). A single template
-that supplies all options is stored as `_variable_params` (`VARIABLE`).
+that supplies all options is stored as `_variable_params` (`VARIABLE`). Errors are recorded in `space`, the state that
+the parsers share.
 """
 
 from __future__ import annotations
@@ -70,6 +71,10 @@ def read_action(space: Workspace, raw: SourceMap, key: str) -> ActionUse | None:
 
 
 def _split_action(space: Workspace, key: str, value: Any, origin: Origin | None) -> tuple[str, Any] | None:
+    """Split the value of `action` or `local_action` into the module name and its arguments.
+
+    If the value is invalid, record an error and return None.
+    """
     if isinstance(value, str) and value.strip():
         name, rest = _first_word(str(value).strip())
         return Trusted(name, origin_of(value)), Trusted(rest, origin_of(value))
@@ -107,7 +112,7 @@ def _word_spans(text: str) -> list[tuple[int, int]]:
 
 
 def _merge_args(options: SourceMap) -> None:
-    """Move the options under `args` in `action: {module: …, args: {…}}` up one level. Existing options win."""
+    """Move the options under `args` in `action: {module: …, args: {…}}` up one level, unless already set there."""
     inner = options.get("args")
     if not is_map(inner):
         return
@@ -139,6 +144,7 @@ def _add_module_value(space: Workspace, use: ActionUse, value: Any) -> bool:
 
 
 def _add_text(space: Workspace, use: ActionUse, text: str) -> bool:
+    """Add arguments that are given as one string, such as `src=a dest=b`. Return whether they are valid."""
     is_free_form = builtin.takes_free_form(use.name)
     stripped = str(text).strip()
     if not is_free_form and is_one_template(stripped):
@@ -179,7 +185,7 @@ def _add_args_keyword(space: Workspace, use: ActionUse, raw: SourceMap) -> bool:
 
 
 def _add_template(space: Workspace, use: ActionUse, template: str) -> None:
-    """Accept a template that supplies all options. This is unsafe if facts are injected as variables."""
+    """Accept one template that supplies all options, and warn if a host's facts could override its variables."""
     use.args.setdefault(VARIABLE, template)
     if space.settings.inject_facts_as_vars:
         space.warn(

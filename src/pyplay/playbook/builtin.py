@@ -1,4 +1,4 @@
-"""The names of built-in modules and actions: resolve short names, and look up which accept free-form text."""
+"""Resolve the short names of built-in modules, and look up which modules accept free-form text."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ RAW_OPTIONS = frozenset({
     "creates", "removes", "chdir", "executable", "stdin", "stdin_add_newline", "strip_empty_ends", "warn",
     "expand_argument_vars",
 })  # fmt: skip
-"""Options allowed as key=value after a command line; other words with `=` belong to the command."""
+"""The options that may appear as key=value in a command line. Other words with `=` belong to the command."""
 
 
 INCLUDE_TASKS_OPTIONS = option_names("include_tasks")
@@ -62,10 +62,13 @@ def takes_free_form(name: str) -> bool:
 
 
 def takes_command_line(name: str) -> bool:
-    """Whether the text of module `name` is a command line, in which most words with `=` are not options."""
+    """Whether the module `name` takes a command line, in which most words that contain `=` are not options."""
     return traits_of(name).text == "command" or _is_windows_command(name)
 
 
 def _is_windows_command(name: str) -> bool:
-    """Whether `name` runs a command line on Windows. Playbooks with such tasks must parse without errors."""
+    """Whether the module `name` runs a command line on Windows.
+
+    These modules are not built in, but playbooks that use them must still parse without errors.
+    """
     return name.rpartition(".")[2] in ("win_command", "win_shell")

@@ -27,9 +27,10 @@ def compile_play(play: Play) -> list[Block]:
 
 
 def compile_handlers(play: Play) -> list[Block]:
-    """Return a play's handlers in order: those of its `roles`, then its own, then those of imported roles.
+    """Return the handlers of a play, in order.
 
-    If a role is used twice with the same parameters, its handlers appear only once.
+    The handlers of the roles in `roles` come first, then the play's own, and then the handlers of imported roles. If a
+    role is used twice with the same parameters, its handlers appear only once.
     """
     seen: set[object] = set()
     sections: tuple[list[Block], list[Block]] = ([], [])

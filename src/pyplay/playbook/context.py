@@ -28,13 +28,13 @@ class Context:
 
     Attributes:
         play: The play that the tasks belong to.
-        file: The file being read. It is empty between a dynamic include and the role that the include loads.
+        file: The file being read. It is empty after an include_role is entered, until the role's task file is read.
         trail: The chain of imports and includes that led to `file`.
         addresses: Assigns the tasks' addresses (their stable names; see `addresses.py`).
         fields: The inherited attributes, in the form that `Task` stores.
         role: The innermost enclosing role.
         handler: Whether the tasks are handlers.
-        include_dirs: The directory part of each enclosing import or include, as written, nearest first.
+        include_dirs: The directory part of the file name in each enclosing import or include, nearest first.
     """
 
     play: Play
@@ -46,11 +46,14 @@ class Context:
     handler: bool = False
     include_dirs: tuple[str, ...] = ()
     dynamic_roles: frozenset[int] = frozenset()  # ids of the roles outside the nearest dynamic include_role
-    # How many of the inherited `when` conditions, counted from the first, come from `roles` or `dependencies` entries.
+    # The number of conditions at the start of the inherited `when` that come from `roles` or `dependencies` entries.
     role_conditions: int = 0
 
     def inherit(self, values: Mapping[str, Any], variables: Mapping[str, Any] | None = None) -> Context:
-        """Return the context for the children of an object with the keywords `values` and the vars `variables`."""
+        """Return the context for the children of a play, block or import.
+
+        `values` holds the keywords of that parent, and `variables` holds its `vars`.
+        """
         fields = self.inherited(values)
         if variables:
             fields["block_vars"] = (*fields.get("block_vars", ()), variables)
@@ -59,8 +62,11 @@ class Context:
     def inherit_entry(self, values: Mapping[str, Any], variables: Mapping[str, Any] | None = None) -> Context:
         """Return the context for a role listed in `roles` or `dependencies`, given the entry's keywords and `vars`.
 
-        The entry's `when` conditions are evaluated after those of outer entries, but before the conditions inherited
-        from around the import_role or include_role that started the chain of dependencies.
+        The `when` conditions of the role's tasks are evaluated in this order:
+
+        1. The conditions of outer entries.
+        2. The conditions of this entry.
+        3. The conditions inherited from an import_role or include_role that started the chain of dependencies.
         """
         inner = self.inherit({name: value for name, value in values.items() if name != "when"})
         if variables:  # lower precedence than the vars of enclosing blocks and imports
@@ -75,7 +81,7 @@ class Context:
         return replace(inner, fields=fields, role_conditions=len(entry_conditions))
 
     def inherited(self, values: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the inheritable attributes of a task in this context that has the keywords `values`."""
+        """Return a task's inheritable attributes: those of this context, combined with the task's own `values`."""
         fields = dict(self.fields)
         for name, value in values.items():
             row = INHERITED.get(name)
@@ -95,11 +101,11 @@ class Context:
         return fields
 
     def with_params(self, *params: Mapping[str, Any], merging: bool = False) -> Context:
-        """Return the context for the tasks of a dynamic include that passes the variables `params`.
+        """Return the context for the tasks of a dynamic include. `params` are the variables that the include passes.
 
-        `merging` means `hash_behaviour = merge`. Even then, an include's variables replace those of enclosing blocks
-        instead of being merged with them (observed with ansible-core 2.21). They are therefore added to `block_vars`,
-        too.
+        `merging` is true if `hash_behaviour = merge`. Even then, an include's variables replace the variables of
+        enclosing blocks instead of being merged with them (observed with ansible-core 2.21). To achieve that, they are
+        also added to `block_vars`.
         """
         non_empty = tuple(mapping for mapping in params if mapping)
         if not non_empty:
@@ -114,15 +120,20 @@ class Context:
         return replace(self, fields={**self.fields, "collections": collections})
 
     def enter_file(
-        self, path: str, written: str, origin: Origin | None, *, dynamic: bool = False, arguments: Any = None
+        self, path: str, name_as_written: str, origin: Origin | None, *, dynamic: bool = False, arguments: Any = None
     ) -> Context:
-        """Return the context for the file at `path`. The import or include at `origin` names it as `written`.
+        """Return the context for an imported or included file.
 
-        `dynamic` means that the file is included at run time. Such a file may import one of the files that led to it
-        without causing a cycle error. `arguments` are the `vars` of an import, which become part of the address.
+        Args:
+            path: The resolved path of the file.
+            name_as_written: The file name as it appears in the import or include.
+            origin: The location of the import or include.
+            dynamic: Whether the file is included at run time. An included file may import one of the files that led to
+                it without causing a cycle error.
+            arguments: The `vars` of an import, which become part of the tasks' addresses.
         """
-        directory = os.path.dirname(written)  # noqa: PTH120  # text as written, not a Path
-        dirs = (directory, *self.include_dirs) if written else self.include_dirs
+        directory = os.path.dirname(name_as_written)  # noqa: PTH120  # text as written, not a Path
+        dirs = (directory, *self.include_dirs) if name_as_written else self.include_dirs
         addresses = self.addresses.enter(file_step(path, self.role.path if self.role else self.play.basedir), arguments)
         trail = self.trail.extend(path, origin, dynamic=dynamic)
         return replace(self, file=path, trail=trail, include_dirs=dirs, addresses=addresses).with_search_dirs()
@@ -142,7 +153,10 @@ class Context:
         return replace(self, handler=True, addresses=self.addresses.enter("handlers:"))
 
     def enter_dynamic_include(self, origin: Origin) -> Context:
-        """Return the context inside the include_role at `origin`. Using an enclosing role again there is no cycle."""
+        """Return the context inside the include_role at `origin`.
+
+        In that context, using one of the enclosing roles again does not count as a cycle.
+        """
         ids = [role.id for role in (self.role, *self.role.parents)] if self.role else []
         return replace(
             self,

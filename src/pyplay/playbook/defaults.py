@@ -1,4 +1,4 @@
-"""Parse-time checks of `module_defaults`: as in ansible-core, the modules and groups must exist."""
+"""Check `module_defaults` while parsing. As in ansible-core, the modules and groups that it names must exist."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ GROUP_PREFIX = "group/"
 def check_defaults(space: Workspace, levels: Iterable[Any], context: Context | None) -> None:
     """Record an error for each name in `module_defaults` that is neither a module nor a group of modules.
 
-    `levels` are the mappings that the keyword lists. A role that is parsed later may supply a module, so an unknown
+    `levels` holds the mappings in the keyword's value. A role that is parsed later may supply a module, so an unknown
     name is looked up again when loading ends.
     """
     for level in levels:

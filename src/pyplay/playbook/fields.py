@@ -39,7 +39,7 @@ class BadValueError(ValueError):
 
 
 class MisplacedKeyError(BadValueError):
-    """A task keyword is nested in the value of another keyword."""
+    """A task keyword is indented too far, so that it is nested in the value of another keyword."""
 
     def __init__(self, key: str, origin: Origin | None) -> None:
         self.key = key
@@ -58,10 +58,12 @@ class BadNameError(BadValueError):
 
 
 def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None, *, late: bool = False) -> Any:
-    """Return the converted `value` of the keyword `row`, or record an error at `origin` and return None.
+    """Validate and convert the `value` of a keyword. If it is invalid, record an error at `origin` and return None.
+
+    `row` is the keyword's row in the keyword table.
 
     If `late` is true and the keyword is only evaluated at run time, an invalid value is kept and merely causes a
-    warning. The task then fails when it runs, but its conditions may skip it (observed with ansible-core 2.21).
+    warning. The task then fails when it runs, unless its conditions skip it (observed with ansible-core 2.21).
     """
     try:
         parsed = READERS[row.takes](value)
@@ -153,9 +155,9 @@ _RESERVED_WORDS = frozenset(("True", "False", "None", "true", "false", "none", "
 
 
 def is_variable_name(name: Any) -> bool:
-    """Whether `name` may name a variable that templates can read.
+    """Whether `name` is a valid name for a variable.
 
-    Source: the Ansible documentation, "Creating valid variable names"; seen with ansible-core 2.21.
+    Source: the Ansible documentation, "Creating valid variable names", and observed with ansible-core 2.21.
     """
     return isinstance(name, str) and name.isidentifier() and name.isascii() and name not in _RESERVED_WORDS
 
@@ -239,7 +241,10 @@ def _task_names(value: Any) -> tuple[DependsOn]:
 
 
 def _tags(value: Any) -> tuple[Any, ...]:
-    """Return individual tags. Commas split a string, but not list items (observed with ansible-core 2.21)."""
+    """Return the individual tags.
+
+    A single string is split at commas, but the items of a list are not (observed with ansible-core 2.21).
+    """
     if isinstance(value, str) and not is_template(value):
         return tuple(dict.fromkeys(part for part in (word.strip() for word in value.split(",")) if part))
     if not (value is None or isinstance(value, str) or is_list(value) or is_map(value)):

@@ -1,6 +1,6 @@
 """Footprints: what a module reads and writes on its host.
 
-The footprint is the `touches` column of the action table. The graph strategy compares footprints to decide which tasks
+The footprint is the `touches` column in `action_table.py`. The graph strategy compares footprints to decide which tasks
 may run at the same time.
 """
 
@@ -17,16 +17,16 @@ class Footprint:
     """What the tasks of one module read and write.
 
     Attributes:
-        independent: The other attributes describe everything that the module needs or changes. If this is false, the
-            task is a barrier: it keeps its position relative to the other tasks.
-        writes: The options that name paths that the module changes, including everything below those paths.
-        reads: The options that name paths that the module reads.
-        parents: The module creates missing parent directories of the paths that it writes.
+        independent: Whether the other attributes describe everything that the module needs or changes. If not, the
+            task is a *barrier*: it keeps its position relative to the other tasks.
+        writes: The options that hold paths which the module changes. Everything below those paths may change, too.
+        reads: The options that hold paths which the module reads.
+        parents: Whether the module creates missing parent directories of the paths that it writes.
         resource: The kind of resource that the module's `name` option identifies, such as `service`.
         database: A shared store that the module changes, such as `accounts`. Tasks that change the same store run
             one at a time.
-        programs: The module runs programs that an earlier task may install, such as git or tar.
-        downloads: The module reads from the network.
+        programs: Whether the module runs programs that an earlier task may install, such as git or tar.
+        downloads: Whether the module reads from the network.
     """
 
     independent: bool = False

@@ -1,4 +1,4 @@
-"""Static imports among tasks: import_tasks and import_role, expanded while parsing."""
+"""Expand the static imports in a task list, import_tasks and import_role, while parsing."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class ImportRole(Protocol):
     def __call__(
         self, name: str, options: Mapping[str, Any], own: Mapping[str, Any], context: Context, origin: Origin | None
     ) -> list[Block]:
-        """Return the blocks of the role `name`. `options` are the import's arguments and `own` its keywords."""
+        """Return the blocks of the role `name`. `options` holds the import's arguments, and `own` its keywords."""
         ...
 
 
@@ -43,9 +43,10 @@ class StaticImports:
     def expand(
         self, short: str, raw: SourceMap, use: ActionUse, values: dict[str, Any], context: Context
     ) -> list[Task | Block]:
-        """Return the tasks that the import `use` expands to, recording any errors.
+        """Return the tasks that an import expands to, recording any errors.
 
-        `short` is "import_tasks" or "import_role". `values` are the import's keywords, which the tasks inherit.
+        `short` is "import_tasks" or "import_role". `use` holds the import's arguments. `values` holds its keywords,
+        which the tasks inherit.
         """
         self._check_keywords(raw, use)
         inner = context.inherit(values, values.get("vars"))
@@ -68,8 +69,8 @@ class StaticImports:
 
     def _expand_tasks(self, use: ActionUse, context: Context, variables: Any) -> list[Task | Block]:
         check_options(self.space, use, ("file",))
-        written = use.args.get("file", use.args.get(RAW))
-        name = self._render_target(written, use, context)
+        raw_name = use.args.get("file", use.args.get(RAW))
+        name = self._render_target(raw_name, use, context)
         if name is None:
             return []
         path = find_tasks_file(self.space, name, context, static=True)
@@ -103,13 +104,13 @@ class StaticImports:
                     )
         return list(self.import_role(name, options, values, context, use.origin or raw.origin))
 
-    def _render_target(self, written: Any, use: ActionUse, context: Context) -> str | None:
+    def _render_target(self, raw_name: Any, use: ActionUse, context: Context) -> str | None:
         """Return the rendered import target, or record an error and return None."""
-        if not isinstance(written, str) or not written.strip():
+        if not isinstance(raw_name, str) or not raw_name.strip():
             self.space.error("no-target", f"'{use.name}' does not say what to import", use.origin, length=len(use.name))
             return None
         with self.space.recording_errors():
-            name = self.space.render_name(written, context.static_variables(self.space.extra_vars))
+            name = self.space.render_name(raw_name, context.static_variables(self.space.extra_vars))
             return str(name).strip()
         return None
 

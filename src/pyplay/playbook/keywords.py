@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class Takes(StrEnum):
-    """The type of a keyword's value. Templates are allowed except for the types that the parser itself reads."""
+    """The type of a keyword's value. A value may be a template, unless the parser needs it (as with `TASKS`)."""
 
     ANY = "any"
     BOOL = "boolean"
@@ -69,11 +69,11 @@ Shortcut = Literal["items_ahead", "skip_ahead", "task_ahead", "same_destination"
 
 AHEAD = frozenset[Shortcut]({"items_ahead", "skip_ahead", "task_ahead"})
 _ALL = frozenset[Shortcut]({*AHEAD, "same_destination"})
-# For keywords with which the controller may override the outcome that the host reports.
+# The shortcuts that stay safe if a keyword lets the controller override the outcome that the host reports.
 _IF_OVERRIDING = _ALL - {"task_ahead"}
-# For keywords that make each loop item wait, or run on another host.
+# The shortcuts that stay safe if a keyword makes each loop item wait, or run on another host.
 _IF_WAITING = _IF_OVERRIDING - {"items_ahead"}
-# For keywords that the controller must act on before the next task begins.
+# The shortcuts that stay safe if the controller must act on a keyword before the next task begins.
 _IF_BLOCKING = _IF_OVERRIDING - {"skip_ahead"}
 
 
@@ -84,6 +84,8 @@ def _never(_value: Any) -> bool:
 @dataclass(frozen=True, slots=True)
 class Keyword:
     """One row of the table. The defaults are conservative: no shortcut is allowed unless the row lists it.
+
+    For a boolean attribute, the description says what is the case if the attribute is true.
 
     Attributes:
         name: The keyword as it is written in playbooks.
@@ -100,11 +102,12 @@ class Keyword:
         described: The keyword appears in the variable `ansible_failed_task`.
         reads_result: The keyword reads more of the task's result than `changed` and `failed`.
         task_only: The actions of a task's `lifecycle.action_trigger` do not inherit the keyword from the task.
-        needs_playbook: A lifecycle action that runs on destroy cannot use the keyword. Such actions are stored in the
-            ledger, and run when their playbook may no longer exist.
-        bad_value: What happens if the value has the wrong type. With `usual`, the type's normal handling applies
-            (see `fields.read_field`). With `dropped`, the value is ignored with a warning. With `fatal`, it is an
-            error even if the task would be skipped.
+        needs_playbook: The keyword is not allowed in a lifecycle action that runs when a resource is destroyed. Those
+            actions are stored in the ledger (pyplay's database), and may run after their playbook is gone.
+        bad_value: What happens if the value has the wrong type.
+            - "usual": the normal handling for the type applies (see `fields.read_field`).
+            - "dropped": the value is ignored with a warning.
+            - "fatal": it is an error, even if the task would be skipped.
         allows: The shortcuts that remain safe in a task that sets the keyword.
         harmless: A test on the value. If it passes, all look-ahead shortcuts are safe, regardless of `allows`.
     """
@@ -297,7 +300,7 @@ DESTINATION = tuple(row for row in TASK_FIELDS if "same_destination" not in row.
 
 
 def keywords_of(kind: str) -> Mapping[str, Keyword]:
-    """Return the keywords that objects of `kind` (play, role, block, task, handler) take."""
+    """Return the keywords that one kind of object accepts. `kind` is play, role, block, task or handler."""
     return _BY_KIND[kind]
 
 

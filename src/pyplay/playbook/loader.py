@@ -64,14 +64,14 @@ class PlaybookLoader:
         return []
 
     def read_file(self, path: str) -> Any:
-        """Return the value of the YAML file at `path`, parsed once in a run. Raises PlaybookError."""
+        """Return the contents of the YAML file at `path`. Each file is parsed only once. Raises PlaybookError."""
         return self._space.read(path)
 
     def load_text(self, text: str, name: str, *, basedir: str | None = None) -> list[Play]:
-        """Return the plays in `text`, which is called `name` in messages.
+        """Return the plays in `text`. Raises PlaybookError with every error found.
 
-        Files are resolved from `basedir`, by default the working directory. Raises PlaybookError with every error
-        found.
+        `name` stands for the file name in messages. Relative paths are resolved from `basedir`, which defaults to the
+        working directory.
         """
         with self._space.collecting_errors():
             raw = yaml.load_text(text, name, vault=self._space.vault, on_warning=self._space.services.warn)
@@ -101,12 +101,18 @@ class PlaybookLoader:
         apply: Mapping[str, Any] | None = None,
         key: str = "",
     ) -> list[Block]:
-        """Return the tasks in the file `path`, which the task `parent` includes. Raises PlaybookError.
+        """Return the tasks that the include task `parent` loads from the file `path`. Raises PlaybookError.
 
         The tasks inherit keywords from the blocks around the include and from its `apply`, but not from the include
-        task itself. The include's `vars` and `params` (rendered variables and loop variables) become their
-        `include_params`. `apply` is the rendered form of `parent.apply`. If the include loops, `key` is the `[key]`
-        suffix of the item's address.
+        task itself. The include's `vars`, together with `params`, become their `include_params`.
+
+        Args:
+            path: The file name from the include, already rendered.
+            parent: The include task.
+            handler: Whether the tasks are handlers.
+            params: The include's rendered variables and loop variables.
+            apply: The rendered form of `parent.apply`.
+            key: If the include has a loop, the `[key]` suffix that identifies the item (see `addresses.py`).
         """
         space = self._space
         with space.collecting_errors():
@@ -180,6 +186,7 @@ class PlaybookLoader:
         apply: Mapping[str, Any] | None = None,
         key: str = "",
     ) -> Context:
+        """Return the context for the tasks that the include `parent` loads. `load_tasks` describes the arguments."""
         context = self._tasks.contexts[parent.id].with_addresses(AddressScope(parent.address + key))
         if LIFECYCLE_VARIABLE in parent.vars:
             context = context.inherit({"lifecycle": (parent.vars[LIFECYCLE_VARIABLE],)})

@@ -1,10 +1,11 @@
 """The parsed form of plays, blocks, tasks and roles, with inheritance resolved and templates not yet rendered.
 
 The parser fills these classes from the keyword table (`keywords.py`). Inherited keywords (become, connection,
-environment …) are resolved when a task is created. The nearest value wins: first the task's own, then that of its
-blocks from the innermost outward, then the role's, then the play's. A task therefore carries everything that it needs,
-and no chain of parents is searched at run time. None means that the keyword is not set anywhere, so the command-line
-option, the setting or the default applies.
+environment …) are resolved when a task is created. The nearest value wins, in this order: the task, its blocks from
+the innermost outward, the role, the play. A task therefore carries everything that it needs, and no chain of parents is
+searched at run time.
+
+None means that a keyword is not set anywhere, so the command-line option, the setting or the default applies.
 
 Strings from playbooks have the type `Trusted`, which marks text whose templates may be rendered.
 
@@ -113,8 +114,8 @@ class Task:
         block_vars: The `vars` of the enclosing blocks and static imports, outermost first.
         include_params: The variables of the enclosing dynamic includes, outermost first. They have level 21 in
             Ansible's variable precedence.
-        outer: For each attribute whose value is a template, the inherited values that it hides, nearest first. If
-            the template renders to `omit`, the next of these values applies.
+        outer: The inherited values that a templated keyword overrides, by attribute and nearest first. If the template
+            renders to `omit`, the next of these values applies.
     """
 
     id: int
@@ -185,7 +186,7 @@ class Task:
 
     @property
     def label(self) -> str:
-        """The untemplated name that messages use: `role : name`, or the action where there is no name."""
+        """The unrendered name for messages, in the form `role : name`. A task without a name uses its action."""
         return self.titled(self.name or self.action)
 
     def titled(self, text: str) -> str:
@@ -219,7 +220,7 @@ class Block:
 
 @dataclass(slots=True, kw_only=True, eq=False, repr=False)
 class Play:
-    """One play, untemplated. `path` is the playbook's file, `basedir` its directory."""
+    """One play, with its templates unrendered. `path` is the playbook file, and `basedir` is its directory."""
 
     id: int
     path: str

@@ -40,8 +40,10 @@ def read_keywords(
     """Return the keywords of the YAML mapping `raw` by name, converted to the form that the model stores.
 
     Keys without a value and keys that are not keywords of `kind` are ignored. Lists of tasks and roles are returned
-    unparsed. Errors are recorded in `space`. Templates in tags are rendered with the variables that `context` knows at
-    parse time, unless `tags_later` is set.
+    unparsed. Errors are recorded in `space`.
+
+    Templates in tags are rendered with the variables that are available in `context` at parse time. If `tags_later` is
+    true, they are left unrendered.
     """
     table = keywords.keywords_of(kind)
     synonyms = keywords.SYNONYMS[kind]
@@ -83,12 +85,12 @@ def add_lifecycle(space: Workspace, values: dict[str, Any], kind: str) -> None:
 
 def _add_depends_on(space: Workspace, values: dict[str, Any], kind: str) -> None:
     """Treat the variable `pyplay_depends_on` as the `depends_on` keyword, which ansible-core would reject."""
-    written = values["vars"][_DEPENDS_ON]
-    origin = origin_of(written) or origin_of(values["vars"])
+    raw_names = values["vars"][_DEPENDS_ON]
+    origin = origin_of(raw_names) or origin_of(values["vars"])
     if kind in (keywords.PLAY, keywords.HANDLER):
         hint = "write it on a task, block or role"
         space.error("bad-value", f"'{_DEPENDS_ON}' has no meaning on a {kind}", origin, hint=hint)
-    elif written is not None and (parsed := read_field(space, keywords.KEYWORDS["depends_on"], written, origin)):
+    elif raw_names is not None and (parsed := read_field(space, keywords.KEYWORDS["depends_on"], raw_names, origin)):
         values["depends_on"] = (*values.get("depends_on", ()), *parsed)
 
 
@@ -108,8 +110,8 @@ def report_unknown_keyword(
 ) -> None:
     """Record an error for `key`, which is not a keyword of `kind`.
 
-    The hint names the closest keyword, or the kinds of object that do accept `key`. `known` overrides the list of valid
-    keywords.
+    The hint names the closest keyword, or the kinds of object that do accept `key`. If `known` is given, it replaces
+    the list of valid keywords.
     """
     origin = raw.key_origins.get(key) or raw.origin
     text = str(key)
@@ -130,6 +132,7 @@ def report_unknown_keyword(
 def _keywords_accepting(table: Collection[str], value: Any) -> Collection[str]:
     """Return the keywords in `table` that could take `value`, to narrow down the suggestions for a typo."""
     holds_mappings = is_list(value) and any(map(is_map, value))
+    # A keyword that takes tasks or roles is a candidate only if the value is empty or is a list of mappings.
     candidates = [
         name
         for name in table
@@ -154,7 +157,7 @@ def check_keys(space: Workspace, raw: SourceMap, kind: str) -> None:
 
 
 def _item_hint(item: Any) -> str:
-    """Suggest a fix for a task that parsed as a string: add the colon after the module name."""
+    """Suggest a fix for a task that was parsed as a string, usually because a colon or a space is missing."""
     match = re.fullmatch(r"([A-Za-z_][\w.]*)(?::(\S.*)| +(\S.*))", item) if isinstance(item, str) else None
     return f"write: - {match[1]}: {match[2] or match[3]}" if match else "write the module name followed by a colon"
 

@@ -25,9 +25,9 @@ _INCLUDE_OPTIONS = ("file", "apply", RAW, VARIABLE)
 
 
 def rewrite(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | None:
-    """Rewrite the legacy include `raw` as import_tasks or include_tasks, with a warning.
+    """Rewrite the legacy `include` task `raw` as import_tasks or include_tasks, with a warning.
 
-    Returns None if it names no file.
+    Returns None if the task names no file.
     """
     target = use.args.get("file", use.args.get(RAW))
     if target is None:

@@ -1,4 +1,4 @@
-"""The directories in which the relative file names of a task are searched."""
+"""The directories in which a task searches for files that it names by a relative path."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ if TYPE_CHECKING:
 
 
 def subdirectory(task: Task | None) -> str:
-    """Return the role subdirectory in which `first_found` searches files for the module of `task`."""
+    """Return the role subdirectory, such as `templates`, that the `first_found` lookup searches for `task`."""
     return "files" if task is None else traits_of(task.resolved_action).subdir
 
 
 def search_path(play: Play, task: Task | None) -> tuple[str, ...]:
-    """Return the directories where relative file names of `task` are searched, nearest first."""
+    """Return the directories in which `task` searches for relative paths, nearest first."""
     if task is None:
         return (play.basedir,)
     role = task.role

@@ -20,11 +20,11 @@ _NOT_OPTIONS = frozenset({
     "when", "register", "notify", "loop", "become", "tags", "changed_when", "failed_when", "until", "delegate_to",
     "ignore_errors", "no_log", "become_user", "run_once", "loop_control",
 })  # fmt: skip
-"""Keywords of tasks that no module has as an option."""
+"""Task keywords that are never module options. Finding one under a module suggests wrong indentation."""
 
 
 def implausibility(node: Any) -> float:
-    """Return a penalty for the root node of a file; 0 for well-formed plays, tasks or variables."""
+    """Return a penalty for the root node of a file. Well-formed plays, tasks or variables score 0."""
     penalty = _syntax_penalty(node)
     if not isinstance(node, yaml.SequenceNode):
         return penalty + (4.0 if _keys(node) & _PLAY_KEYS else 0.0)
@@ -109,7 +109,7 @@ def _module_penalty(name: str, value: Any) -> float:
 
 
 def _nesting_penalty(node: Any, names: frozenset[str]) -> float:
-    """Return a penalty for each key in `names` found anywhere inside `node`, where it is indented too far."""
+    """Return a penalty for each of the keys `names` that occurs inside `node`. Such a key is indented too far."""
     if isinstance(node, yaml.MappingNode):
         pairs: list[tuple[Any, Any]] = node.value
         return sum((2.5 if key.value in names else 0.0) + _nesting_penalty(value, names) for key, value in pairs)

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
 
 SECTIONS = ("pre_tasks", "tasks", "post_tasks", "handlers")
 _IMPORTED_ROLE_ORDER = ("roles", "pre_tasks", "post_tasks", "tasks", "handlers")
-"""The order in which `play.roles` lists the roles that each section imports with import_role.
+"""The order of the play's sections in which their import_role roles are added to `play.roles`.
 
 The order matters because the variables of these roles are visible to the whole play, and the last role wins.
 Source: observed with ansible-core 2.21.
@@ -67,7 +67,7 @@ class PlayParser:
     ) -> list[Play]:  # fmt: skip
         """Return the plays of the playbook at `path`.
 
-        `values` (when, tags) and `variables` come from the imports that led to it.
+        If the playbook is imported, `values` holds the `when` and `tags` of the imports, and `variables` their `vars`.
         """
         with self.space.recording_errors():
             raw = self.space.read(path)
@@ -92,7 +92,8 @@ class PlayParser:
             return []
         if not raw:
             self.space.error("not-a-playbook", "this playbook contains no plays", start, hint="add '- hosts: …'")
-        # The plays are not from a file, and the caller has already decided whether plugins in `basedir` apply.
+        # A `basedir` is passed only for plays that are not from a file. The caller has then already decided whether to
+        # load plugins from that directory.
         if basedir:
             self.space.collections.add_base_directory(basedir)
         else:
@@ -119,7 +120,7 @@ class PlayParser:
         else:
             self.space.error("removed-include", f"'{key}' has been removed", origin, length=len(key), hint=hint)
 
-    def _import_playbook(  # noqa: PLR0917  # all of them are passed on
+    def _import_playbook(  # noqa: PLR0917  # the arguments are passed on to `parse_file`
         self, raw: SourceMap, key: str, path: str, values: Mapping[str, Any], variables: Mapping[str, Any],
         chain: TrailLink, addresses: AddressScope,
     ) -> list[Play]:  # fmt: skip
@@ -136,18 +137,18 @@ class PlayParser:
         own = read_keywords(self.space, raw, keywords.BLOCK)
         if LIFECYCLE_VARIABLE in own.get("vars", ()):
             add_lifecycle(self.space, own, keywords.PLAY)  # records an error, because plays have no lifecycle
-        written = raw[key]
-        origin = origin_of(written) or raw.key_origins.get(key) or raw.origin
-        if not isinstance(written, str) or not written.strip():
+        raw_name = raw[key]
+        origin = origin_of(raw_name) or raw.key_origins.get(key) or raw.origin
+        if not isinstance(raw_name, str) or not raw_name.strip():
             self.space.error("no-target", "'import_playbook' does not say what to import", origin)
             return []
         import_vars: dict[str, Any] = {**variables, **(own.get("vars") or {})}
         with self.space.recording_errors():
-            name = self._file_name(written, import_vars, path)
+            name = self._file_name(raw_name, import_vars, path)
             target = find_playbook(self.space, name, os.path.dirname(path))  # noqa: PTH120
             if not self.space.find_file(target):
                 self.space.error(
-                    "missing-file", f"playbook '{name}' not found", origin, length=len(written),
+                    "missing-file", f"playbook '{name}' not found", origin, length=len(raw_name),
                     hint=similar_file(target), notes=[f"searched: {target}"],
                 )  # fmt: skip
                 return []
@@ -165,9 +166,9 @@ class PlayParser:
             return self.parse_file(target, inner, import_vars, chain.extend(target, origin), inside)
         return []
 
-    def _file_name(self, written: str, variables: Mapping[str, Any], path: str) -> str:
+    def _file_name(self, raw_name: str, variables: Mapping[str, Any], path: str) -> str:
         scope = {"playbook_dir": os.path.dirname(path), **variables, **self.space.extra_vars}  # noqa: PTH120
-        return str(self.space.render_name(written, scope)).strip()
+        return str(self.space.render_name(raw_name, scope)).strip()
 
     # one play
 
@@ -211,7 +212,7 @@ class PlayParser:
         return play
 
     def _with_vars_for_tags(self, play: Play, raw: SourceMap, variables: Mapping[str, Any]) -> Play:
-        """Return `play` with its `vars` and `vars_files` attached, if one of its tags is a template.
+        """If one of the play's tags is a template, return `play` with its `vars` and `vars_files` attached.
 
         Tags are rendered while the play's keywords are being read, so the variables are needed before they have been
         validated.
@@ -257,8 +258,8 @@ class PlayParser:
         if raw["hosts"] is not None and "hosts" not in own:
             return ()  # invalid; already reported
         patterns: tuple[Any, ...] = own.get("hosts", ())
-        written = raw["hosts"] if is_list(raw["hosts"]) else [raw["hosts"]]
-        for pattern in written:
+        raw_hosts = raw["hosts"] if is_list(raw["hosts"]) else [raw["hosts"]]
+        for pattern in raw_hosts:
             if not isinstance(pattern, str) and raw["hosts"] is not None:
                 self.space.error(
                     "bad-value", f"'hosts' takes host patterns, not {describe(pattern)}",
@@ -319,7 +320,7 @@ class PlayParser:
 
 
 def _merge_vars(own: Mapping[str, Any] | None, overrides: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Return a play's `own` variables, overridden by the `vars` of the import_playbook entries that led to it."""
+    """Return a play's own variables, overridden by the `vars` of the import_playbook entries that led to the play."""
     if not overrides:
         return own or {}
     origins = dict(getattr(own, "key_origins", {})) | dict(getattr(overrides, "key_origins", {}))

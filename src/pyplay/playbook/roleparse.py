@@ -64,7 +64,7 @@ class _RoleLocation:
 
 
 class RoleParser:
-    """Builds roles, using `tasks` to parse their tasks."""
+    """Builds roles. The attribute `tasks` is the parser for their tasks."""
 
     def __init__(self, space: Workspace) -> None:
         self.space = space
@@ -167,19 +167,19 @@ class RoleParser:
         settings = self.space.settings
         return not settings.private_role_vars if "private_role_vars" in settings.origins else default
 
-    def _render(self, written: str, context: Context) -> str:
-        if is_template(written):
+    def _render(self, raw: str, context: Context) -> str:
+        if is_template(raw):
             with self.space.recording_errors():
-                return str(self.space.render_name(written, context.static_variables(self.space.extra_vars)))
-        return str(written)
+                return str(self.space.render_name(raw, context.static_variables(self.space.extra_vars)))
+        return str(raw)
 
     # making a role
 
     def make(self, use: RoleUse, context: Context, parents: tuple[Role, ...], *, resolved: bool = False) -> Role | None:
         """Return the role that `use` refers to, or record an error and return None.
 
-        `parents` are the roles that depend on, include or import this role, nearest first. `resolved` means that
-        `context` already contains the keywords and variables of `use`, as it does for imports and includes.
+        `parents` are the roles that depend on, include or import this role, nearest first. `resolved` is true for
+        imports and includes, where `context` already contains the keywords and variables of `use`.
         """
         sibling_dir = os.path.dirname(parents[0].path) if parents else None  # noqa: PTH120  # str, not Path
         location = find_role(self.space, use.name, context, sibling_dir=sibling_dir)
@@ -240,8 +240,8 @@ class RoleParser:
     def _allows_duplicates(self, use: RoleUse, meta: Mapping[str, Any], context: Context) -> bool:
         if use.allow_duplicates is not None:
             return use.allow_duplicates
-        written = meta.get("allow_duplicates")
-        return _as_boolean(self._render(written, context) if isinstance(written, str) else written, default=False)
+        raw = meta.get("allow_duplicates")
+        return _as_boolean(self._render(raw, context) if isinstance(raw, str) else raw, default=False)
 
     def _meta(self, path: str) -> Mapping[str, Any]:
         if path not in self._metas:
@@ -283,7 +283,7 @@ class RoleParser:
         """
         merged = SourceMap()
         directory = os.path.join(role.path, kind, name)  # noqa: PTH118  # str, not Path
-        files = sorted(_variable_files(directory)) if outside.is_dir(directory) else []  # str, not Path
+        files = sorted(_variable_files(directory)) if outside.is_dir(directory) else []
         if not files:
             file = role_file(self.space, role.path, kind, name)
             if file is None and name != "main":
@@ -333,7 +333,7 @@ class RoleParser:
         file = role_file(self.space, role.path, "tasks", use.tasks_from)
         if file is None and use.tasks_from != "main":
             self._report_missing_file(role, "tasks", use.tasks_from, use)
-        inner = context.enter_role(role, file or os.path.join(role.path, "tasks", "main.yml"))  # noqa: PTH118  # plain text
+        inner = context.enter_role(role, file or os.path.join(role.path, "tasks", "main.yml"))  # noqa: PTH118
         items: list[Task | Block] = []
         if use.validate:
             items += self._make_validation_tasks(role, use, meta, inner)
@@ -349,7 +349,7 @@ class RoleParser:
         if not is_map(specs):
             return []
         entry = use.tasks_from
-        # ansible-core skips the validation in this case.
+        # Accept `tasks_from: x.yml` for the entry point `x`. ansible-core would skip the validation instead.
         if entry not in specs and entry.endswith((".yml", ".yaml", ".json")):
             entry = entry.rpartition(".")[0]
         spec: Any = specs.get(entry)
@@ -390,7 +390,11 @@ _FILE_OPTIONS = ("tasks_from", "vars_from", "defaults_from", "handlers_from")
 
 
 def _address_scope(use: RoleUse, fqcn: str, context: Context) -> AddressScope:
-    """Return the address scope of one use of a role. A dynamic include's address already covers its arguments."""
+    """Return the scope that gives the tasks of one use of a role their addresses (see `addresses.py`).
+
+    The role's arguments become part of the address. For include_role they are left out, because the address of the
+    include task already covers them.
+    """
     entry = "" if use.tasks_from == "main" else f"/{use.tasks_from}"
     included = not context.file  # see `Context.enter_dynamic_include`
     arguments = () if included else (use.params, use.variables)
@@ -403,7 +407,7 @@ def compile_role(role: Role) -> list[Block]:
 
 
 def role_handlers(role: Role) -> list[Block]:
-    """Return the handlers of a role, starting with its dependencies."""
+    """Return the handlers of a role, with those of its dependencies first."""
     return [block for dependency in role.dependencies for block in role_handlers(dependency)] + role.handlers
 
 
@@ -432,7 +436,7 @@ def _collections(meta: Mapping[str, Any], fqcn: str) -> tuple[str, ...]:
 
 
 def _short_name(fqcn: str) -> str:
-    """Return a role's name without its collection; other names stay as they were written."""
+    """Return a role's name without its collection. A name that has no collection is returned unchanged."""
     parts = fqcn.split(".")
     return ".".join(parts[2:]) if len(parts) > 2 and all(part.isidentifier() for part in parts) else fqcn
 

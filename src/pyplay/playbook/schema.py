@@ -1,8 +1,9 @@
 """A JSON Schema of playbooks for editors, generated from the keyword table.
 
-Strings are allowed wherever a value may be a template. Task keys other than keywords are module names, which a schema
-cannot list completely: known modules get a schema for their options, and others accept anything. Source: JSON Schema,
-draft 2020-12.
+Strings are allowed wherever a value may be a template. Any task key that is not a keyword is a module name, and a
+schema cannot list all modules. Known modules therefore get a schema for their options, and all others accept anything.
+
+Source: JSON Schema, draft 2020-12.
 """
 
 from __future__ import annotations

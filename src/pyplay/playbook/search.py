@@ -25,7 +25,7 @@ _IMPLICIT_FILES = ("main", "argument_specs")  # role files that are loaded altho
 
 
 def find_tasks_file(space: Workspace, name: str, context: Context, *, static: bool) -> str | None:
-    """Return the path of the task file `name` for an import (`static`) or include in `context`."""
+    """Return the path of the task file `name`, or None. `static` is true for an import, and false for an include."""
     return space.first_existing(map(os.path.normpath, _tasks_candidates(space, name, context, static=static)))
 
 
@@ -99,7 +99,7 @@ def find_role(
 
 
 def searched_for_role(space: Workspace, name: str, context: Context, sibling_dir: str | None) -> list[str]:
-    """Return the directories in which role `name` was searched."""
+    """Return the directories that are searched for the role `name`."""
     return list(dict.fromkeys(dirname(path) for path, _ in _role_candidates(space, name, context, sibling_dir)))
 
 
@@ -125,7 +125,10 @@ def _role_candidates(
 
 
 def _collection_file(space: Workspace, name: str, kind: str) -> str | None:
-    """Return the path of the file `namespace.collection.file` of `kind` (playbooks, tasks), or None."""
+    """If `name` has the form `namespace.collection.file`, return the path of that file. Otherwise return None.
+
+    `kind` is the collection's subdirectory, "playbooks" or "tasks".
+    """
     parts = split_name(name)
     collection = space.collections.find(parts[0]) if parts else None
     if parts is None or collection is None:
@@ -135,7 +138,10 @@ def _collection_file(space: Workspace, name: str, kind: str) -> str | None:
 
 
 def find_playbook(space: Workspace, name: str, basedir: str) -> str:
-    """Resolve the import_playbook target `name` from a file in `basedir`. The path may not exist."""
+    """Resolve the file name in an import_playbook. The returned path might not exist.
+
+    `basedir` is the directory of the importing playbook.
+    """
     name = outside.expanduser(name)
     local = os.path.normpath(join(basedir, name))
     if space.find_file(local):

@@ -1,6 +1,6 @@
 """The interface through which the parser renders templates, finds modules and lookups, and reports warnings.
 
-The packages that do this work are above `playbook` in the import order, so the caller passes in an implementation.
+`playbook` may not import the packages that do this work, so the caller passes in an implementation.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ class LoaderServices(Protocol):
         ...
 
     def find_module(self, name: str, task: Task) -> bool | str:
-        """Return True if the module `name` exists for `task`. Otherwise return False or a hint on how to get it."""
+        """Return True if the module `name` exists for `task`. Otherwise return False, or a hint for the user."""
         ...
 
     def route_module(

@@ -63,7 +63,7 @@ STATEMENTS: dict[str, dict[str, Any]] = {
 }
 """The description and options of each statement, by short name.
 
-The parser, not the general option check, reports the missing and unknown options of statements.
+Missing and unknown options of statements are reported by the parser, not by the check that modules go through.
 """
 
 

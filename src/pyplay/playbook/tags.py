@@ -22,7 +22,10 @@ def split_tags(values: Iterable[object]) -> list[str]:
 
 
 def matches(tags: Iterable[object], only: Collection[str], skip: Collection[str]) -> bool:
-    """Whether a task with `tags` runs under `--tags only --skip-tags skip`; an empty `only` means all."""
+    """Whether a task that has these `tags` runs.
+
+    `only` is the value of `--tags`, where empty means all tasks. `skip` is the value of `--skip-tags`.
+    """
     task_tags = set(map(str, tags)) or {UNTAGGED}
     return _is_selected(task_tags, only) and not _is_skipped(task_tags, skip)
 

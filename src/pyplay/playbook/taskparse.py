@@ -98,9 +98,9 @@ class TaskParser:
         if (
             short == "include"
             and self.space.accepts_legacy_syntax
-            and (written := old_include.rewrite(self.space, raw, use)) is not None
+            and (rewritten := old_include.rewrite(self.space, raw, use)) is not None
         ):
-            return self._parse_task(written, context)
+            return self._parse_task(rewritten, context)
         if short in ("import_playbook", "include"):
             self._report_unsupported(use, short)
             return []
@@ -199,7 +199,10 @@ class TaskParser:
         )  # fmt: skip
 
     def _report_block_as_handler(self, raw: SourceMap) -> None:
-        """Record an error for a nested block among handlers, which cannot be notified. ansible-core does the same."""
+        """Record an error for a nested block in a list of handlers. Such a block cannot be notified.
+
+        ansible-core rejects it, too.
+        """
         self.space.error(
             "block-as-handler", "a block cannot be notified as a handler", raw.origin,
             hint="write its tasks as handlers that listen to one topic, or use 'include_tasks' with a task file",
@@ -340,6 +343,7 @@ class TaskParser:
         return raw
 
     def _check_module(self, task: Task, use: ActionUse) -> None:
+        """If the task's module does not exist, report that and suggest a similar module or keyword."""
         if "{{" in task.action:
             return
         answer = self.space.services.find_module(task.action, task)

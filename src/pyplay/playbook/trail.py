@@ -11,7 +11,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
 
 MAX_INCLUDE_DEPTH = 400
-"""Includes nested this deep are treated as endless recursion. ansible-core overflows its stack earlier."""
+"""Includes nested this deep are treated as endless recursion. ansible-core fails at a lower depth."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +39,7 @@ class TrailLink:
     def find_cycle(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> Cycle | None:
         """Return the cycle that a reference to `path` at `origin` would close, or None.
 
-        Unless `dynamic` is set, the search stops at the nearest file that was included at run time.
+        If `dynamic` is false, the search stops at the nearest file that was included at run time.
         """
         paths, origins = [path], [origin]
         link: TrailLink | None = self
@@ -64,7 +64,7 @@ class TrailLink:
 
 @dataclass(frozen=True, slots=True)
 class Cycle:
-    """A chain from a file back to itself: the paths, and where each file refers to the next."""
+    """A chain of files that leads back to its first file. `origins` holds where each file refers to the next."""
 
     paths: list[str]
     origins: list[Origin | None]

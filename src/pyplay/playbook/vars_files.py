@@ -1,8 +1,9 @@
 """Locate a play's vars_files and read the ones that do not depend on a host.
 
-An entry is a file, or a list of alternatives of which the first existing one is used. Files are searched in the
-playbook's `vars` directory, then next to the playbook. Source: the Ansible documentation, "Using variables", and the
-observed behaviour of ansible-core 2.21.
+An entry is a file or a list of alternatives. From a list, the first file that exists is used. Files are searched for in
+the playbook's `vars` directory, and then next to the playbook.
+
+Source: the Ansible documentation, "Using variables", and the observed behaviour of ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -67,12 +68,12 @@ class FileVars(Mapping[str, Any]):
 
 
 def choices(entry: Any) -> list[Any]:
-    """Return the alternatives of an entry; the first existing file is used."""
-    return list[Any](entry) if is_list(entry) or isinstance(entry, tuple) else [entry]  # pyright: ignore[reportUnknownArgumentType]  # raw
+    """Return the alternative file names in one entry of `vars_files`. An entry that is not a list has just one."""
+    return list[Any](entry) if is_list(entry) or isinstance(entry, tuple) else [entry]  # pyright: ignore[reportUnknownArgumentType]
 
 
 def places(name: str, basedir: str) -> list[str]:
     """Return the candidate paths of the file `name`, in search order."""
     path = outside.expanduser(name)
-    # join keeps absolute paths
+    # If `path` is absolute, `os.path.join` returns it unchanged.
     return [os.path.join(basedir, "vars", path), os.path.join(basedir, path)]  # noqa: PTH118

@@ -50,7 +50,10 @@ class ErrorCollector:
 
 
 class Workspace:
-    """Shared by the parsers of one run. `tasks`, `roles`, `plays` hold every object created, by id."""
+    """The state that the parsers of one run share.
+
+    `tasks`, `roles` and `plays` hold every object created so far, by id.
+    """
 
     def __init__(
         self, settings: Settings, services: LoaderServices, *, extra_vars: Mapping[str, Any], vault: VaultSecrets | None
@@ -118,9 +121,9 @@ class Workspace:
         """Report a problem that does not stop the run."""
         self.services.warn(Diagnostic(code, message, origin, help=hint, length=length, label=label, severity=severity))
 
-    def deprecate(self, code: str, origin: Origin | None, *, length: int = 0, **words: str) -> None:
-        """Report a deprecated spelling; see `diagnostics.deprecated`."""
-        self.services.warn(deprecated(code, words, origin, length))
+    def deprecate(self, code: str, origin: Origin | None, *, length: int = 0, **placeholders: str) -> None:
+        """Report deprecated syntax. `placeholders` fill in the message for `code` in `diagnostics.deprecated`."""
+        self.services.warn(deprecated(code, placeholders, origin, length))
 
     def recording_errors(self) -> ErrorCollector:
         """Return a context manager that records and suppresses an AuthorError."""
@@ -129,7 +132,7 @@ class Workspace:
     # files
 
     def read(self, path: str) -> Any:
-        """Return the value of the YAML file at `path`, parsed once in a run. Raises PlaybookError."""
+        """Return the contents of the YAML file at `path`. Each file is parsed only once. Raises PlaybookError."""
         if path not in self._files:
             policy: Any = self.settings.duplicate_dict_key
             from pyplay.source.yaml import load_file  # noqa: PLC0415  # workers import this module but parse no YAML

@@ -1,4 +1,4 @@
-"""Parse the value of `lifecycle` into `Rules`, recording each error with its location and fix."""
+"""Parse the value of `lifecycle` into `Rules`. Each error is recorded with its location and a suggested fix."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
 _RESOURCE_RULES = ("prevent_destroy", "ignore_changes", "action_trigger", TRIGGERED_BY)
 _TASK_ONLY_FIELDS = frozenset(row.field for row in TASK_FIELDS if row.task_only)
-"""The keywords that the actions of a trigger do not inherit from their task."""
+"""The keywords that the tasks listed in an `action_trigger` do not inherit from the task that has the trigger."""
 
 
 def parse_rules(
@@ -49,11 +49,12 @@ def parse_rules(
     *,
     own: Sequence[Any],
 ) -> Rules | None:
-    """Return the lifecycle rules of the task with the attributes `fields`, recording any errors.
+    """Return the lifecycle rules of a task, recording any errors. `fields` holds the task's attributes.
 
-    If the task and its blocks set the same rule, the innermost value wins. `own` holds the `lifecycle` values written
-    on the task itself. Returns None for an include or meta task, because the rules of an enclosing block apply to the
-    included tasks instead.
+    If the task and its blocks set the same rule, the innermost value wins. `own` holds the `lifecycle` values of the
+    task itself, without the inherited ones.
+
+    Returns None for an include or meta task. The rules of a block around an include apply to the included tasks.
     """
     if traits_of(action).statement:
         return None
@@ -65,13 +66,13 @@ def parse_rules(
     inner = replace(context, fields=inherited, handler=False, addresses=AddressScope(fields["address"]))
     inner = inner.inherit({}, fields.get("vars"))
     reader = _RuleReader(space, fields["args"], lambda raw, origin: parse_tasks(raw, inner, "actions", origin))
-    written: dict[str, tuple[Any, Origin | None]] = {}
+    raw_rules: dict[str, tuple[Any, Origin | None]] = {}
     for raw in fields.get("lifecycle", ()):
         rules = reader.mapping(raw, "lifecycle", LIFECYCLE, (), Origin(context.file)) or SourceMap()
-        written |= {name: (value, rules.key_origins.get(name)) for name, value in rules.items() if value is not None}
-    values = {name: reader.rule(name, value, origin) for name, (value, origin) in written.items()}
-    places = {name: origin for name, (_, origin) in written.items()}
-    own_names = frozenset(name for name in written for raw in own if isinstance(raw, SourceMap) and name in raw)
+        raw_rules |= {name: (value, rules.key_origins.get(name)) for name, value in rules.items() if value is not None}
+    values = {name: reader.rule(name, value, origin) for name, (value, origin) in raw_rules.items()}
+    places = {name: origin for name, (_, origin) in raw_rules.items()}
+    own_names = frozenset(name for name in raw_rules for raw in own if isinstance(raw, SourceMap) and name in raw)
     for name in () if traits_of(action).may_manage else _RESOURCE_RULES:
         if values.pop(name, None) and name in own_names:
             hint = f"put it on the task that manages the resource, or on a {DATA} task"
@@ -103,7 +104,10 @@ class _RuleReader:
     def mapping(
         self, raw: Any, what: str, valid_keys: Sequence[str], required: Sequence[str], origin: Origin | None
     ) -> SourceMap | None:
-        """Return `raw` if it is a mapping with only `valid_keys` and all `required` keys, else record an error."""
+        """Return `raw` if it is a valid mapping. Otherwise record an error and return None.
+
+        A valid mapping has all `required` keys, and no keys other than `valid_keys`.
+        """
         if not isinstance(raw, SourceMap):
             self._report(
                 f"'{what}' takes a mapping, not {describe(raw)}", raw, origin, f"its keys: {', '.join(valid_keys)}"

@@ -91,7 +91,7 @@ class Rules:
 
 @dataclass(frozen=True, slots=True)
 class Reference:
-    """One entry of `replace_triggered_by`: a `task`, optionally narrowed to one loop `item` or one `attribute`."""
+    """One entry of `replace_triggered_by`. It names a task, and optionally a loop item or an attribute."""
 
     task: str
     item: Any = None
@@ -110,8 +110,8 @@ def reference_of(value: Any, origin: Origin | None) -> Reference:
 
 def literal_references(task: Task) -> list[Reference]:
     """Return the entries of the task's `replace_triggered_by` whose task name is not a template."""
-    written = task.lifecycle and task.lifecycle.replace_triggered_by
-    entries = written if is_list(written) else [written] if written else []
+    raw = task.lifecycle and task.lifecycle.replace_triggered_by
+    entries = raw if is_list(raw) else [raw] if raw else []
     references = (reference_of(entry, None) for entry in entries)
     return [reference for reference in references if not is_template(reference.task)]
 
@@ -119,14 +119,17 @@ def literal_references(task: Task) -> list[Reference]:
 def asks_for_replacement(task: Task) -> bool:
     """Whether the task's old resource is removed when the task starts to manage a different one.
 
-    An example is a `copy` task whose `dest` was edited. A task opts in by having `lifecycle` or an id, so playbooks
-    written for Ansible never do.
+    An example is a `copy` task whose `dest` was edited. A task opts in by having `lifecycle` or an id. Playbooks
+    written for Ansible have neither, so their behaviour does not change.
     """
     return bool(task.lifecycle or task.own_id or "pyplay_id" in task.vars)
 
 
 def check_recordable(action: Task) -> None:
-    """Raise PlaybookError unless `action` can be stored in the ledger and run later without its playbook."""
+    """Raise PlaybookError if the task `action` cannot run without its playbook.
+
+    Actions that run when a resource is destroyed are stored in the ledger, pyplay's database, and are run from there.
+    """
     row = traits_of(action.resolved_action)
     used = [f"'{keyword.name}'" for keyword in TASK_FIELDS if keyword.needs_playbook and getattr(action, keyword.field)]
     if any(option in action.args for option in row.local_file) and not action.args.get("remote_src"):
