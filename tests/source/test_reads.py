@@ -51,7 +51,7 @@ GENERAL = {
     "workers/hosts/connection_options.py": "hands on what its callers name, and the table of paramiko",
     "workers/hosts/destinations.py": "the names of option_sources.CONNECTION_VARIABLES",
     "workers/hosts/engine_options.py": "the tables of engines",
-    "workers/planning/ledger/witness.py": "the answers to private prompts, to seal them",
+    "workers/planning/ledger/ledger_view.py": "the answers to private prompts, to seal them",
     "workers/plugins/action_values.py": "what an action plugin reads of `task_vars`",
     "workers/plugins/runtime.py": "ansible_connection and ansible_become_method, to see what their templates read",
     "workers/task/loops.py": "whether a loop's variable hides another",

@@ -104,10 +104,10 @@ class Observer:
     """
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
-        """Record the hosts that a play matched."""
+        """Called when a play starts, with the hosts that it matched."""
 
     def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
-        """Record all failed and unreachable hosts after a play."""
+        """Called after each play, with all hosts of the run that have failed or are unreachable."""
 
     def defers_play(self, play: Play, error: AuthorError) -> bool:
         """Whether the run continues with the next play, although this one raised `error`."""
@@ -139,11 +139,11 @@ class Observer:
         del iterator, task
         return rounds
 
-    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Called with each task result, before the result is stored and counted."""
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
-        """Record that `result` notified `handlers`."""
+        """Called when `result` notifies `handlers`."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -55,7 +55,7 @@ class Results:
         result = self._context.changes.take(result, hosts)
         if result.notify and result.changed and not result.failed:
             result = self._fail_on_unknown_handler(task, result)
-        self._context.observer.took(self._batch.iterator, task, result)
+        self._context.observer.result_received(self._batch.iterator, task, result)
         self._record(result, hosts)
         if (
             self._batch.vars_files is not None

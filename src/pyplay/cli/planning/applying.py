@@ -52,15 +52,17 @@ def apply_plan(
     if any(replacement.removes_first or replacement.watches for _, _, replacement in plan.replacements):
         session.disable_look_ahead()
     with applying(session, plan, locks) as recording:
-        mode, follower = ApplyMode(plan, options), recording and recording.bookkeeper
+        mode, ledger_tracker = ApplyMode(plan, options), recording and recording.recorder
         owed = OwedHandlers(applier, plan.owed, recording and recording.ledger, recording.stack if recording else "")
         try:
-            code = run_playbooks(session, playbooks, early, mode=mode, observer=owed.as_observer(), follower=follower)
+            code = run_playbooks(
+                session, playbooks, early, mode=mode, observer=owed.as_observer(), ledger_tracker=ledger_tracker
+            )
         finally:
             owed.write()
         if recording is not None and code != INTERRUPTED:
             recording.conclude()
-        if recording is not None and recording.bookkeeper.changed:
+        if recording is not None and recording.recorder.changed:
             session.screen.add(f"Recorded as run {recording.run}.\n")
         session.screen.add("".join(one_line(session.secrets.mask(line)) + "\n" for line in _summary_lines(applier)))
         if recording is not None:

@@ -31,7 +31,7 @@ from pyplay.workers.planning.late_mode import plan_mode
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.engine.planning.bookkeeper import Follower
+    from pyplay.engine.planning.ledger_recorder import MachineTracker
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.plan.model import Plan
     from pyplay.report.output import Output
@@ -67,7 +67,7 @@ def _run_planning(
     session: Session,
     playbooks: Sequence[LoadedPlaybook],
     early: Zygote | None,
-    follower: Follower | None,
+    ledger_tracker: MachineTracker | None,
     owed: Mapping[str, Any],
 ) -> Plan:
     builder = PlanBuilder()
@@ -78,7 +78,7 @@ def _run_planning(
             early,
             mode=partial(plan_mode, file.name, only_shown=bool(session.words.only_shown)),
             observer=OwedHandlers(Planner(builder), owed).as_observer(),
-            follower=follower,
+            ledger_tracker=ledger_tracker,
         )
         if code == INTERRUPTED:
             raise KeyboardInterrupt

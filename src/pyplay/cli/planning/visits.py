@@ -103,7 +103,7 @@ class _AnswerCollector(Observer):
         self._names, self._on_answer = names, on_answer
         self.answers: dict[str, Any] = {}
 
-    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Extract the answer from a result, which no reporter of this session shows."""
         del iterator, task
         name, reason = self._names[result.host], str(result.result.get("msg")).removeprefix("Task failed: ")

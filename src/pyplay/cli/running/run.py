@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pyplay.cli.running.callbacks import CallbackProcesses
     from pyplay.cli.running.session import Session
     from pyplay.engine.context import Observer
-    from pyplay.engine.planning.bookkeeper import Follower
+    from pyplay.engine.planning.ledger_recorder import MachineTracker
     from pyplay.engine.run import LoadedPlaybook
     from pyplay.playbook.model import Task
     from pyplay.workers.processes.zygote import Zygote
@@ -40,12 +40,12 @@ def run_playbooks(
     *,
     mode: RunMode | Callable[[], RunMode] | None = None,
     observer: Observer | None = None,
-    follower: Follower | None = None,
+    ledger_tracker: MachineTracker | None = None,
 ) -> int:
     """Run the plays of `playbooks` and return the exit code. Raises AuthorError for errors found at run time.
 
     `early` is the zygote that was forked when the command began, if there is one. A plan or an apply passes its `mode`
-    for the workers and its `observer` for the engine; a run with a ledger passes its `follower`.
+    for the workers and its `observer` for the engine; a run with a ledger passes its `ledger_tracker`.
     """
     _check_settings(session)
     if session.vars_plugins is not None:
@@ -65,7 +65,7 @@ def run_playbooks(
         interactive=terminal.interactive,
         progress=session.screen.is_live or session.settings.show_per_host_start,
         mode=mode,
-        witness=follower and follower.witness,
+        ledger_view=ledger_tracker and ledger_tracker.ledger_view,
         vars_plugins=session.vars_plugins,
     )
     codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
@@ -81,7 +81,7 @@ def run_playbooks(
     relax_garbage_collection()
     try:
         pool.start(zygote)
-        return _run_plays(session, playbooks, log, pool, observer, follower=follower)
+        return _run_plays(session, playbooks, log, pool, observer, ledger_tracker=ledger_tracker)
     finally:
         pool.close()
         log.close()
@@ -102,7 +102,7 @@ def _run_plays(
     pool: LookAheadPool,
     observer: Observer | None,
     *,
-    follower: Follower | None,
+    ledger_tracker: MachineTracker | None,
 ) -> int:
     """Check the plays, run them in the engine, and return the exit code.
 
@@ -152,9 +152,9 @@ def _run_plays(
         playbook_ended=RetryFiles(session.settings, session.screen.add, session.warn).write,
     )
     with unwinding_on_signals(), callbacks or nullcontext():
-        if follower is None:
+        if ledger_tracker is None:
             return PlaybookRun(context).run(playbooks)
-        with follower.following(context.observer) as combined_observer:
+        with ledger_tracker.observing(context.observer) as combined_observer:
             return PlaybookRun(replace(context, observer=combined_observer)).run(playbooks)
 
 

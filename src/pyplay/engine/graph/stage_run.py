@@ -189,7 +189,7 @@ class StageRun:
         self._announce(task, host.name)
         # count the host once, even if several of its tasks were running
         if result.unreachable and host.name in self.lost:
-            self._context.observer.took(self._batch.iterator, task, result)
+            self._context.observer.result_received(self._batch.iterator, task, result)
         else:
             result = self._results.take(task, result, shown=True)
         self._output.add(task, self._report_of(task, result))

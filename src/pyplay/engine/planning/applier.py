@@ -42,7 +42,7 @@ class ReplacementProgress:
         self.started: dict[tuple[str, str, int], Replacement] = {}
         self.failed_hosts: set[str] = set()
 
-    def took(self, task: Task, result: TaskResult) -> None:
+    def result_received(self, task: Task, result: TaskResult) -> None:
         """Process a result."""
         self.history.add(result.host, result.steps)
         if result.unreachable or (
@@ -78,15 +78,15 @@ class Applier(Observer):
         """Record the handlers that were notified by a task that the plan could not predict."""
         self.unplanned.notified(result, handlers)
 
-    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Count the steps of a result."""
         del iterator
-        self.unplanned.took(task, result)
+        self.unplanned.result_received(task, result)
         planned = self.plan.hosts.get(result.host)
         if result.halts and (planned is None or planned.status is HostStatus.PLANNED):
             self.contradicted[result.host] = result
         if self.replacing is not None:
-            self.replacing.took(task, result)
+            self.replacing.result_received(task, result)
         for step in result.steps:
             # The old resource is removed later, if at all, so count only the change to the new resource.
             removes_later = step.replacement and step.replacement.change is Change.CREATE_THEN_REMOVE

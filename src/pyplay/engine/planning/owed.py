@@ -97,7 +97,7 @@ class OwedHandlers:
                     iterator.notify((host,), (named[name],))
                     del self._carried_over[host][name]
 
-    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Record that a notifying task was reached, or that a handler has run."""
         host, self._address = result.host, task.address
         if self._carried_over.get(host):
@@ -107,7 +107,7 @@ class OwedHandlers:
             self._carried_over.get(host, {}).pop(_name_of(task), None)
             self._owed[host].pop(_name_of(task), None)
             self._unsaved_hosts.add(host)
-        self._observer.took(iterator, task, result)
+        self._observer.result_received(iterator, task, result)
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Record the host's newly pending handlers."""

@@ -89,7 +89,7 @@ class Planner(Observer):
             groups[self._doubts.at(host, state), state.guarded].append(host)
         return [PlanRound(task.id, tuple(hosts), rounds[0].position, *key) for key, hosts in groups.items()]
 
-    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Add a result's steps to the plan. If they are uncertain, mark the tasks that depend on them as uncertain."""
         host, state = result.host, iterator.state(result.host)
         self._doubts.clear_handler(host, state)

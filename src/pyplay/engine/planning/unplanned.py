@@ -50,7 +50,7 @@ class UnplannedTasks:
             unseen = _prefix(task.address).startswith(tuple(self._prefixes[host]))
             yield OpenRound(task.id, (host,), work.position, unseen, self._variables[host])
 
-    def took(self, task: Task, result: TaskResult) -> None:
+    def result_received(self, task: Task, result: TaskResult) -> None:
         """If `task` ran unguarded, record the variables that it set and the tasks that it included."""
         if not _is_unguarded(result):
             return

@@ -43,7 +43,7 @@ from pyplay.workers.lookahead.guard import (
 from pyplay.workers.lookahead.items import LoopGate, items_ahead
 from pyplay.workers.lookahead.lanes import CallTurn, ItemTurn
 from pyplay.workers.lookahead.rules import WINDOW, holds_secret, may_have_early_result, only_computes
-from pyplay.workers.task.task_run import PLAIN, Outcomes, RunMode, TaskGate, TaskRun
+from pyplay.workers.task.task_run import PLAIN_MODE, Outcomes, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -327,7 +327,12 @@ class TaskLookAhead:
     """The running tasks of one host: the task that the engine has dispatched, and those that were started early."""
 
     def __init__(
-        self, context: TaskContext, host: str, loops: LoopGate, mode: RunMode = PLAIN, budget: float = COMPUTE_SECONDS
+        self,
+        context: TaskContext,
+        host: str,
+        loops: LoopGate,
+        mode: RunMode = PLAIN_MODE,
+        budget: float = COMPUTE_SECONDS,
     ) -> None:
         self._budget = budget  # seconds that computing ahead may delay a result
         self._context, self._host, self._loops, self._mode = context, host, loops, mode

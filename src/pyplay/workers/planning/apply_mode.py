@@ -27,7 +27,7 @@ from pyplay.workers.planning.exemption import PlanExemption
 from pyplay.workers.planning.ledger import late_intents
 from pyplay.workers.planning.lifecycle.applied import ReplacingItem, after_removal
 from pyplay.workers.planning.recording import RecordedItem, RecordedTask, may_manage, talks
-from pyplay.workers.task.task_run import OPEN, RunMode, TaskGate, TaskRun
+from pyplay.workers.task.task_run import NO_GATE, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -83,7 +83,7 @@ class ApplyMode(RunMode):
     def _replaces(self, task: Task) -> bool:
         return bool(self._lifecycle_addresses) and stable_address(task.address) in self._lifecycle_addresses
 
-    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> TaskRun:
         """Return a run of `task` on `host` that is checked against the plan."""
         item = partial(_AppliedLifecycleItem, mode=self) if task.lifecycle or self._replaces(task) else AppliedItem
         item = partial(item, approvals=self._approvals, apply_options=self._options)
@@ -102,7 +102,7 @@ class _TriggerMode(RunMode):
     def __init__(self, guarded: RunMode, exemption: PlanExemption) -> None:
         self._guarded, self._exemption = guarded, exemption
 
-    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> TaskRun:
         if self._exemption.granted:
             return RecordedTask(context, task, host, gate, RecordedItem)
         return self._guarded.task_run(context, task, host, gate)
@@ -175,7 +175,7 @@ class AppliedItem(RecordedItem):
     def _step(self, verdict: Verdict, **fields: Any) -> Step:
         # the ledger has it already, so send a minimal step
         if self._confirmed and verdict is Verdict.NONE and not self._calls:
-            return Step(address=self._task.address, scope=self._ran_on)
+            return Step(address=self._task.address, scope=self._machine_name)
         return super()._step(verdict, **fields)
 
     async def _call_catching_errors(self) -> tuple[dict[str, Any], bool]:
@@ -257,11 +257,18 @@ class AppliedItem(RecordedItem):
 
     async def _write_intents(self, remote: Any, name: str, args: Mapping[str, Any], how: Mapping[str, Any]) -> None:
         """Before an unplanned call, announce its expected changes in the ledger (see `ledger.late_intents`)."""
-        witness, pretends = self._witness, self._pretends or how.get("check_mode")
-        if witness is None or pretends or not may_manage(self._task.resolved_action) or self._has_receipt(name, args):
+        ledger_view, pretends = self._ledger_view, self._is_check_mode or how.get("check_mode")
+        if (
+            ledger_view is None
+            or pretends
+            or not may_manage(self._task.resolved_action)
+            or self._has_receipt(name, args)
+        ):
             return
         if probe := await late_intents.probe(self._context, remote, name, args, how):
-            late_intents.announce(witness, str.__str__(self._host), self._intended(witness, name, args, probe, how))
+            late_intents.announce(
+                ledger_view, str.__str__(self._host), self._predicted_step(ledger_view, name, args, probe, how)
+            )
 
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
         if self._halt is not None:  # another call has found a contradiction; a tree's files are copied concurrently
@@ -296,20 +303,20 @@ class AppliedItem(RecordedItem):
         step, task = self._planned_step, self._task
         if step is None or step.verdict is not Verdict.NONE or not step.settled or len(step.calls) != 1:
             return False
-        if task.async_seconds or task.lifecycle or step.lifecycle or self._pretends:
+        if task.async_seconds or task.lifecycle or step.lifecycle or self._is_check_mode:
             return False
         return args == planned.args and not any(each.unknown for each in planned.resources)
 
-    def _note(self, name: str, args: Mapping[str, Any], finding: Finding, how: Mapping[str, Any]) -> None:
+    def _record_call(self, name: str, args: Mapping[str, Any], finding: Finding, how: Mapping[str, Any]) -> None:
         """Record a call, unless it went as planned and the ledger already has its step."""
-        step, witness = self._planned_step, self._witness
-        if step and witness and finding.is_as_approved:
-            actual = self._task.address, self._key(), self._route, self._ran_on
+        step, ledger_view = self._planned_step, self._ledger_view
+        if step and ledger_view and finding.is_as_approved:
+            actual = self._task.address, self._key(), self._route, self._machine_name
             same = (step.address, step.key, step.route, step.scope or self._host) == actual
-            self._confirmed = same and witness.is_recorded(str.__str__(self._host), step)
+            self._confirmed = same and ledger_view.is_recorded(str.__str__(self._host), step)
             if self._confirmed:
                 return
-        super()._note(name, args, finding, how)
+        super()._record_call(name, args, finding, how)
 
     def _describe_contradiction(self, planned: Call | None, finding: Finding) -> list[str]:
         if planned is None:

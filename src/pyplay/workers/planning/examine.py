@@ -101,9 +101,11 @@ async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Ter
 
 
 class RecordedCalls:
-    """The examiner of calls that the ledger holds: built-in modules report their resources only if they change them.
+    """The `Examiner` for calls of built-in modules that the ledger already records.
 
-    If the worker `may_repeat` a call, a module with an exact check mode is sent without the code that finds resources.
+    The host reports their resources only if the call changes something. A module whose check mode is exact is first
+    *rehearsed*, that is, run in check mode. If the worker `may_repeat` the call, such a module is sent without the code
+    that finds resources. If the rehearsal then shows a change, the worker repeats the call in full (see `must_repeat`).
     """
 
     def __init__(self, *, identify: bool, may_repeat: bool) -> None:
@@ -111,7 +113,7 @@ class RecordedCalls:
         self._prepared: dict[str, tuple[BuiltModule, dict[str, Any] | None]] = {}
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
-        """Return the module with its parts, and its terms."""
+        """Return the module with the additional code that it needs, and the instructions for the host."""
         if module.digest not in self._prepared:
             self._prepared[module.digest] = self._prepare(module, builder)
         return self._prepared[module.digest]
@@ -127,11 +129,11 @@ class RecordedCalls:
         return extended, {**terms, "survey": survey}
 
     def must_repeat(self, result: Mapping[str, Any]) -> bool:
-        """Whether the call was only rehearsed, and has more to do than to confirm the ledger."""
+        """Whether the call was only rehearsed and found work to do, so that it must be sent again in full."""
         return self._may_repeat and result.get(_RESOURCES) == _NOT_RUN
 
     def finding(self, module: BuiltModule, args: Mapping[str, Any], result: dict[str, Any]) -> Finding | None:
-        """Take the report out of `result`; return None if there is none."""
+        """Remove the host's report from `result` and return it as a `Finding`, or None if there is no report."""
         if _RESOURCES not in result and not self._identify:
             return None
         examiner = _Examiner(args, Terms())

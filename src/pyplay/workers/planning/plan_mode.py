@@ -27,14 +27,14 @@ from pyplay.workers.planning.planned_item import PlannedItem, doubt_about
 from pyplay.workers.planning.predicted_results import PREDICTED_RESULT_KEY
 from pyplay.workers.planning.recording import RecordedTask, talks
 from pyplay.workers.task.keywords import FalseCondition
-from pyplay.workers.task.task_run import OPEN, RunMode, TaskGate, TaskRun
+from pyplay.workers.task.task_run import NO_GATE, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.playbook.model import Task
     from pyplay.workers.contract.messages import Round, TaskResult
-    from pyplay.workers.planning.ledger.witness import StackObserver
+    from pyplay.workers.planning.ledger.ledger_view import LedgerView
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.item_run import ItemOutcome, ItemRun
     from pyplay.workers.task.loops import Loop
@@ -68,23 +68,28 @@ class PlanMode(RunMode):
         if isinstance(work, PlanRound):
             self._rounds.update(dict.fromkeys(work.hosts, work))
 
-    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> TaskRun:
         """Return the run that plans `task` on `host`."""
         item = partial(PlannedItem, routes=self._routes, only_shown=self._only_shown)
-        if _needs_lifecycle(task, host, context.witness):
+        if _needs_lifecycle(task, host, context.ledger_view):
             from pyplay.workers.planning.lifecycle.planned import PlannedLifecycleItem  # noqa: PLC0415  # few tasks have rules
 
-            item, gate = partial(PlannedLifecycleItem, mode=self), OPEN  # no look-ahead: rules depend on earlier items
+            item, gate = (
+                partial(PlannedLifecycleItem, mode=self),
+                NO_GATE,
+            )  # no look-ahead: rules depend on earlier items
         return _PlannedTask(context, task, host, gate, item, journal=self._journal, work=self._rounds[host])
 
 
-def _needs_lifecycle(task: Task, host: str, witness: StackObserver | None) -> bool:
+def _needs_lifecycle(task: Task, host: str, ledger_view: LedgerView | None) -> bool:
     """Whether `task` needs lifecycle handling, because it has rules or may have to replace a tainted resource."""
-    if witness is None or not talks(task):
+    if ledger_view is None or not talks(task):
         return bool(task.lifecycle)
     may_change_other_scope = task.delegate_to or not traits_of(task.resolved_action).name
     return bool(
-        asks_for_replacement(task) or may_change_other_scope or any(map(witness.lifecycle.tainted, (host, CONTROLLER)))
+        asks_for_replacement(task)
+        or may_change_other_scope
+        or any(map(ledger_view.lifecycle.tainted, (host, CONTROLLER)))
     )
 
 

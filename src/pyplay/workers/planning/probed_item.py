@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from pyplay.resources.model import Resource
     from pyplay.templating.templar import Templar
     from pyplay.workers.planning.journal import Journal
-    from pyplay.workers.planning.ledger.witness import StackObserver
+    from pyplay.workers.planning.ledger.ledger_view import LedgerView
     from pyplay.workers.task.background import Background
 
 _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
@@ -94,13 +94,13 @@ class ProbedItem(RecordedItem):
 
     def _resources_from_ledger(self, args: Mapping[str, Any], how: Mapping[str, Any]) -> tuple[Resource, ...]:
         """Return a call's resources from the ledger, if `--no-refresh` allows skipping the call."""
-        witness = self._witness
-        if witness is None or not witness.trusts or uses_result(self._task) or self._forecast.marked(OPAQUE):
+        ledger_view = self._ledger_view
+        if ledger_view is None or not ledger_view.trusts or uses_result(self._task) or self._forecast.marked(OPAQUE):
             return ()
         if args.get("state") in ("restarted", "reloaded", "touch") or (how.get("blobs") and "checksum" not in args):
             return ()
-        claimant = witness.stack, self._host, self._task.address, self._key()
-        resources = witness.remembered(self._machine(), claimant, to_stored(args))
+        claimant = ledger_view.stack, self._host, self._task.address, self._key()
+        resources = ledger_view.recorded_resources(self._machine(), claimant, to_stored(args))
         return () if any(map(self._forecast.disturbs, resources)) else resources
 
     def _predicted_paths(self, args: Mapping[str, Any], reached: tuple[Resource, ...] = ()) -> dict[str, Any]:
@@ -137,9 +137,9 @@ class ProbedItem(RecordedItem):
             fields["secret"] = True  # skips the search for secrets; this step never reaches the ledger
         return super()._step(verdict, **fields)
 
-    def _for_ledger(self, witness: StackObserver, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
+    def _for_ledger(self, ledger_view: LedgerView, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
         needed = not self._only_shown or any(each.changes for each in call.resources)  # still needed to show a change
-        return super()._for_ledger(witness, call, finding, how) if needed else call
+        return super()._for_ledger(ledger_view, call, finding, how) if needed else call
 
     async def _needs_no_probe(self, call: ActionCall) -> bool:
         """Whether the item only waits, or is a command for which a probe would reveal nothing. Raises BecomeError."""

@@ -1,4 +1,8 @@
-"""The mode in which workers run tasks plainly, and note what they do."""
+"""The mode in which workers run a playbook without a plan, and report its resources for the ledger.
+
+Tasks behave exactly as in a run without a ledger. To keep this cheap, a call that the ledger already records takes a
+fast path, on which the host reports its resources only if it changes them.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +14,7 @@ from pyplay.workers.lookahead.lanes import CallTurn
 from pyplay.workers.planning.examine import RecordedCalls
 from pyplay.workers.planning.recording import ExaminedRemote, NotedTask, RecordedItem, may_destroy, may_manage
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun
-from pyplay.workers.task.task_run import OPEN, PLAIN, RunMode, TaskGate, TaskRun
+from pyplay.workers.task.task_run import NO_GATE, PLAIN_MODE, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -23,56 +27,60 @@ if TYPE_CHECKING:
 
 
 class RecordMode(RunMode):
-    """The mode of a plain run that has a ledger, and of those tasks in any plain run that have lifecycle rules."""
+    """The mode of a plain run with a ledger. Runs without a ledger also use it for tasks with lifecycle rules."""
 
-    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
-        """Return the run of `task` on `host`; its result carries notes for the ledger."""
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> TaskRun:
+        """Return a run of `task` on `host` whose result carries the updates for the ledger."""
         if task.lifecycle:
             from pyplay.workers.planning.lifecycle.item import LifecycleItem  # noqa: PLC0415  # few tasks have rules
 
-            return NotedTask(context, task, host, gate, partial(LifecycleItem, mode=PLAIN))
+            return NotedTask(context, task, host, gate, partial(LifecycleItem, mode=PLAIN_MODE))
         run = (_PlainTask if may_manage(task.resolved_action) else TaskRun)(context, task, host, gate)
         if (play := context.plays[task.play_id]).vars_prompt:
-            context.witness.begin(play, run.base)
+            context.ledger_view.protect_prompt_answers(play, run.base)
         return run
 
 
 class _PlainItem(RecordedItem):
-    """An item that has a step only if the ledger may learn something from it."""
+    """An item that creates a step only if it may have something new for the ledger."""
 
     async def run(self) -> ItemOutcome:
-        """Run the item to its end. No plan replays what it reads, so it needs no occasion."""
+        """Run the item. This bypasses `RecordedItem.run`, whose `Occasion` only plans and applies need."""
         await ItemRun.run(self)
-        if self._calls or self._context.witness.has_news_of(self._ran_on):
-            self._outcome.steps = self._steps() if self._calls else (Step(address="", scope=self._ran_on),)
+        if self._calls or self._context.ledger_view.is_unreported(self._machine_name):
+            self._outcome.steps = self._steps() if self._calls else (Step(address="", scope=self._machine_name),)
         return self._outcome
 
     def _remote_for(self, request: RemoteRequest) -> Any:
         return ExaminedRemote(self._context.remote(request), self._call_module)
 
     def _needs_full_call(self, args: Mapping[str, Any]) -> bool:
-        """Whether the call starts a job, or may remove what is under `prevent_destroy`."""
+        """Whether the call cannot take the fast path: it starts an async job, or may remove a protected resource."""
         removes = may_destroy(args)
-        return bool(self._task.async_seconds or (removes and self._context.witness.lifecycle.protections(self._ran_on)))
+        return bool(
+            self._task.async_seconds
+            or (removes and self._context.ledger_view.lifecycle.protections(self._machine_name))
+        )
 
     async def _call_module(self, remote: TaskRemote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
-        witness, (connection, become) = self._context.witness, await remote.route()
-        self._take_route(witness, connection, become)
+        ledger_view, (connection, become) = self._context.ledger_view, await remote.route()
+        self._take_route(ledger_view, connection, become)
         if (
             self._needs_full_call(args)
             or not self._has_receipt(name, args)
             or not _has_survey(module := remote.build(name))
         ):
             return await self._module(remote, name, args, **how)
-        in_lane = isinstance(self._gate, CallTurn)  # later calls may be under way, and would overtake a second one
-        examiner = _examiner(identify=not witness.knows(self._ran_on), may_repeat=not in_lane)
+        # With look-ahead, later calls may already have been sent. A repeated call would run after them.
+        in_lane = isinstance(self._gate, CallTurn)
+        examiner = _examiner(identify=not ledger_view.is_identified(self._machine_name), may_repeat=not in_lane)
         result = await remote.module(name, args, examiner=examiner, **how)
         if examiner.must_repeat(result):
             return await self._module(remote, name, args, **how)
         if finding := examiner.finding(module, args, result):
-            witness.meet(self._ran_on, finding.marks, connection, self._base.environment.secrets)
+            ledger_view.record_machine(self._machine_name, finding.marks, connection, self._base.environment.secrets)
             if finding.resources:
-                self._note(name, args, finding, how)
+                self._record_call(name, args, finding, how)
         return result
 
 
@@ -84,7 +92,7 @@ def _has_survey(module: BuiltModule) -> bool:
 
 
 class _PlainTask(TaskRun):
-    """A task whose steps become notes for the ledger."""
+    """A task whose steps are converted to updates for the ledger."""
 
     def _item_class(self, item_vars: Mapping[str, Any]) -> Callable[..., ItemRun]:
         del item_vars
@@ -92,5 +100,5 @@ class _PlainTask(TaskRun):
 
     async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
         steps = [step for ended in self._outcomes for step in ended.steps]
-        notes = self._context.witness.notes(str.__str__(self._host), steps) if steps else None
+        notes = self._context.ledger_view.notes(str.__str__(self._host), steps) if steps else None
         return await super()._finish(result, label, notes=notes, **fields)

@@ -1,4 +1,8 @@
-"""Running a task so that its result carries a `Step` for each item. Plans and applies build on this."""
+"""The base classes for running a task while recording what it does. Plans, applies and the ledger build on them.
+
+Each module call is routed through `examine`, so that the host reports the resources that the call manages. The calls of
+one loop item are then summarized as a `Step`, which is returned with the task's result.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +26,7 @@ from pyplay.workers.contract.values import variable
 from pyplay.workers.planning.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.workers.task.context import RemoteRequest
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun
-from pyplay.workers.task.task_run import OPEN, TaskGate, TaskRun
+from pyplay.workers.task.task_run import NO_GATE, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
@@ -31,7 +35,7 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.templating.templar import Templar
     from pyplay.workers.contract.messages import TaskResult
-    from pyplay.workers.planning.ledger.witness import StackObserver
+    from pyplay.workers.planning.ledger.ledger_view import LedgerView
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.remote import TaskRemote
@@ -43,14 +47,14 @@ _result_readers = attrgetter(*RESULT_READERS)
 
 
 def talks(task: Task) -> bool:
-    """Whether `task` may do something on a host."""
+    """Whether `task` may run something on a host. Actions such as `debug` and `include_tasks` do not."""
     traits = traits_of(task.resolved_action)
     return traits.talks and not traits.statement
 
 
 @cache
 def may_manage(action: str) -> bool:
-    """Whether `action` may have resources for the ledger: commands and reads have none."""
+    """Whether `action` may manage resources that the ledger records. Commands and read-only modules do not."""
     return traits_of(action).may_manage
 
 
@@ -66,12 +70,16 @@ def uses_result(task: Task) -> bool:
 
 
 def _occasion(templar: Templar, task: Task, host: str, item: int | None) -> Occasion:
-    """Return a new occasion for an item, or for the task itself. For `run_once`, it does not depend on the host."""
+    """Return a new `Occasion` for an item, or for the task itself if `item` is None.
+
+    A plan stores the lookups and other reads of the controller under this key, so that the apply can replay them. Under
+    `run_once`, the key does not depend on the host.
+    """
     return Occasion(("" if task.run_once is True else host, task.address, item), templar.environment.state)
 
 
 class ExaminedRemote:
-    """A `Remote` whose calls of modules go through `module`; all else goes to the `plain` one."""
+    """A proxy for `remote` that sends module calls through the function `module`. `plain` is the wrapped remote."""
 
     def __init__(self, remote: Remote, module: Callable[..., Awaitable[dict[str, Any]]]) -> None:
         self.plain, self.module = remote, partial(module, remote)
@@ -81,19 +89,19 @@ class ExaminedRemote:
 
 
 class RecordedItem(ItemRun):
-    """The item at `position` of its loop. It runs as in a plain run, and notes the calls that it makes."""
+    """An item that runs normally, and records its module calls. `position` is its index in the loop."""
 
     def __init__(self, *args: Any, position: int = 0, **options: Any) -> None:
         super().__init__(*args, **options)
         self._position = position
         self._calls: list[Call] = []
-        self._job: Check | None = None  # if the last call started one
-        self._witness: StackObserver | None = self._context.witness
+        self._job: Check | None = None  # validates the resources of the async job that the last call started
+        self._ledger_view: LedgerView | None = self._context.ledger_view
         self._route: Mapping[str, Any] = {}
         self._environment: Mapping[str, str] = {}
-        self._ran_on = ""
+        self._machine_name = ""
         self._machines: dict[str, str] = {}  # by target, which changes when the delegate is known
-        self._pretends = self._detached = self._cut_off = False
+        self._is_check_mode = self._detached = self._cut_off = False
 
     async def run(self) -> ItemOutcome:
         """Run the item to its end, and add its steps to the outcome."""
@@ -103,7 +111,7 @@ class RecordedItem(ItemRun):
         return self._outcome
 
     def _steps(self) -> tuple[Step, ...]:
-        """Return what the item did: nothing if it was skipped or stayed on the controller."""
+        """Return the item's step. There is none if the item was skipped or needed no host."""
         result = self._outcome.result
         if result.get("failed") or result.get("unreachable"):
             return (self._step(Verdict.FAILURE, reason=str(result.get("msg"))),)
@@ -117,9 +125,9 @@ class RecordedItem(ItemRun):
         task, machine = self._task, self._machine()
         fields.setdefault("arguments", to_stored(self._arguments))
         fields.setdefault("calls", tuple(self._calls))
-        if self._witness is not None and "secret" not in fields and any(call.resources for call in fields["calls"]):
+        if self._ledger_view is not None and "secret" not in fields and any(call.resources for call in fields["calls"]):
             sensitive = [task.address, task.label, self._key(), self._route]
-            fields["secret"] = self._witness.holds_secret(sensitive, self._base.environment.secrets)
+            fields["secret"] = self._ledger_view.holds_secret(sensitive, self._base.environment.secrets)
         return Step(
             route=self._route,
             cut_off=self._cut_off,
@@ -149,9 +157,9 @@ class RecordedItem(ItemRun):
         return loop_key(label, self._task.role.path if self._task.role else self._play.basedir)
 
     def _machine(self) -> str:
-        """Return the name of the machine on which the item runs; all local connections lead to one machine."""
-        if self._ran_on:
-            return self._ran_on
+        """Return the name of the machine on which the item runs. For every local connection, that is CONTROLLER."""
+        if self._machine_name:
+            return self._machine_name
         if self._target not in self._machines:
             self._machines[self._target] = self._machine_of_target()
         return self._machines[self._target]
@@ -167,24 +175,24 @@ class RecordedItem(ItemRun):
         return CONTROLLER if local else str.__str__(self._target)
 
     def _modes(self, templar: Templar) -> tuple[bool, bool, Background | None]:
-        self._pretends, diff, background = super()._modes(templar)
+        self._is_check_mode, diff, background = super()._modes(templar)
         self._detached = background is not None and not background.poll
-        return self._pretends, diff, background
+        return self._is_check_mode, diff, background
 
     def _remote_for(self, request: RemoteRequest) -> Any:
-        """Return a remote that notes each call of a module."""
+        """Return a remote that records each module call."""
         return ExaminedRemote(self._context.remote(request), self._module)
 
     async def _module(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
-        if self._witness is None:
+        if self._ledger_view is None:
             finding = await self._examine(remote, name, args, **how)
         else:
-            finding = await self._witnessed(self._witness, remote, name, args, how)
-        self._note(name, args, finding, how)
+            finding = await self._call_with_ledger(self._ledger_view, remote, name, args, how)
+        self._record_call(name, args, finding, how)
         return finding.result
 
-    def _note(self, name: str, args: Mapping[str, Any], finding: Finding, how: Mapping[str, Any]) -> None:
-        """Add a call that was made to those of the item."""
+    def _record_call(self, name: str, args: Mapping[str, Any], finding: Finding, how: Mapping[str, Any]) -> None:
+        """Append a finished call to the item's calls."""
         call = _call_of(name, args, finding)
         if name == JOB_STATUS and self._job is not None:  # the outcome belongs to the call that started the job
             if not finding.result.get("finished"):
@@ -192,71 +200,78 @@ class RecordedItem(ItemRun):
             call = replace(self._calls.pop(), changed=call.changed, failed=call.failed, resources=call.resources)
         else:
             self._job = finding.check if name != JOB_STATUS and "ansible_job_id" in finding.result else None
-        self._calls.append(call if self._witness is None else self._for_ledger(self._witness, call, finding, how))
+        self._calls.append(
+            call if self._ledger_view is None else self._for_ledger(self._ledger_view, call, finding, how)
+        )
 
-    async def _witnessed(
-        self, witness: StackObserver, remote: Remote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]
+    async def _call_with_ledger(
+        self, ledger_view: LedgerView, remote: Remote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]
     ) -> Finding:
-        """Make a call, and note where and as whom it ran, and whether it was interrupted."""
+        """Make a call in a run with a ledger. Record where and as whom it ran, and whether it was interrupted."""
         connection, become = await remote.route()
-        self._take_route(witness, connection, become)
+        self._take_route(ledger_view, connection, become)
         self._environment = cast("TaskRemote", remote).environment
-        if witness.records and may_destroy(args) and not self._pretends:
-            from pyplay.workers.planning.lifecycle.protecting import check_unprotected  # noqa: PLC0415  # if it removes
+        if ledger_view.records and may_destroy(args) and not self._is_check_mode:
+            from pyplay.workers.planning.lifecycle.protecting import check_unprotected  # noqa: PLC0415  # rarely needed
 
             lifts = self._lifts_protection()
-            await check_unprotected(self._context, self._request(), self._ran_on, name, args, lifts=lifts)
+            await check_unprotected(self._context, self._request(), self._machine_name, name, args, lifts=lifts)
         try:
-            finding = await self._examine(remote, name, args, identify=not witness.knows(self._ran_on), **how)
+            finding = await self._examine(
+                remote, name, args, identify=not ledger_view.is_identified(self._machine_name), **how
+            )
         except (HostUnreachable, RunnerError, asyncio.CancelledError):
             self._cut_off = True
             raise
-        self._cut_off = bool(finding.result.get("failed")) and "module_stdout" in finding.result  # it was killed
-        witness.meet(self._ran_on, finding.marks, connection, self._base.environment.secrets)
+        # the module was killed
+        self._cut_off = bool(finding.result.get("failed")) and "module_stdout" in finding.result
+        ledger_view.record_machine(self._machine_name, finding.marks, connection, self._base.environment.secrets)
         return finding
 
-    def _take_route(self, witness: StackObserver, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
-        self._route = witness.route_of(self._task, connection, become)
-        self._ran_on = CONTROLLER if connection.kind == "local" else str.__str__(self._target)
+    def _take_route(self, ledger_view: LedgerView, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
+        self._route = ledger_view.route_of(self._task, connection, become)
+        self._machine_name = CONTROLLER if connection.kind == "local" else str.__str__(self._target)
 
     def _has_receipt(self, name: str, args: Mapping[str, Any]) -> bool:
-        """Whether the ledger holds this call of the item already."""
-        witness, task = self._witness, self._task
-        if witness is None:
+        """Whether the ledger already records this call of the item."""
+        ledger_view, task = self._ledger_view, self._task
+        if ledger_view is None:
             return False
         claimant = self._host, task.address, self._key()
         caller = *claimant, task.label, task.resolved_action, self._route, self._outcome.private
-        return witness.has_receipt(self._ran_on, caller, name, args)
+        return ledger_view.has_receipt(self._machine_name, caller, name, args)
 
-    def _intended(
-        self, witness: StackObserver, name: str, args: Mapping[str, Any], probe: Finding, how: Mapping[str, Any]
+    def _predicted_step(
+        self, ledger_view: LedgerView, name: str, args: Mapping[str, Any], probe: Finding, how: Mapping[str, Any]
     ) -> Step:
         """Return the step that the `probe` of a call predicts."""
-        return self._step(Verdict.CHANGE, calls=(self._for_ledger(witness, _call_of(name, args, probe), probe, how),))
+        return self._step(
+            Verdict.CHANGE, calls=(self._for_ledger(ledger_view, _call_of(name, args, probe), probe, how),)
+        )
 
     def _lifts_protection(self) -> bool:
         """Whether the item has `prevent_destroy: false`."""
         return False
 
     def _request(self) -> RemoteRequest:
-        """Return the request for probes beside the item's own calls, which may be sent ahead."""
+        """Return a request for additional check-mode calls. These bypass look-ahead, unlike the item's own calls."""
         return RemoteRequest(
             owner=self._host, target=self._target, task=self._task, play=self._play, templar=self.templar(),
-            overlay=self._overlay(), check_mode=True, diff=False, private=self._outcome.private, gate=OPEN,
+            overlay=self._overlay(), check_mode=True, diff=False, private=self._outcome.private, gate=NO_GATE,
         )  # fmt: skip
 
-    def _for_ledger(self, witness: StackObserver, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
-        """Return `call` with its secrets marked; without resources if it ran in check mode."""
-        if witness.records and (self._pretends or how.get("check_mode")):
+    def _for_ledger(self, ledger_view: LedgerView, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
+        """Return `call` with its secrets marked. If a recorded run made it in check mode, drop its resources."""
+        if ledger_view.records and (self._is_check_mode or how.get("check_mode")):
             return replace(call, resources=())
         if not call.resources and self._job is None:
             return call
         declared = (*call.secret, *finding.secret_options) if traits_of(self._task.resolved_action).name else None
         if declared is None and self._environment:
             call = replace(call, args={**call.args, ENVIRONMENT: to_stored(self._environment)})
-        secrecy = witness.secrecy(self._task.args, self._base.environment.secrets, private=self._outcome.private)
+        secrecy = ledger_view.secrecy(self._task.args, self._base.environment.secrets, private=self._outcome.private)
         blobs: Mapping[str, bytes | str] = how.get("blobs") or {}
-        return secrecy.marked(call, declared, blobs.get("src"))
+        return secrecy.mark_secrets(call, declared, blobs.get("src"))
 
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
         return await examine(remote, name, args, Terms(job=self._job), **how)
@@ -279,21 +294,22 @@ class RecordedTask(TaskRun):
     ) -> None:
         super().__init__(context, task, host, gate)
         self._make_item = make_item
-        self._positions: dict[int, tuple[int, Mapping[str, Any]]] = {}  # by identity: an item may be begun twice
-        self._witness: StackObserver | None = context.witness
-        if self._witness is not None:
-            self._witness.begin(self._play, self._base)
-            self._witness.lifecycle.tasks[task.play_id][task] = None
+        # Keyed by the id of the item's variables, because look-ahead may start the same item twice.
+        self._positions: dict[int, tuple[int, Mapping[str, Any]]] = {}
+        self._ledger_view: LedgerView | None = context.ledger_view
+        if self._ledger_view is not None:
+            self._ledger_view.protect_prompt_answers(self._play, self._base)
+            self._ledger_view.lifecycle.tasks[task.play_id][task] = None
 
     def skipped(self) -> TaskResult | None:
-        """See `TaskRun`. The condition gets the same recorded answers as it would in the task's only item."""
+        """Evaluate `when` under the `Occasion` of item 0, so that its reads match those of a task that runs."""
         if not self._task.when:
             return None
         with _occasion(self._base, self._task, self._host, 0):
             return super().skipped()
 
     async def run(self) -> TaskResult:
-        """See `TaskRun`."""
+        """Run the task under its own `Occasion`."""
         with _occasion(self._base, self._task, self._host, None):
             return await super().run()
 
@@ -304,14 +320,14 @@ class RecordedTask(TaskRun):
     async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
         halts = any(ended.halts for ended in self._outcomes)
         steps = tuple(step for ended in self._outcomes for step in ended.steps)
-        notes = self._witness.notes(str.__str__(self._host), steps) if self._witness and steps else None
-        if self._witness is not None:
-            self._witness.lifecycle.took(str.__str__(self._host), steps)
+        notes = self._ledger_view.notes(str.__str__(self._host), steps) if self._ledger_view and steps else None
+        if self._ledger_view is not None:
+            self._ledger_view.lifecycle.result_received(str.__str__(self._host), steps)
         finished = await super()._finish(result, label, steps=steps if self.sends_steps else (), notes=notes, **fields)
         return replace(finished, halts=True, ignored=False) if halts else finished
 
 
 class NotedTask(RecordedTask):
-    """A task of a plain run: its steps stay in the worker."""
+    """A task with lifecycle rules in a plain run. Its steps are not sent to the controller, only its ledger updates."""
 
     sends_steps = False

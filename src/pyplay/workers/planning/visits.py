@@ -20,7 +20,7 @@ from pyplay.startup.dataclass import replace
 from pyplay.workers.task.context import RemoteRequest
 from pyplay.workers.task.gate import Gate
 from pyplay.workers.task.item_run import ItemRun
-from pyplay.workers.task.task_run import OPEN, RunMode, TaskGate, TaskRun
+from pyplay.workers.task.task_run import NO_GATE, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from pyplay.actions.base import Remote
@@ -76,7 +76,7 @@ class VisitMode(RunMode):
     def __init__(self, visits: Mapping[str, Visit]) -> None:
         self._visits = visits
 
-    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> TaskRun:
         """Return the run of the visit of `host`."""
         return _VisitTask(context, task, host, gate, self._visits[host])
 

@@ -69,6 +69,6 @@ def assemble(
         prompter=prompter,
         sleep=asyncio.sleep,
         names=setup.search,
-        witness=setup.witness,
+        ledger_view=setup.ledger_view,
     )
     return context, access

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.plugins.user_plugins import UserPlugins
 from pyplay.workers.processes.notices import Notices
-from pyplay.workers.task.task_run import PLAIN, RunMode
+from pyplay.workers.task.task_run import PLAIN_MODE, RunMode
 
 if TYPE_CHECKING:
     from pyplay.shipping.search import ModuleSearch
@@ -45,8 +45,8 @@ class WorkerSetup:
     vault: VaultSecrets | None = None
     interactive: bool = False
     progress: bool = False
-    mode: RunMode = PLAIN
-    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.StackObserver`
+    mode: RunMode = PLAIN_MODE
+    ledger_view: Any = None  # a `LedgerView` if the run has a ledger
     plugins: UserPlugins = field(default_factory=UserPlugins)
     notices: Notices = field(default_factory=Notices)
 

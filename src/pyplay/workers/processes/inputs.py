@@ -42,6 +42,6 @@ class WorkerInputs:
     progress: bool = False
     # None for a plain run. If this is a function, the zygote calls it to create the mode.
     mode: RunMode | Callable[[], RunMode] | None = None
-    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.StackObserver`
+    ledger_view: Any = None  # a `LedgerView` if the run has a ledger
     view: outside.InputView = field(default_factory=outside.view)
     vars_plugins: VarsPlugins | None = None  # passed by fork, together with their cached results

@@ -37,7 +37,7 @@ SHARED = (
 )
 """Modules that both the controller and workers need, imported once before the fork."""
 
-LEDGER = ("pyplay.ledger.key", "pyplay.ledger.store.connect", "pyplay.workers.planning.ledger.witness")
+LEDGER = ("pyplay.ledger.key", "pyplay.ledger.store.connect", "pyplay.workers.planning.ledger.ledger_view")
 """Modules that the controller and the workers both need in a run with a ledger."""
 
 PLANNING = (

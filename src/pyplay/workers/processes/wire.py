@@ -25,7 +25,7 @@ class Codec(Protocol):
         """Return the value that `data` holds."""
         ...
 
-    def learn(self, things: Iterable[Any]) -> None:
+    def learn(self, objects: Iterable[Any]) -> None:
         """Encode these roles and tasks as their ids from now on. The other process must learn them, too."""
         ...
 

@@ -28,7 +28,7 @@ from pyplay.workers.processes.plugin_services import PluginServices
 from pyplay.workers.processes.shared_tasks import SharedTasks
 from pyplay.workers.processes.worker import run_worker
 from pyplay.workers.task.evaluate import GuardedLookups
-from pyplay.workers.task.task_run import OPEN, RunMode, TaskGate, TaskRun
+from pyplay.workers.task.task_run import NO_GATE, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -106,7 +106,7 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
     )
     for role in roles.values():
         services.add_role(role.path)
-    mode_or_factory = inputs.mode or (_record_mode if inputs.witness else _PlainMode)
+    mode_or_factory = inputs.mode or (_record_mode if inputs.ledger_view else _PlainMode)
     mode = mode_or_factory if isinstance(mode_or_factory, RunMode) else mode_or_factory()
     environment = services.new_environment(guard_lookups=partial(_guard_lookups, mode), on_external_read=refuse_outside)
     cache = fact_cache(settings, notices, services.plugins)
@@ -148,12 +148,12 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         progress=inputs.progress,
         notices=notices,
         mode=mode,
-        witness=inputs.witness,
+        ledger_view=inputs.ledger_view,
     )
 
 
 class _PlainMode(RunMode):
-    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> TaskRun:
         """Return the run of `task` on `host`; lifecycle support is imported on first use."""
         if task.lifecycle is None:
             return TaskRun(context, task, host, gate)

@@ -101,7 +101,7 @@ class TaskContext:
     engines: EngineSettings = field(default_factory=EngineSettings)
     destinations: Destinations = field(default_factory=Destinations)
     predictions: Predictions = field(default_factory=Predictions)
-    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.StackObserver`
+    ledger_view: Any = None  # a `LedgerView` if the run has a ledger
     value_check_cache: dict[Task, bool] = field(default_factory=dict["Task", bool])  # cache for `needs_value_check`
 
     def needs_value_check(self, task: Task) -> bool:

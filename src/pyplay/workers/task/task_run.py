@@ -51,14 +51,14 @@ class TaskGate(Gate):
         return run.one_by_one(loop.variables())
 
 
-OPEN = TaskGate()
+NO_GATE = TaskGate()
 """The gate that does nothing."""
 
 
 class TaskRun:
     """One task on one host. `run` sends ItemResults as items end and returns the TaskResult."""
 
-    def __init__(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> None:
+    def __init__(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> None:
         self._context, self._task, self._host = context, task, host
         self._play = context.plays[task.play_id]
         self._gate = gate
@@ -217,7 +217,7 @@ class TaskRun:
     def item(
         self,
         item_vars: Mapping[str, Any],
-        gate: Gate = OPEN,
+        gate: Gate = NO_GATE,
         *,
         base: Templar | None = None,
         loop_state: LoopState | None = None,
@@ -441,12 +441,12 @@ class RunMode:
     def begin(self, work: Round) -> None:
         """Observe a round before its task runs."""
 
-    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> TaskRun:
         """Return a `TaskRun` for `task` on `host`. Look-ahead may discard it unfinished and request another."""
         return TaskRun(context, task, host, gate)
 
 
-PLAIN = RunMode()
+PLAIN_MODE = RunMode()
 
 
 def _can_skip_quickly(task: Task) -> bool:

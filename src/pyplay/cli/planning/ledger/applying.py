@@ -83,16 +83,16 @@ class Applying(Recording):
         return batch
 
     def _still_open(self, stored: list[ChangeRecord]) -> Iterator[ChangeRecord]:
-        keeper = self.bookkeeper
+        recorder = self.recorder
         for intent in stored:
             entry, claim = intent.entry, intent.entry.claims[0]
             task = claim.host, claim.address
             if entry.run != self.run:
                 yield intent
-            elif task in keeper.detached and entry.key not in keeper.confirmed:
+            elif task in recorder.detached and entry.key not in recorder.confirmed:
                 yield replace(intent, entry=replace(entry, pending=True))
-            elif claim.host in keeper.unsure:
-                yield replace(intent, entry=replace(entry, tainted=task in keeper.broken))
+            elif claim.host in recorder.uncertain_hosts:
+                yield replace(intent, entry=replace(entry, tainted=task in recorder.interrupted))
 
 
 @contextmanager

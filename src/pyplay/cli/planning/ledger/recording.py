@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 from pyplay.cli.planning.ledger.hosts import known_machines, review_machines, settle_intents
 from pyplay.cli.planning.ledger.opening import check_stack, open_ledger, project_of, stack_of
 from pyplay.cli.running.run import run_playbooks
-from pyplay.engine.planning.bookkeeper import Bookkeeper, Follower
+from pyplay.engine.planning.ledger_recorder import LedgerRecorder, MachineTracker
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import RUN, new_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.projects import record_project
 from pyplay.startup.dataclass import replace
-from pyplay.workers.planning.ledger.witness import StackObserver
+from pyplay.workers.planning.ledger.ledger_view import LedgerView
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Sequence
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 
 class Recording:
-    """The ledger's record of one run. `run` is its name; `bookkeeper` observes the engine."""
+    """The ledger's record of one run. `run` is its name; `recorder` observes the engine."""
 
     def __init__(
         self, session: Session, ledger: Ledger, stack: str, operation: str, locks: Locks | None = None
@@ -34,8 +34,8 @@ class Recording:
         ledger.codec.digest(None, secret=True)  # fail on an unavailable key before a host is changed
         self._document = new_run(stack, operation)
         self.ledger, self.stack, self.run = ledger, stack, self._document.name
-        self.bookkeeper = Bookkeeper(
-            StackObserver(ledger, stack, records=True, run=self.run), ledger, self.run, session.warn, locks
+        self.recorder = LedgerRecorder(
+            LedgerView(ledger, stack, records=True, run=self.run), ledger, self.run, session.warn, locks
         )
 
     def begin(self) -> None:
@@ -45,7 +45,7 @@ class Recording:
     def end(self) -> None:
         """Record the end of the run, and its observations."""
         document = self.ledger.document(RUN, self.run)
-        ending = {"ended": now(), "seen": self.bookkeeper.seen, "changed": self.bookkeeper.changed}
+        ending = {"ended": now(), "seen": self.recorder.seen, "changed": self.recorder.changed}
         self.ledger.write(Batch(put=[replace(document, body={**(document.body or {}), **ending})]))
 
 
@@ -55,17 +55,17 @@ def join_stack(session: Session, ledger: Ledger, stack: str, project: str) -> No
     record_project(ledger, stack, project)
 
 
-class _RecordedRun(Follower):
+class _RecordedRun(MachineTracker):
     """Begins `recording` while the workers start, so that the run does not wait for the disk."""
 
     def __init__(self, recording: Recording) -> None:
-        super().__init__(recording.bookkeeper.witness)
+        super().__init__(recording.recorder.ledger_view)
         self._recording = recording
 
     @contextmanager
-    def following(self, observer: Observer) -> Generator[Observer]:
+    def observing(self, observer: Observer) -> Generator[Observer]:
         self._recording.begin()
-        with self._recording.bookkeeper.following(observer) as both:
+        with self._recording.recorder.observing(observer) as both:
             yield both
 
 
@@ -76,7 +76,7 @@ def run_recorded(session: Session, playbooks: Sequence[LoadedPlaybook], early: Z
         join_stack(session, ledger, stack, project_of(session))
         settle_intents(session, ledger)
         known, recording = known_machines(ledger), Recording(session, ledger, stack, "run")
-        code = run_playbooks(session, playbooks, early, follower=_RecordedRun(recording))
+        code = run_playbooks(session, playbooks, early, ledger_tracker=_RecordedRun(recording))
         recording.end()
-        review_machines(session, known, recording.bookkeeper.machines)
+        review_machines(session, known, recording.recorder.machines)
         return code

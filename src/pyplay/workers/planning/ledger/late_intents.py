@@ -14,13 +14,13 @@ from pyplay.plan.reports import reports_of
 from pyplay.startup.dataclass import replace
 from pyplay.workers.lookahead.guard import refuse_ahead
 from pyplay.workers.planning.examine import Finding, Terms, examine
-from pyplay.workers.task.task_run import OPEN
+from pyplay.workers.task.task_run import NO_GATE
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.plan.model import Step
-    from pyplay.workers.planning.ledger.witness import StackObserver
+    from pyplay.workers.planning.ledger.ledger_view import LedgerView
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.remote import TaskRemote
 
@@ -37,11 +37,13 @@ async def probe(
     refuse_ahead()
     # Bypass the task's gate. Look-ahead would mistake the probe for the real call, and send later tasks before that
     # call.
-    probe_remote = context.remote(replace(remote.request, gate=OPEN, check_mode=True, diff=False, background=None))
+    probe_remote = context.remote(replace(remote.request, gate=NO_GATE, check_mode=True, diff=False, background=None))
     finding = await examine(probe_remote, name, args, Terms(), blobs=how.get("blobs"))
     return finding if any(resource.changes for resource in finding.resources) else None
 
 
-def announce(witness: StackObserver, host: str, step: Step) -> None:
+def announce(ledger_view: LedgerView, host: str, step: Step) -> None:
     """Write the intents of `step`. Raises LedgerError."""
-    intents.add(witness.ledger, reports_of(witness.stack, host, step, witness.ledger.codec), witness.run)
+    intents.add(
+        ledger_view.ledger, reports_of(ledger_view.stack, host, step, ledger_view.ledger.codec), ledger_view.run
+    )

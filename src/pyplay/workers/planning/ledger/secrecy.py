@@ -49,7 +49,7 @@ class Secrecy:
     def __init__(self, written: Mapping[str, Any], secrets: SecretTexts, *, private: bool) -> None:
         self._written, self._secrets, self._private = written, secrets, private
 
-    def marked(self, call: Call, declared: Collection[str] | None, content: bytes | str | None) -> Call:
+    def mark_secrets(self, call: Call, declared: Collection[str] | None, content: bytes | str | None) -> Call:
         """Return `call` with the names of its secret arguments and resource attributes filled in.
 
         `declared` are the options that the module declares as secret, or None if that is not known. `content` is the

@@ -24,21 +24,21 @@ class ReplacingItem(LifecycleItem):
 
     async def _replace(self, step: Step) -> Outcome | None:
         """Begin the planned replacement of `step`. Return the outcome of its removals, or None if it has none."""
-        planned, witness = step.replacement, self._witness
+        planned, ledger_view = step.replacement, self._ledger_view
         if SPREAD_FROM in step.lifecycle:
             self._recorded_rules |= {CREATE_FIRST: True, SPREAD_FROM: step.lifecycle[SPREAD_FROM]}
-        if planned is None or witness is None or self._pretends:
+        if planned is None or ledger_view is None or self._is_check_mode:
             return None
         exact = step.address == self._task.address
         # Even a trigger that was certain in the plan does not fire if its task failed and the host continued.
-        if planned.watches and not witness.lifecycle.history.has_fired(self._host, planned.watches, exact=exact):
+        if planned.watches and not ledger_view.lifecycle.history.has_fired(self._host, planned.watches, exact=exact):
             return None
         outcome = None
         if planned.removes_first and planned.removals:
             from pyplay.workers.planning.removals.replaced import remove_replaced  # noqa: PLC0415  # rarely needed
 
             access = VisitAccess(self._context, self._task, self._host, self._target)
-            outcome = await remove_replaced(witness.ledger, planned.removals, access)
+            outcome = await remove_replaced(ledger_view.ledger, planned.removals, access)
             for text in outcome.complaints:
                 self.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
         if outcome is None or outcome.status is Status.DONE:

@@ -102,9 +102,9 @@ class LifecycleItem(RecordedItem):
 
     async def _after_success(self, result: dict[str, Any]) -> None:
         self_vars: dict[str, Any] = dict.fromkeys(("self", SELF), self._self_variable(result))
-        if self._rules.action_trigger and self._witness and any(call.resources for call in self._calls):
+        if self._rules.action_trigger and self._ledger_view and any(call.resources for call in self._calls):
             await self._record_actions(self_vars)
-        if not (self._pretends and result.get("changed")):  # in check mode, the change has not happened
+        if not (self._is_check_mode and result.get("changed")):  # in check mode, the change has not happened
             self._tainted = self._has_created()
             await self._check("postcondition", self_vars)
             self._tainted = False
@@ -144,7 +144,7 @@ class LifecycleItem(RecordedItem):
             self._recorded_rules["place"] = str(rules.places["prevent_destroy"])
         for name in (*FLAGS, TRIGGERED_BY):
             requirement = "an apply" if name in (CREATE_FIRST, TRIGGERED_BY) and not self.replaces else ""
-            if name in rules.places and (requirement or self._witness is None):
+            if name in rules.places and (requirement or self._ledger_view is None):
                 message = f"'{name}' has no effect without {requirement or 'a ledger'}"
                 warning = Diagnostic("no-ledger", message, rules.places[name], severity=Severity.WARNING)
                 templar.notices.append(replace(warning, help="use `pyplay apply`"))
@@ -192,13 +192,13 @@ class LifecycleItem(RecordedItem):
 
         A plain run records nothing, so that the next apply still sees the change.
         """
-        if self._witness is None or not self.replaces:
+        if self._ledger_view is None or not self.replaces:
             return Finding({"changed": False})
-        address, key, machine, stack = self._task.address, self._key(), self._machine(), self._witness.stack
+        address, key, machine, stack = self._task.address, self._key(), self._machine(), self._ledger_view.stack
         if self._item_vars and not key.strip("[]"):
             raise ActionRefused(f"the items of {DATA} need names: set loop_control.label, and remove no_log")
         name = address + key if address.startswith(f"{stack} > ") else f"{stack}: {address}{key}"
-        recorded = self._witness.lifecycle.claimed(machine, self._host, address, key)
+        recorded = self._ledger_view.lifecycle.claimed(machine, self._host, address, key)
         name = name if machine == self._host else f"{name} for {self._host}"
         return data_finding(args["input"], name, recorded)
 
@@ -207,7 +207,7 @@ class LifecycleItem(RecordedItem):
 
     def _entries(self, resources: Sequence[Resource]) -> list[Entry]:
         keys = [Key(each.endpoint or self._machine(), *each.id) for each in resources]
-        return list(self._witness.ledger.find(keys).values()) if self._witness and keys else []
+        return list(self._ledger_view.ledger.find(keys).values()) if self._ledger_view and keys else []
 
     def _already_exists(self, resources: Sequence[Resource], entries: Sequence[Entry]) -> bool:
         """Whether `resources` exist both before and after the call, so that `ignore_changes` applies.
@@ -215,7 +215,7 @@ class LifecycleItem(RecordedItem):
         For a third-party module, the ledger must also have `entries` for them.
         """
         ours = bool(traits_of(self._task.resolved_action).name)
-        if not ours and not (resources and self._witness):
+        if not ours and not (resources and self._ledger_view):
             raise ActionRefused(f"ignore_changes on {self._task.action} needs a ledger and an entry in resources.yml")
         stays = all(each.before is not None and each.after is not None for each in resources)
         return bool(resources and stays and (ours or entries))
@@ -224,7 +224,7 @@ class LifecycleItem(RecordedItem):
         """Return the arguments with which the resource was last applied, preferring those of this task."""
         claims = [claim for entry in entries for claim in entry.claims if claim.action == self._task.resolved_action]
         claims.sort(key=lambda claim: (claim.address == self._task.address, claim.order))
-        return self._witness.ledger.arguments(claims[-1].arguments) if self._witness and claims else None
+        return self._ledger_view.ledger.arguments(claims[-1].arguments) if self._ledger_view and claims else None
 
     # -- triggers ------------------------------------------------------------------------------------------------
 

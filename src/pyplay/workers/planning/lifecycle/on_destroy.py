@@ -16,7 +16,7 @@ from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.keywords import delegate_of, environment_of, first_false, flag, timeout_of
 
 if TYPE_CHECKING:
-    from pyplay.workers.planning.ledger.witness import StackObserver
+    from pyplay.workers.planning.ledger.ledger_view import LedgerView
     from pyplay.workers.task.context import RemoteRequest, TaskContext
 
 
@@ -39,7 +39,7 @@ async def render_destroy_actions(context: TaskContext, request: RemoteRequest) -
 
 async def _render_action(context: TaskContext, request: RemoteRequest) -> dict[str, Any]:
     task, templar, evaluate = request.task, request.templar, context.evaluator.run
-    witness: StackObserver = context.witness
+    ledger_view: LedgerView = context.ledger_view
     target = await evaluate(delegate_of, templar, task) or request.owner
     action = {
         "name": task.label,
@@ -48,8 +48,8 @@ async def _render_action(context: TaskContext, request: RemoteRequest) -> dict[s
         "environment": await evaluate(environment_of, templar, task),
         "timeout": None if task.timeout is None else await evaluate(timeout_of, templar, task),
         "delegate": None if target == request.target else target,
-        "route": witness.route_of(task, *await context.remote(replace(request, target=target)).route()),
+        "route": ledger_view.route_of(task, *await context.remote(replace(request, target=target)).route()),
         "goes_on": flag(templar, task.ignore_errors, "ignore_errors"),
     }
-    secret = witness.holds_secret(to_stored(action), templar.environment.secrets)
+    secret = ledger_view.holds_secret(to_stored(action), templar.environment.secrets)
     return to_stored({**action, "private": secret or request.private or flag(templar, task.no_log, "no_log")})

@@ -43,12 +43,12 @@ class PlannedLifecycleItem(LifecycleItem, PlannedItem):
 
     def _read_rules(self) -> None:
         super()._read_rules()
-        if self._rules.replace_triggered_by is not None and self._witness is not None:
+        if self._rules.replace_triggered_by is not None and self._ledger_view is not None:
             # it imports all of `pyplay.graph`
             from pyplay.workers.planning.lifecycle.watching import triggered_replacement  # noqa: PLC0415
 
             self._triggered = triggered_replacement(
-                self.templar(), self._task, self._play, self._host, self._witness.lifecycle
+                self.templar(), self._task, self._play, self._host, self._ledger_view.lifecycle
             )
             self._is_renewed = bool(self._triggered and self._triggered.sure)
 
@@ -63,9 +63,9 @@ class PlannedLifecycleItem(LifecycleItem, PlannedItem):
         managed = [
             resource for call in self._calls for resource in call.resources if resource.change is not Change.READ
         ]
-        if self._witness is None or not managed or judgement.verdict not in (Verdict.NONE, Verdict.CHANGE):
+        if self._ledger_view is None or not managed or judgement.verdict not in (Verdict.NONE, Verdict.CHANGE):
             return super()._conclude(args, answer, judgement)
-        records, scope = self._witness.lifecycle, managed[0].endpoint or self._machine()
+        records, scope = self._ledger_view.lifecycle, managed[0].endpoint or self._machine()
         if self._task.resolved_action == DATA:  # its value is in the ledger, so no earlier step affects it
             judgement = replace(judgement, cause="")
         replacement = self._forced_replacement(managed, {key.id for key in records.tainted(scope)})

@@ -27,7 +27,7 @@ async def check_unprotected(
 
     `lifts` means that the task has `prevent_destroy: false`, which lifts the protection of its own resource only.
     """
-    records, task = context.witness.lifecycle, request.task
+    records, task = context.ledger_view.lifecycle, request.task
     # Built-in modules only change resources on `machine` itself, so there is nothing to protect.
     if traits_of(task.resolved_action).name and not records.protections(machine):
         return

@@ -56,7 +56,7 @@ class Records:
         written = self._written[scope] if lifted is None else {**self._written[scope], lifted: ()}
         return Protections(self._marked_in(scope), written, self._stack)
 
-    def took(self, host: str, steps: Sequence[Step]) -> None:
+    def result_received(self, host: str, steps: Sequence[Step]) -> None:
         """Record the steps of a task."""
         self.history.add(host, steps)
         for step in steps:

@@ -43,9 +43,9 @@ async def run_action(
     mode: RunMode, context: TaskContext, host: str, trigger: Trigger, action: Task, *, variables: Mapping[str, Any]
 ) -> TaskResult:
     """Run one action with the additional `variables`. Its changes are not recorded in the ledger."""
-    if context.witness is not None and context.witness.records:
+    if context.ledger_view is not None and context.ledger_view.records:
         context = replace(context, remote=partial(_guarded_remote, context))
-    context = replace(context, variables=_WithVariables(context.variables, variables), emit=_drop, witness=None)
+    context = replace(context, variables=_WithVariables(context.variables, variables), emit=_drop, ledger_view=None)
     task = replace(action, when=(Trusted(FIRES), *trigger.condition, *action.when))
     result = await mode.task_run(context, task, host).run()
     return replace(result, steps=tuple(map(_as_action, result.steps)))

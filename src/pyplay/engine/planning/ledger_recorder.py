@@ -1,4 +1,8 @@
-"""Writes the tasks' resource reports to the ledger during the run."""
+"""Write the resources that tasks report to the ledger while the run is in progress. This runs in the controller.
+
+Workers attach their reports to task results (see `workers.planning.ledger.ledger_view`). The reports are collected here
+and written in batches, at the latest before the next task is sent.
+"""
 
 from __future__ import annotations
 
@@ -27,86 +31,91 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.workers.contract.messages import Round, TaskResult
 
-_MOST_WAITING = 1000  # reports
-_LONGEST_WAIT = 0.5  # seconds
+_MAX_PENDING_REPORTS = 1000  # write once this many reports are pending
+_MAX_WRITE_DELAY = 0.5  # seconds
 
 
-class Follower:
-    """Collects the machines that a run contacts, which is all a plan needs. `witness` is sent to the workers."""
+class MachineTracker:
+    """Collects the machines that a run contacts. A plan needs no more than that; `LedgerRecorder` also writes.
 
-    def __init__(self, witness: Any) -> None:
-        self.witness = witness
+    `ledger_view` is the `LedgerView` that is sent to the workers.
+    """
+
+    def __init__(self, ledger_view: Any) -> None:
+        self.ledger_view = ledger_view
         self.machines: dict[str, Mapping[str, Any]] = {}
 
     @contextmanager
-    def following(self, observer: Observer) -> Generator[Observer]:
-        """Yield an observer that passes results to both `observer` and this follower."""
+    def observing(self, observer: Observer) -> Generator[Observer]:
+        """Yield an observer that passes results to both `observer` and this object. Flush when the block ends."""
         try:
-            yield cast("Observer", _Both(observer, self))
+            yield cast("Observer", _CombinedObserver(observer, self))
         finally:
             self.flush()
 
-    def took(self, result: TaskResult) -> None:
-        """Process a result."""
+    def result_received(self, result: TaskResult) -> None:
+        """Collect the machines that `result` reports."""
         for name, machine in result.notes.machines.items() if result.notes else ():
             self.machines[name] = {**self.machines.get(name, {}), **machine}
 
     def flush(self) -> None:
-        """Write the pending reports."""
+        """Do nothing. Subclasses write their pending reports here."""
 
 
-class Bookkeeper(Follower):
-    """Records `run`. Reports are written before the next task is sent. An apply passes its `locks`.
+class LedgerRecorder(MachineTracker):
+    """Records the run named `run` in `ledger`. An apply also passes the `locks` that it holds.
 
     Attributes:
-        seen: By host, how many tasks ran; `changed` counts the resources that were changed.
-        confirmed: The keys of the changed ones.
-        unsure: The hosts on which more may have happened than was reported.
-        broken: Host and address of the tasks that were cut off; `detached`, of those left in the background.
-        awaited: The claims of the planned changes of such tasks.
+        seen: The number of tasks that ran, by host.
+        changed: The number of resources that were changed.
+        confirmed: The keys of the resources that were changed.
+        uncertain_hosts: The hosts on which more may have happened than was reported.
+        interrupted: The host and address of each task that was interrupted.
+        detached: The host and address of each task that left an async job running.
+        awaited: The claims for the changes that those jobs are expected to make, by resource key.
     """
 
     def __init__(
-        self, witness: Any, ledger: Ledger, run: str, warn: Callable[[Diagnostic], None], locks: Locks | None = None
+        self, ledger_view: Any, ledger: Ledger, run: str, warn: Callable[[Diagnostic], None], locks: Locks | None = None
     ) -> None:
-        super().__init__(witness)
+        super().__init__(ledger_view)
         self._ledger, self._warn, self._locks = ledger, warn, locks
         self._writer = Writer(ledger, run, untaints=locks is not None)
-        self._waiting: list[Report] = []
-        self._unwritten: set[str] = set()
-        self._written = time.monotonic()
+        self._pending_reports: list[Report] = []
+        self._unwritten_machines: set[str] = set()
+        self._last_write = time.monotonic()
         self._overwritten: defaultdict[str, dict[Key, tuple[Any, str]]] = defaultdict(dict)
         self.seen: Counter[str] = Counter()
         self.changed = 0
         self.confirmed: set[Key] = set()
-        self.unsure: set[str] = set()
-        self.broken: set[tuple[str, str]] = set()
+        self.uncertain_hosts: set[str] = set()
+        self.interrupted: set[tuple[str, str]] = set()
         self.detached: set[tuple[str, str]] = set()
         self.awaited: dict[Key, Claim] = {}
 
-    def took(self, result: TaskResult) -> None:
-        """Process a result. Raises LedgerError."""
+    def result_received(self, result: TaskResult) -> None:
+        """Queue the reports of `result`, and write them if enough are pending. Raises LedgerError."""
         self.seen[result.host] += not result.skipped
         if not (result.notes or result.steps or result.failed or result.unreachable):
             return
-        super().took(result)
+        super().result_received(result)
         for step in result.steps:
             if step.cut_off:
-                self.broken.add((result.host, step.address))
+                self.interrupted.add((result.host, step.address))
             elif step.detached:
-                self._await(result.host, step)
+                self._expect_job(result.host, step)
         if result.unreachable or (result.failed and not result.steps) or any(step.cut_off for step in result.steps):
-            self.unsure.add(result.host)
+            self.uncertain_hosts.add(result.host)
         if result.notes is None:
             return
-        self._unwritten.update(result.notes.machines)
+        self._unwritten_machines.update(result.notes.machines)
         for report in result.notes.reports:
-            self._take(report)
-        if len(self._waiting) >= _MOST_WAITING or time.monotonic() - self._written > _LONGEST_WAIT:
+            self._queue_report(report)
+        if len(self._pending_reports) >= _MAX_PENDING_REPORTS or time.monotonic() - self._last_write > _MAX_WRITE_DELAY:
             self.flush()
 
-    def _await(self, host: str, step: Step) -> None:
-        """Record that a job makes the intended changes of `step`; the task that asks for its status reports them."""
+    def _expect_job(self, host: str, step: Step) -> None:
+        """Remember the planned changes of an async job, so that a later `async_status` task can confirm them."""
         if (host, step.address) in self.detached:
             return
         self.detached.add((host, step.address))
@@ -115,16 +124,16 @@ class Bookkeeper(Follower):
             if (entry.claims[0].host, entry.claims[0].address) == (host, step.address):
                 self.awaited[entry.key] = entry.claims[0]
 
-    def _take(self, report: Report) -> None:
+    def _queue_report(self, report: Report) -> None:
         if report.key in self.awaited and report.claim.module.endswith("async_status"):
             report = replace(report, claim=self.awaited[report.key], blob=b"")
-        self._waiting.append(report)
+        self._pending_reports.append(report)
         if report.resource.changes:
             self.changed += 1
             self.confirmed.add(report.key)
-            self._watch_for_pair(report)
+            self._warn_if_undone(report)
 
-    def _watch_for_pair(self, report: Report) -> None:
+    def _warn_if_undone(self, report: Report) -> None:
         """Warn if a partial edit restores file content that an earlier task of this run overwrote."""
         resource, overwritten = report.resource, self._overwritten[report.claim.host]
         if report.key.kind == "path" and resource.before and "content" in report.claim.watched:
@@ -135,32 +144,32 @@ class Bookkeeper(Follower):
             self._warn(Diagnostic("file-and-part", message, help=hint, severity=Severity.WARNING))
 
     def flush(self) -> None:
-        """Write the pending reports. Raises LedgerError, also if the locks are gone."""
-        if self._unwritten:
-            met = {name: self.machines[name] for name in self._unwritten}
-            update(self._ledger, lambda: machines.recording_batch(self._ledger, met))
-            self._unwritten.clear()
-        waiting, self._waiting = self._waiting, []
-        self._writer.write(waiting)
-        self._written = time.monotonic()
+        """Write the pending reports. Raises LedgerError if that fails, or if the apply has lost its locks."""
+        if self._unwritten_machines:
+            contacted = {name: self.machines[name] for name in self._unwritten_machines}
+            update(self._ledger, lambda: machines.recording_batch(self._ledger, contacted))
+            self._unwritten_machines.clear()
+        reports, self._pending_reports = self._pending_reports, []
+        self._writer.write(reports)
+        self._last_write = time.monotonic()
         if self._locks is not None and self._locks.lost:
             message = "the apply has lost its locks and is stopping: they were unlocked, or their lease expired"
             raise LockedError.of("ledger-lock-lost", message, help="make a new plan")
 
 
-class _Both:
-    """Combines an observer and a follower."""
+class _CombinedObserver:
+    """An observer that forwards to `observer`, and also passes results to `ledger_tracker`."""
 
-    def __init__(self, observer: Observer, follower: Follower) -> None:
-        self._observer, self._follower = observer, follower
+    def __init__(self, observer: Observer, ledger_tracker: MachineTracker) -> None:
+        self._observer, self._tracker = observer, ledger_tracker
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._observer, name)
 
-    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        self._follower.took(result)
-        self._observer.took(iterator, task, result)
+    def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        self._tracker.result_received(result)
+        self._observer.result_received(iterator, task, result)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        self._follower.flush()
+        self._tracker.flush()
         return self._observer.rounds(iterator, task, rounds)

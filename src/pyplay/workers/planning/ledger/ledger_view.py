@@ -1,0 +1,200 @@
+"""A worker's view of the ledger, the database of the resources that pyplay has applied.
+
+The controller writes the ledger (see `engine.planning.ledger_recorder`). Workers read it, so that they report only what
+it does not hold yet. An *entry* is one recorded resource, and a *claim* links it to a task. A *receipt* is the digest
+of a module call whose resources are recorded.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from contextlib import suppress
+from functools import cached_property
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.machines import is_other_machine
+from pyplay.ledger.model import Unreadable
+from pyplay.ledger.receipts import call_digest, portable_arguments
+from pyplay.plan.reports import LedgerNotes, reports_of
+from pyplay.resources.model import Change, Resource
+from pyplay.workers.contract.values import variable
+from pyplay.workers.planning.ledger.routes import route_of, words_of
+from pyplay.workers.planning.ledger.secrecy import Secrecy, holds_secret
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.connection.base import ConnectionOptions
+    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Claim, Entry
+    from pyplay.plan.model import Step
+    from pyplay.playbook.model import Play
+    from pyplay.templating.secrets import SecretTexts
+    from pyplay.templating.templar import Templar
+    from pyplay.workers.planning.lifecycle.records import Records
+
+
+class LedgerView:
+    """Compares the tasks of `stack` with the ledger. The controller creates it, and every worker gets a copy.
+
+    A *stack* is the name under which the ledger groups a project's resources. `records` is true if the run writes to
+    the ledger, and false during planning. With `trusts`, a plan may rely on the ledger instead of asking the host
+    (`--no-refresh`).
+    """
+
+    # Callers use these through this class, so that a run without a ledger does not import their modules.
+    secrecy, route_of, holds_secret = Secrecy, staticmethod(route_of), staticmethod(holds_secret)
+
+    def __init__(self, ledger: Ledger, stack: str, *, records: bool, trusts: bool = False, run: str = "") -> None:
+        self.ledger, self.stack, self.records, self.trusts = ledger, stack, records, trusts
+        self.run = run
+        self._receipts: dict[str, set[str]] = {}  # the receipts, by machine
+        self._reported: set[int] = set()  # the hashes of the keys whose entries this run may have changed
+        self._contacted: set[str] = set()
+        self._identified: set[str] = set()
+        self._unreported: dict[str, dict[str, Any]] = {}
+        self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # hashes of claims, by scope and hash of the key
+        self._claims: dict[str, Mapping[tuple[str, ...], list[tuple[Entry, Claim]]]] = {}
+
+    @cached_property
+    def lifecycle(self) -> Records:
+        """The ledger entries and task history that lifecycle rules need."""
+        from pyplay.workers.planning.lifecycle import records  # noqa: PLC0415  # rarely needed in plain runs
+
+        return records.Records(self.ledger, self.stack)
+
+    def protect_prompt_answers(self, play: Play, templar: Templar) -> None:
+        """Treat the answers to the private prompts of `play` as secrets."""
+        for prompt in play.vars_prompt:
+            with suppress(AuthorError):
+                if prompt.get("private", True) and isinstance(answer := variable(templar, prompt["name"]), str):
+                    templar.environment.secrets.add(answer)
+
+    def is_identified(self, machine: str) -> bool:
+        """Whether `machine` has already sent its machine id and host key in this run."""
+        return machine in self._identified
+
+    def record_machine(
+        self, machine: str, marks: Mapping[str, str], connection: ConnectionOptions, secrets: SecretTexts
+    ) -> None:
+        """Record how `machine` is reached, and `marks` (the digests of its machine id and host key) if it sent them.
+
+        If the marks show that the name now belongs to a different machine, its old ledger entries are disregarded.
+        """
+        if machine in self._contacted and (not marks or machine in self._identified):
+            return
+        recorded: dict[str, Any] = {}
+        with suppress(LedgerError):
+            recorded = self.ledger.document(MACHINE, machine).body or {}
+        self._contacted.add(machine)
+        self._unreported[machine] = {**marks, "words": words_of(connection, secrets, recorded.get("words"))}
+        if marks:
+            self._identified.add(machine)
+        if self.records and is_other_machine(recorded, marks):
+            self._fingerprints[machine], self._receipts[machine] = {}, set()
+
+    def has_receipt(self, machine: str, caller: Sequence[Any], module: str, args: Mapping[str, Any]) -> bool:
+        """Whether the ledger already records this call. If so, it needs to be reported only if it changes something."""
+        receipts = self._receipts.get(machine)
+        if receipts is None:
+            receipts = self._receipts[machine] = set[str]()
+            with suppress(LedgerError):
+                receipts |= self.ledger.recorded_calls(machine, self.stack)
+        return bool(receipts) and call_digest(self.ledger.codec, caller, module, args) in receipts
+
+    def is_unreported(self, machine: str) -> bool:
+        """Whether the details of `machine` still have to be sent to the controller."""
+        return machine in self._unreported
+
+    def notes(self, host: str, steps: Sequence[Step]) -> LedgerNotes | None:
+        """Return the resources and machines in one task's `steps` that the controller must record, or None."""
+        new_reports: list[Report] = []
+        for step in steps if self.records else ():
+            if not self.is_recorded(host, step):
+                reports = list(reports_of(self.stack, host, step, self.ledger.codec))
+                self._reported.update(hash(report.key) for report in reports)
+                new_reports += reports
+        machines = {
+            name: self._unreported.pop(name) for step in steps if (name := step.scope or host) in self._unreported
+        }
+        return LedgerNotes(reports=tuple(new_reports), machines=machines) if new_reports or machines else None
+
+    def is_recorded(self, host: str, step: Step) -> bool:
+        """Whether `step` changes nothing, and the ledger already holds everything that it reports."""
+        if any(resource.changes for resource in step.resources):
+            return False
+        for report in reports_of(self.stack, host, step, self.ledger.codec, with_blobs=False):
+            key = hash(report.key)
+            fingerprints = () if report.tainted or key in self._reported else self._index(report.key.scope).get(key, ())
+            if _fingerprint(report.claim, report.resource.after) not in fingerprints:
+                return False
+        return True
+
+    def _index(self, scope: str) -> dict[int, tuple[int, ...]]:
+        if scope not in self._fingerprints:
+            self._fingerprints[scope] = {
+                hash(entry.key): tuple([_fingerprint(claim, entry.attributes) for claim in entry.claims])
+                for entry in self._entries(scope)
+                if _is_reliable(entry)
+            }
+        return self._fingerprints[scope]
+
+    def _entries(self, scope: str) -> list[Entry]:
+        try:
+            return list(self.ledger.entries(scope).values())
+        except LedgerError:  # treat everything as unrecorded; the controller reports the error
+            return []
+
+    def recorded_resources(
+        self, machine: str, claimant: tuple[str, ...], args: Mapping[str, Any]
+    ) -> tuple[Resource, ...]:
+        """Return the recorded resources of a call, marked as unchanged, so that a plan need not ask the host.
+
+        `claimant` is the stack, host, task address and item key. The result is empty unless that item last applied the
+        resources with these arguments, and their entries are still reliable.
+        """
+        if machine not in self._claims:
+            index: defaultdict[tuple[str, ...], list[tuple[Entry, Claim]]] = defaultdict(list)
+            self._claims[machine] = index
+            for entry in self._entries(machine):
+                for claim in entry.claims:
+                    index[claim.claimant].append((entry, claim))
+        arguments, claims = portable_arguments(args), self._claims[machine].get(claimant, ())
+        matching = [(entry, claim) for entry, claim in claims if self.ledger.arguments(claim.arguments) == arguments]
+        if not all(_is_reliable(entry) and _is_still_in_effect(entry, claim) for entry, claim in matching):
+            return ()
+        return tuple(_unchanged_resource(entry) for entry, claim in matching if not claim.implied)
+
+
+def _is_reliable(entry: Entry) -> bool:
+    return not (entry.tainted or entry.accepted) and (not entry.secret or entry.is_readable)
+
+
+def _is_still_in_effect(entry: Entry, claim: Claim) -> bool:
+    """Whether the recorded state still satisfies `claim`, and no later claim can have overridden it."""
+    later = entry.claims[entry.claims.index(claim) + 1 :]
+    watched = {name.partition(":")[0] for name in claim.watched} - {"type"}  # setting `groups` undoes `groups:adm`
+    undone = any(other.arguments != claim.arguments and watched.intersection(other.watched) for other in later)
+    return claim.present == (entry.attributes is not None) and not undone
+
+
+def _fingerprint(claim: Claim, attributes: Mapping[str, Any] | None) -> int:
+    state = None if attributes is None else [attributes.get(name) for name in claim.watched]
+    fields = claim.name, claim.action, claim.arguments, claim.watched, claim.present, claim.secret, claim.machine
+    rules = {name: rule for name, rule in claim.lifecycle.items() if not isinstance(rule, Unreadable)}
+    return hash((claim.claimant, claim.receipt, fields, dumps([state, claim.route, rules])))
+
+
+def _unchanged_resource(entry: Entry) -> Resource:
+    kind, identity = entry.key.id
+    path = identity if kind == "path" else identity.partition("#")[0]
+    paths = (path,) if path.startswith("/") else ()
+    state = entry.attributes
+    return Resource(
+        id=entry.key.id, change=Change.NONE, before=state, after=state, needs=entry.needs, reads=paths, writes=paths
+    )
