@@ -42,9 +42,8 @@ if TYPE_CHECKING:
 class LedgerView:
     """Compares the tasks of `stack` with the ledger. The controller creates it, and every worker gets a copy.
 
-    A *stack* is the name under which the ledger groups a project's resources. `records` is true if the run writes to
-    the ledger, and false during planning. With `trusts`, a plan may rely on the ledger instead of asking the host
-    (`--no-refresh`).
+    A *stack* groups all claims of one playbook. `records` is true if the run writes to the ledger, and false during
+    planning. With `trusts`, a plan may rely on the ledger instead of asking the host (`--no-refresh`).
     """
 
     # Callers use these through this class, so that a run without a ledger does not import their modules.
