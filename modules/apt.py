@@ -1,4 +1,4 @@
-"""Install, upgrade and remove packages on Debian and its relatives."""
+"""Install, upgrade and remove packages on Debian and its derivatives."""
 
 import fnmatch
 import os
@@ -20,7 +20,7 @@ OPTIONS = {
             "type": "str",
             "default": "present",
             "choices": ["absent", "build-dep", "latest", "present", "fixed"],
-            "doc": "The desired state; build-dep installs build dependencies, and fixed repairs broken ones.",
+            "doc": "The desired state. build-dep installs build dependencies; fixed repairs broken dependencies.",
         },
         "update_cache": {"type": "bool", "aliases": ["update-cache"], "doc": "Update the package lists first."},
         "cache_valid_time": {
@@ -36,7 +36,7 @@ OPTIONS = {
             "choices": ["dist", "full", "no", "safe", "yes"],
             "doc": "Upgrade all packages; only dist and full may remove packages to do so.",
         },
-        "deb": {"type": "path", "doc": "Package file to install, a path on the host or a URL."},
+        "deb": {"type": "path", "doc": "The package file to install: a path on the host, or a URL."},
         "purge": {"type": "bool", "default": False, "doc": "Remove configuration files too."},
         "autoremove": {"type": "bool", "default": False, "doc": "Remove dependencies that are no longer needed."},
         "autoclean": {
@@ -51,7 +51,11 @@ OPTIONS = {
             "aliases": ["install-recommends"],
             "doc": "Install recommended packages; defaults to the host's configuration.",
         },
-        "force": {"type": "bool", "default": False, "doc": "Allow downgrades, held and unauthenticated packages."},
+        "force": {
+            "type": "bool",
+            "default": False,
+            "doc": "Allow downgrades, changes to held packages, and unauthenticated packages.",
+        },
         "allow_unauthenticated": {
             "type": "bool",
             "default": False,
@@ -76,7 +80,10 @@ OPTIONS = {
             "doc": "Only upgrade; skip packages that are not installed.",
         },
         "fail_on_autoremove": {"type": "bool", "default": False, "doc": "Fail rather than remove a package."},
-        "policy_rc_d": {"type": "int", "doc": "Exit status of policy-rc.d during the task; 101 starts no services."},
+        "policy_rc_d": {
+            "type": "int",
+            "doc": "Exit status of policy-rc.d during the task; 101 keeps services from starting.",
+        },
         "lock_timeout": {"type": "int", "default": 60, "doc": "Seconds to wait for another package manager to finish."},
         "force_apt_get": {"type": "bool", "default": False, "doc": "No effect: apt-get is always used."},
         "auto_install_module_deps": {
@@ -97,10 +104,10 @@ OPTIONS = {
     "platforms": "debian",
     "finish": True,
     "returns": {
-        "cache_updated": "Whether the package lists changed; returned when packages or lists are updated.",
+        "cache_updated": "Whether the package lists changed. Returned when installing, or when only updating them.",
         "cache_update_time": "When the package lists were last updated, as Unix time; returned with cache_updated.",
         "stdout": "Standard output of apt-get.",
-        "stderr": "Standard error.",
+        "stderr": "Standard error of apt-get.",
     },
 }
 

@@ -32,8 +32,8 @@ OPTIONS = {
     "returns": {
         "before": "The key ids before the task.",
         "after": "The key ids after a change.",
-        "id": "The requested id.",
-        "key_id": "The id that was looked for.",
+        "id": "The value of `id`, or the id that was read from the key.",
+        "key_id": "The same id in upper case, without 0x.",
         "fp": "The id's last 16 digits.",
         "short_id": "The id's last 8 digits.",
     },

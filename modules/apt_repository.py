@@ -14,13 +14,13 @@ OPTIONS = {
         "repo": {
             "type": "str",
             "required": True,
-            "doc": "The line (deb [options] URL suite components), or ppa:owner/name.",
+            "doc": "The source line (deb [options] URL suite components), or ppa:owner/name.",
         },
         "state": {
             "type": "str",
             "default": "present",
             "choices": ["absent", "present"],
-            "doc": "Whether it should be present.",
+            "doc": "Whether the source should be present.",
         },
         "filename": {"type": "str", "doc": "Name of the file in sources.list.d; derived from the URL if unset."},
         "mode": {"type": "raw", "doc": "Mode of the file."},
@@ -44,7 +44,7 @@ OPTIONS = {
     "returns": {
         "repo": "The source.",
         "sources_added": "Files that were created.",
-        "sources_removed": "Files that were removed.",
+        "sources_removed": "Files that have no sources left. Those in sources.list.d are deleted.",
     },
 }
 

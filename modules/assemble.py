@@ -1,4 +1,4 @@
-"""Assemble a file from the fragments in a directory on the host."""
+"""Assemble a file from the fragments in a directory."""
 
 import os
 import re
@@ -9,7 +9,11 @@ OPTIONS = {
     "options": {
         "src": {"type": "path", "required": True, "doc": "Directory of the fragments, which are joined in name order."},
         "dest": {"type": "path", "required": True, "doc": "The file to write."},
-        "remote_src": {"type": "bool", "default": True, "doc": "`src` is on the host; if false, on the controller."},
+        "remote_src": {
+            "type": "bool",
+            "default": True,
+            "doc": "Whether `src` is on the host; if false, it is on the controller.",
+        },
         "delimiter": {"type": "str", "doc": "Text between fragments; escapes such as \\n are decoded."},
         "regexp": {"type": "str", "doc": "Use only fragments whose names match this regular expression."},
         "ignore_hidden": {"type": "bool", "default": False, "doc": "Skip files whose names start with a dot."},

@@ -27,7 +27,7 @@ OPTIONS = {
         "ansible_job_id": "The job id.",
         "started": "Whether the job was started.",
         "finished": "Whether the job has finished; if so, the other keys are its result.",
-        "results_file": "Its status file.",
+        "results_file": "The job's status file.",
         "erased": "The status file that was removed.",
     },
 }

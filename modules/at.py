@@ -8,10 +8,10 @@ from pyplay.remote.module_utils.module import missing_path
 
 OPTIONS = {
     "options": {
-        "command": {"type": "str", "doc": "The command."},
+        "command": {"type": "str", "doc": "The command to schedule."},
         "script_file": {"type": "str", "doc": "A script on the host to run instead of a command."},
-        "count": {"type": "int", "doc": "How many units from now to run the job."},
-        "units": {"type": "str", "choices": ["minutes", "hours", "days", "weeks"], "doc": "The unit."},
+        "count": {"type": "int", "doc": "The delay before the job runs, in `units`."},
+        "units": {"type": "str", "choices": ["minutes", "hours", "days", "weeks"], "doc": "The unit of `count`."},
         "state": {
             "type": "str",
             "default": "present",

@@ -16,11 +16,15 @@ OPTIONS = {
             "choices": ["absent", "present"],
             "doc": "Whether the keys should be present.",
         },
-        "path": {"type": "path", "doc": "The file; the user's ~/.ssh/authorized_keys if unset."},
-        "manage_dir": {"type": "bool", "default": True, "doc": "Create the directory, and set its owner and mode."},
-        "key_options": {"type": "str", "doc": "Options to put before the key."},
+        "path": {"type": "path", "doc": "The file to edit; defaults to the user's ~/.ssh/authorized_keys."},
+        "manage_dir": {
+            "type": "bool",
+            "default": True,
+            "doc": "Create the file's directory, and set its owner and mode.",
+        },
+        "key_options": {"type": "str", "doc": "SSH options to put before each key, such as no-pty."},
         "exclusive": {"type": "bool", "default": False, "doc": "Remove all other keys."},
-        "comment": {"type": "str", "doc": "Comment that replaces the key's own."},
+        "comment": {"type": "str", "doc": "A comment that replaces each key's own comment."},
         "validate_certs": {"type": "bool", "default": True, "doc": "Check the server's certificate, for a URL."},
         "follow": {"type": "bool", "default": False, "doc": "If `path` is a link, follow it instead of replacing it."},
     },
@@ -29,7 +33,11 @@ OPTIONS = {
     "resource": {"kind": "authorized_key", "identity": ["user", "path", "key"], "survey": "ssh.AuthorizedKeys"},
     "undo": {"remove": True, "restore": True},
     "platforms": "posix",
-    "returns": {"keyfile": "The file.", "key": "The keys.", "exclusive": "The value of the option."},
+    "returns": {
+        "keyfile": "The path of the authorized_keys file.",
+        "key": "The value of the option.",
+        "exclusive": "The value of the option.",
+    },
 }
 
 _KEY_TYPE = re.compile(r"(ssh-|ecdsa-|sk-)[\w@.-]+$")

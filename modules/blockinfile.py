@@ -11,13 +11,13 @@ OPTIONS = {
             "type": "str",
             "default": "",
             "aliases": ["content"],
-            "doc": "The lines of the block; an empty value removes it.",
+            "doc": "The lines of the block; an empty value removes the block.",
         },
         "state": {
             "type": "str",
             "default": "present",
             "choices": ["absent", "present"],
-            "doc": "Whether it should be present.",
+            "doc": "Whether the block should be present.",
         },
         "marker": {
             "type": "str",
@@ -28,11 +28,11 @@ OPTIONS = {
         "marker_end": {"type": "str", "default": "END", "doc": "Replaces {mark} in the closing marker."},
         "insertafter": {
             "type": "str",
-            "doc": "Put a new block after the last line that matches this; EOF: at the end.",
+            "doc": "Put a new block after the last match of this regular expression; EOF means at the end.",
         },
         "insertbefore": {
             "type": "str",
-            "doc": "Put a new block before the last line that matches this; BOF: at the beginning.",
+            "doc": "Put a new block before the last match of this regular expression; BOF means at the start.",
         },
         "append_newline": {
             "type": "bool",

@@ -6,17 +6,20 @@ from pyplay.remote.module_utils import commands
 
 OPTIONS = {
     "options": {
-        "_raw_params": {"type": "str", "doc": "The command line, in free form; only quotes are special."},
+        "_raw_params": {
+            "type": "str",
+            "doc": "The command line, in free form. It is split at spaces, honouring quotes.",
+        },
         "cmd": {"type": "str", "doc": "The command line, as a named option."},
         "argv": {"type": "list", "elements": "str", "doc": "The command as a list of arguments."},
         "expand_argument_vars": {"type": "bool", "default": True, "doc": "Expand $VARIABLES and ~ in the arguments."},
-        "chdir": {"type": "path", "doc": "Directory to run in; `creates` and `removes` are relative to it."},
+        "chdir": {"type": "path", "doc": "The directory to run in; `creates` and `removes` are relative to it."},
         "creates": {"type": "path", "doc": "Skip the command if this path or glob exists."},
         "removes": {"type": "path", "doc": "Skip the command unless this path or glob exists."},
         "stdin": {"type": "str", "doc": "Text for the command's standard input."},
         "stdin_add_newline": {"type": "bool", "default": True, "doc": "End `stdin` with a newline."},
         "strip_empty_ends": {"type": "bool", "default": True, "doc": "Strip trailing newlines from the output."},
-        "executable": {"type": "path", "doc": "The shell to use, if the command runs in one."},
+        "executable": {"type": "path", "doc": "Ignored, with a warning; use the shell module to choose a shell."},
         "_uses_shell": {"type": "bool", "default": False, "doc": "Run the command line in a shell."},
     },
     "mutually_exclusive": [["_raw_params", "cmd", "argv"]],
@@ -31,9 +34,9 @@ OPTIONS = {
         "rc": "Exit status.",
         "stdout": "Standard output.",
         "stderr": "Standard error.",
-        "start": "When it started, in the host's local time.",
-        "end": "When it ended.",
-        "delta": "How long it took.",
+        "start": "When the command started, in the host's local time.",
+        "end": "When the command ended.",
+        "delta": "How long the command took.",
     },
 }
 

@@ -31,7 +31,7 @@ OPTIONS = {
             "doc": "Replace a file that differs; if false, only create missing files.",
         },
         "validate": {"type": "str", "doc": "Command that validates the new file; %s is its path."},
-        "directory_mode": {"type": "raw", "doc": "Mode of newly created directories."},
+        "directory_mode": {"type": "raw", "doc": "Mode of the directories that are created or copied."},
         "follow": {"type": "bool", "default": False, "doc": "If `dest` is a link, replace its target."},
         "local_follow": {
             "type": "bool",

@@ -13,7 +13,7 @@ OPTIONS = {
             "type": "str",
             "default": "present",
             "choices": ["absent", "present"],
-            "doc": "Whether it should be present.",
+            "doc": "Whether the source should be present.",
         },
         "types": {
             "type": "list",
@@ -29,7 +29,7 @@ OPTIONS = {
         "enabled": {"type": "bool", "doc": "Whether the repository is enabled."},
         "signed_by": {
             "type": "str",
-            "doc": "The key that signs it: URL, path on the host, fingerprints, or the armored key itself.",
+            "doc": "The repository's signing key: a URL, a path on the host, fingerprints, or an armored key.",
         },
         "trusted": {"type": "bool", "doc": "Accept packages without checking signatures."},
         "languages": {"type": "list", "elements": "str", "doc": "Languages of descriptions to fetch."},
@@ -54,7 +54,11 @@ OPTIONS = {
     "resource": {"kind": "path", "identity": ["name"], "survey": "repository.Deb822"},
     "undo": {"remove": True, "restore": True},
     "platforms": "debian",
-    "returns": {"repo": "The source as written.", "dest": "Its file.", "key_filename": "The file of its key."},
+    "returns": {
+        "repo": "The text of the .sources file.",
+        "dest": "The path of the .sources file.",
+        "key_filename": "The path of the downloaded key.",
+    },
 }
 
 SOURCES = "/etc/apt/sources.list.d"

@@ -9,7 +9,7 @@ OPTIONS = {
             "elements": "str",
             "default": [],
             "aliases": ["pkg"],
-            "doc": "Package names with optional versions, files, URLs or @groups; * with state=latest.",
+            "doc": "Package names with optional versions, files, URLs or @groups. With state=latest, * means all.",
         },
         "state": {
             "type": "str",
@@ -59,7 +59,7 @@ OPTIONS = {
             "type": "str",
             "default": "auto",
             "choices": ["auto", "dnf", "dnf4", "dnf5", "yum", "yum4"],
-            "doc": "Which dnf to use; auto and yum detect it.",
+            "doc": "Which version of dnf to use; auto and yum use the one that is installed.",
         },
         "validate_certs": {"type": "bool", "default": True, "doc": "Check certificates, for packages given as URLs."},
     },

@@ -9,7 +9,7 @@ OPTIONS = {
             "elements": "str",
             "default": [],
             "aliases": ["pkg"],
-            "doc": "Package names with optional versions, files, URLs or @groups; * with state=latest.",
+            "doc": "Package names with optional versions, files, URLs or @groups. With state=latest, * means all.",
         },
         "state": {
             "type": "str",

@@ -34,9 +34,9 @@ OPTIONS = {
         "cmd": "The command line.",
         "stdout": "The terminal's output.",
         "rc": "The exit status.",
-        "start": "When it started.",
-        "end": "When it ended.",
-        "delta": "How long it took.",
+        "start": "When the command started, in the host's local time.",
+        "end": "When the command ended.",
+        "delta": "How long the command took.",
     },
 }
 

@@ -33,8 +33,8 @@ OPTIONS = {
     "shared": [],
     "returns": {
         "checksum": "SHA-1 of the file.",
-        "size": "Its size in bytes.",
-        "sent": "Whether its content was sent.",
+        "size": "The file's size in bytes.",
+        "sent": "Whether the file's content was sent.",
         "missing": "Whether the file is missing, if `fail_on_missing` is false.",
     },
 }

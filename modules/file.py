@@ -22,7 +22,7 @@ OPTIONS = {
         "src": {
             "type": "path",
             "blank_unset": True,
-            "doc": "The link's target; for a symbolic link, relative to the link's directory.",
+            "doc": "The link's target. For a symbolic link, a relative path starts at the link's directory.",
         },
         "recurse": {"type": "bool", "default": False, "doc": "Also set the attributes of the directory's contents."},
         "force": {
@@ -32,9 +32,17 @@ OPTIONS = {
         },
         "follow": {"type": "bool", "default": True, "doc": "If the path is a link, manage its target."},
         "modification_time": {"type": "str", "doc": "preserve, now, or a time in `modification_time_format`."},
-        "modification_time_format": {"type": "str", "default": "%Y%m%d%H%M.%S", "doc": "Format for strptime."},
+        "modification_time_format": {
+            "type": "str",
+            "default": "%Y%m%d%H%M.%S",
+            "doc": "The format of `modification_time`, as for strptime.",
+        },
         "access_time": {"type": "str", "doc": "preserve, now, or a time in `access_time_format`."},
-        "access_time_format": {"type": "str", "default": "%Y%m%d%H%M.%S", "doc": "Format for strptime."},
+        "access_time_format": {
+            "type": "str",
+            "default": "%Y%m%d%H%M.%S",
+            "doc": "The format of `access_time`, as for strptime.",
+        },
         "_original_basename": {"type": "str", "doc": "The source's name, used if the path is a directory."},
         "_diff_peek": {"type": "bool", "doc": "Only report the file's size and whether it looks binary."},
     },
@@ -46,7 +54,10 @@ OPTIONS = {
     "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "shared": [],
-    "returns": {"path": "The file (states file, directory, absent).", "dest": "The file (states touch, link, hard)."},
+    "returns": {
+        "path": "The path, for the states file, directory and absent.",
+        "dest": "The path, for the states touch, link and hard.",
+    },
 }
 
 

@@ -1,4 +1,4 @@
-"""Find files by name, kind, age, size, mode and content."""
+"""Find files by name, type, age, size, mode and content."""
 
 import fnmatch
 import grp
@@ -42,7 +42,7 @@ OPTIONS = {
             "doc": "The type of file to find.",
         },
         "recurse": {"type": "bool", "default": False, "doc": "Also search subdirectories."},
-        "depth": {"type": "int", "doc": "Maximum depth; 1 searches only the directory itself."},
+        "depth": {"type": "int", "doc": "With `recurse`, the maximum depth; 1 searches only the directory itself."},
         "follow": {"type": "bool", "default": False, "doc": "Follow links to directories."},
         "hidden": {
             "type": "bool",
@@ -61,12 +61,12 @@ OPTIONS = {
         "exact_mode": {"type": "bool", "default": True, "doc": "Match `mode` exactly, rather than as a minimum."},
         "contains": {
             "type": "str",
-            "doc": "Regular expression that must match at the start of a line; only with `file_type: file`.",
+            "doc": "Regular expression that must match at the start of a line; used only with `file_type: file`.",
         },
         "read_whole_file": {
             "type": "bool",
             "default": False,
-            "doc": "Search the whole content instead of single lines.",
+            "doc": "Search for `contains` anywhere in the content, instead of line by line.",
         },
         "encoding": {"type": "str", "doc": "Character encoding of the files, for `contains`."},
         "get_checksum": {"type": "bool", "default": False, "doc": "Compute checksums of the files found."},
@@ -86,7 +86,7 @@ OPTIONS = {
     "returns": {
         "files": "The matching files, with their stat data.",
         "matched": "The number of matches.",
-        "examined": "The number of files examined.",
+        "examined": "The number of files and directories examined.",
         "skipped_paths": "Directories that could not be searched, with reasons.",
     },
 }

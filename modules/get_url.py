@@ -1,4 +1,4 @@
-"""Fetch a file from the network."""
+"""Download a file from a URL to the host."""
 
 import email.utils
 import os
@@ -14,14 +14,18 @@ OPTIONS = {
         "dest": {
             "type": "path",
             "required": True,
-            "doc": "The destination; if it is a directory, the file keeps its name.",
+            "doc": "The destination. If it is a directory, the file name comes from the server or the URL.",
         },
         "checksum": {
             "type": "str",
             "default": "",
-            "doc": "algorithm:digest, or algorithm:URL of a checksum file; a matching file is not fetched again.",
+            "doc": "algorithm:digest, or algorithm:URL of a checksum file. A file that matches is not downloaded.",
         },
-        "force": {"type": "bool", "default": False, "doc": "Download even if the file exists."},
+        "force": {
+            "type": "bool",
+            "default": False,
+            "doc": "Always download, even if the existing file is up to date or matches `checksum`.",
+        },
         "backup": {"type": "bool", "default": False, "doc": "Keep a backup of the file before replacing it."},
         "timeout": {"type": "int", "default": 10, "doc": "Seconds to wait for the server."},
         "headers": {"type": "dict", "doc": "Extra request headers."},
@@ -44,7 +48,7 @@ OPTIONS = {
         "use_gssapi": {
             "type": "bool",
             "default": False,
-            "doc": "Authenticate with Kerberos (needs the gssapi package).",
+            "doc": "Not supported: the task fails if this is true.",
         },
         "unredirected_headers": {
             "type": "list",
@@ -61,7 +65,7 @@ OPTIONS = {
     "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "returns": {
-        "dest": "The file.",
+        "dest": "The path of the downloaded file.",
         "url": "The URL that was fetched.",
         "checksum_src": "SHA-1 of the download.",
         "checksum_dest": "SHA-1 of the previous file.",

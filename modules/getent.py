@@ -11,7 +11,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "platforms": "posix",
-    "returns": {"ansible_facts": "getent_DATABASE: {entry: fields}."},
+    "returns": {"ansible_facts": "The fact getent_DATABASE, which maps each entry's name to its other fields."},
 }
 
 _COLON_SEPARATED_DATABASES = ("passwd", "shadow", "group", "gshadow")

@@ -9,7 +9,7 @@ from pyplay.remote.module_utils.facts.root import Root, assignments
 
 OPTIONS = {
     "options": {
-        "name": {"type": "str", "required": True, "doc": "The name."},
+        "name": {"type": "str", "required": True, "doc": "The new host name."},
         "use": {
             "type": "str",
             "choices": [
@@ -35,7 +35,7 @@ OPTIONS = {
     "resource": {"kind": "hostname", "identity": [], "survey": "setting.Hostname"},
     "undo": {"restore": ["name"]},
     "platforms": "posix",
-    "returns": {"name": "The name.", "ansible_facts": "The facts that it changes."},
+    "returns": {"name": "The new host name.", "ansible_facts": "The facts that depend on the host name."},
 }
 
 

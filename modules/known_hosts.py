@@ -17,13 +17,13 @@ OPTIONS = {
             "doc": "The server; use [name]:port for a non-default port.",
         },
         "key": {"type": "str", "doc": "The known_hosts line, as ssh-keyscan prints it."},
-        "path": {"type": "path", "default": "~/.ssh/known_hosts", "doc": "The file."},
+        "path": {"type": "path", "default": "~/.ssh/known_hosts", "doc": "The known_hosts file to edit."},
         "hash_host": {"type": "bool", "default": False, "doc": "Hash the host name."},
         "state": {
             "type": "str",
             "default": "present",
             "choices": ["absent", "present"],
-            "doc": "Whether it should be present.",
+            "doc": "Whether the key should be present.",
         },
     },
     "required_if": [["state", "present", ["key"]]],
@@ -32,7 +32,7 @@ OPTIONS = {
     "resource": {"kind": "known_host", "identity": ["path", "name", "key"], "survey": "ssh.KnownHost"},
     "undo": {"remove": True, "restore": True},
     "platforms": "posix",
-    "returns": {"name": "The server.", "key": "The key.", "path": "The file."},
+    "returns": {"name": "The server.", "key": "The key.", "path": "The known_hosts file."},
 }
 
 _KEY_TYPE = re.compile(r"(ssh-|ecdsa-|sk-)[\w@.-]+$")

@@ -11,19 +11,19 @@ OPTIONS = {
         "regexp": {
             "type": "str",
             "aliases": ["regex"],
-            "doc": "The line to replace (the last one that matches), or the lines to remove.",
+            "doc": "Regular expression for the line to replace (the last match), or for the lines to remove.",
         },
         "search_string": {"type": "str", "doc": "Like `regexp`, but plain text that the line contains."},
         "line": {
             "type": "str",
             "aliases": ["value"],
-            "doc": "The exact line. A multi-line value matches only consecutive lines.",
+            "doc": "The exact line. A value with several lines matches only if they are consecutive in the file.",
         },
         "state": {
             "type": "str",
             "default": "present",
             "choices": ["absent", "present"],
-            "doc": "Whether it should be present.",
+            "doc": "Whether the line should be present.",
         },
         "backrefs": {
             "type": "bool",
@@ -33,8 +33,14 @@ OPTIONS = {
                 "changed."
             ),
         },
-        "insertafter": {"type": "str", "doc": "Insert after the last line that matches this; EOF: at the end."},
-        "insertbefore": {"type": "str", "doc": "Insert before the last line that matches this; BOF: at the beginning."},
+        "insertafter": {
+            "type": "str",
+            "doc": "Put a new line after the last match of this regular expression; EOF means at the end.",
+        },
+        "insertbefore": {
+            "type": "str",
+            "doc": "Put a new line before the last match of this regular expression; BOF means at the start.",
+        },
         "firstmatch": {"type": "bool", "default": False, "doc": "Use the first match instead of the last."},
         "create": {"type": "bool", "default": False, "doc": "Create the file if it is missing."},
         "backup": {"type": "bool", "default": False, "doc": "Back up the file before changing it."},

@@ -16,8 +16,8 @@ OPTIONS = {
             "default": False,
             "doc": "Hide the mount options, which may contain a password.",
         },
-        "dump": {"type": "str", "doc": "Whether dump(8) saves it; 0 if unset."},
-        "passno": {"type": "str", "doc": "Order in which fsck(8) checks it; 0 if unset."},
+        "dump": {"type": "str", "doc": "The fstab field for dump(8); 0 if unset."},
+        "passno": {"type": "str", "doc": "The fstab field for the order of fsck(8) checks; 0 if unset."},
         "state": {
             "type": "str",
             "required": True,
@@ -30,11 +30,19 @@ OPTIONS = {
                 "remounted",
                 "ephemeral",
             ],
-            "doc": "mounted: mounted and in fstab; present: only in fstab; ephemeral: only mounted; absent: neither.",
+            "doc": (
+                "mounted: mounted and in fstab; present: in fstab; ephemeral: only mounted; absent: neither, and"
+                " no mount point; absent_from_fstab: not in fstab; unmounted and remounted leave fstab "
+                "unchanged."
+            ),
         },
         "fstab": {"type": "str", "doc": "The file to use instead of /etc/fstab."},
-        "boot": {"type": "bool", "default": True, "doc": "Mount it at boot; noauto is added otherwise."},
-        "backup": {"type": "bool", "default": False, "doc": "Back up the file before changing it."},
+        "boot": {
+            "type": "bool",
+            "default": True,
+            "doc": "Mount the file system at boot; if false, the option noauto is added.",
+        },
+        "backup": {"type": "bool", "default": False, "doc": "Back up fstab before changing it."},
     },
     "required_if": [
         ["state", "mounted", ["src", "fstype"]],

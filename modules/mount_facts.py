@@ -1,4 +1,4 @@
-"""Gather the current and configured mounts from the host's sources."""
+"""Gather facts about the host's current and configured mounts."""
 
 import fnmatch
 import os
@@ -21,7 +21,7 @@ OPTIONS = {
         "sources": {
             "type": "list",
             "elements": "str",
-            "doc": "Files to read; all, static and dynamic select the usual files, and mount runs `mount_binary`.",
+            "doc": "Files to read. all, static and dynamic stand for the usual files; mount runs `mount_binary`.",
         },
         "mount_binary": {
             "type": "raw",
@@ -29,7 +29,10 @@ OPTIONS = {
             "nullable": True,
             "doc": "Program that lists mounts; null for none.",
         },
-        "timeout": {"type": "float", "doc": "Time limit in seconds for each mount, and for the program."},
+        "timeout": {
+            "type": "float",
+            "doc": "Time limit in seconds for reading each mount's size, and for running `mount_binary`.",
+        },
         "on_timeout": {
             "type": "str",
             "default": "error",
@@ -44,7 +47,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "platforms": "posix",
-    "returns": {"ansible_facts": "mount_points by path, and aggregate_mounts."},
+    "returns": {"ansible_facts": "The facts mount_points (mounts by path) and aggregate_mounts (a list of mounts)."},
 }
 
 DYNAMIC_SOURCES = ("/etc/mtab", "/proc/mounts", "/etc/mnttab")

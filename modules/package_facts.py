@@ -8,7 +8,7 @@ OPTIONS = {
             "type": "list",
             "elements": "str",
             "default": ["auto"],
-            "doc": "Package managers to query; auto selects the first available.",
+            "doc": "Package managers to query; auto stands for all supported ones.",
             "choices": [
                 "auto",
                 "rpm",
@@ -31,13 +31,15 @@ OPTIONS = {
             "type": "str",
             "default": "first",
             "choices": ["first", "all"],
-            "doc": "Query the first available manager, or all of them.",
+            "doc": "Stop at the first manager that lists packages, or query all of them.",
         },
     },
     "check_mode": "full",
     "diff": False,
     "platforms": "posix",
-    "returns": {"ansible_facts": "packages: {name: [one entry for each version]}."},
+    "returns": {
+        "ansible_facts": "The fact packages, which maps each name to a list with one entry per installed version."
+    },
 }
 
 

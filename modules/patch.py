@@ -9,9 +9,18 @@ from pyplay.remote.module_utils.module import missing_path
 OPTIONS = {
     "options": {
         "src": {"type": "path", "required": True, "aliases": ["patchfile"], "doc": "The patch file."},
-        "dest": {"type": "path", "aliases": ["originalfile"], "doc": "The file to patch, if the patch names none."},
+        "dest": {
+            "type": "path",
+            "aliases": ["originalfile"],
+            "doc": "The file to patch, instead of the files that the patch names.",
+        },
         "basedir": {"type": "path", "doc": "Directory that the patch's paths are relative to."},
-        "state": {"type": "str", "default": "present", "choices": ["absent", "present"], "doc": "Apply or revert."},
+        "state": {
+            "type": "str",
+            "default": "present",
+            "choices": ["absent", "present"],
+            "doc": "present applies the patch, and absent reverts it.",
+        },
         "remote_src": {"type": "bool", "default": False, "doc": "The patch file is already on the host."},
         "strip": {"type": "int", "default": 0, "doc": "Number of leading directories to strip from the patch's paths."},
         "backup": {"type": "bool", "default": False, "doc": "Back up the patched files."},

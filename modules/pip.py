@@ -12,7 +12,7 @@ OPTIONS = {
             "elements": "str",
             "doc": "Packages, with optional version constraints, or URLs.",
         },
-        "version": {"type": "str", "doc": "Version of the one package in `name`."},
+        "version": {"type": "str", "doc": "The version to install; `name` must then hold exactly one package."},
         "requirements": {"type": "str", "doc": "A requirements file on the host."},
         "state": {
             "type": "str",
@@ -57,9 +57,9 @@ OPTIONS = {
     "finish": True,
     "needs_site": True,
     "returns": {
-        "cmd": "The command that was run.",
+        "cmd": "The pip command line.",
         "name": "The packages.",
-        "virtualenv": "The environment.",
+        "virtualenv": "The virtual environment.",
     },
 }
 

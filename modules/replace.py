@@ -9,8 +9,17 @@ OPTIONS = {
         "path": {"type": "path", "required": True, "aliases": ["dest", "destfile", "name"], "doc": "The file to edit."},
         "regexp": {"type": "str", "required": True, "doc": "The pattern to replace; ^ and $ match at every line."},
         "replace": {"type": "str", "default": "", "doc": "The replacement; \\1 and \\g<name> insert groups."},
-        "after": {"type": "str", "doc": "Replace only after this pattern's first match; . also matches newlines."},
-        "before": {"type": "str", "doc": "Replace only before this pattern's first match; . also matches newlines."},
+        "after": {
+            "type": "str",
+            "doc": "Replace only after this pattern's first match. In this pattern, . also matches newlines.",
+        },
+        "before": {
+            "type": "str",
+            "doc": (
+                "Replace only before this pattern's last match. If `after` is set, the first match that follows "
+                "`after` is used instead. In this pattern, . also matches newlines."
+            ),
+        },
         "backup": {"type": "bool", "default": False, "doc": "Back up the file before changing it."},
         "validate": {"type": "str", "doc": "Command that validates the new file; %s is its path."},
         "encoding": {"type": "str", "default": "utf-8", "doc": "Character encoding of the file."},

@@ -7,7 +7,7 @@ from pyplay.remote.module_utils import files
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "doc": "The boolean."},
-        "state": {"type": "bool", "required": True, "doc": "On or off."},
+        "state": {"type": "bool", "required": True, "doc": "Whether the boolean should be on."},
         "persistent": {"type": "bool", "default": False, "doc": "Keep the value after a reboot."},
         "ignore_selinux_state": {
             "type": "bool",
@@ -20,7 +20,7 @@ OPTIONS = {
     "resource": {"kind": "seboolean", "identity": ["name"], "survey": "setting.Boolean"},
     "undo": {"restore": ["state"]},
     "platforms": "linux",
-    "returns": {"name": "The boolean.", "state": "Its value.", "persistent": "The value of the option."},
+    "returns": {"name": "The boolean.", "state": "The boolean's value.", "persistent": "The value of the option."},
 }
 
 

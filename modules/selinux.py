@@ -13,12 +13,12 @@ OPTIONS = {
             "choices": ["enforcing", "permissive", "disabled"],
             "doc": "The mode.",
         },
-        "policy": {"type": "str", "doc": "Name of the policy, such as targeted; needed unless disabled."},
+        "policy": {"type": "str", "doc": "Name of the policy, such as targeted; required unless state=disabled."},
         "configfile": {
             "type": "str",
             "default": "/etc/selinux/config",
             "aliases": ["conf", "file"],
-            "doc": "The kubeconfig file.",
+            "doc": "The SELinux configuration file.",
         },
         "update_kernel_param": {
             "type": "bool",
@@ -34,10 +34,10 @@ OPTIONS = {
     "platforms": "linux",
     "returns": {
         "msg": "What was changed.",
-        "configfile": "The file.",
+        "configfile": "The SELinux configuration file.",
         "policy": "The policy.",
         "state": "The mode.",
-        "reboot_required": "Whether it takes effect only at the next boot.",
+        "reboot_required": "Whether the host must reboot for the mode to take full effect.",
     },
 }
 

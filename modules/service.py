@@ -13,11 +13,11 @@ OPTIONS = {
             "choices": ["reloaded", "restarted", "started", "stopped"],
             "doc": "started and stopped act only if needed; restarted and reloaded always act.",
         },
-        "enabled": {"type": "bool", "doc": "Whether to start it at boot."},
+        "enabled": {"type": "bool", "doc": "Whether to start the service at boot."},
         "sleep": {"type": "int", "doc": "Seconds to wait between stopping and starting on a restart (init scripts)."},
         "pattern": {"type": "str", "doc": "Text in the process list that shows the service is running (init scripts)."},
         "arguments": {"type": "str", "default": "", "aliases": ["args"], "doc": "Extra arguments for the init script."},
-        "runlevel": {"type": "str", "default": "default", "doc": "Runlevel to enable it in (OpenRC)."},
+        "runlevel": {"type": "str", "default": "default", "doc": "The runlevel to enable the service in (OpenRC)."},
         "use": {"type": "str", "default": "auto", "doc": "The service module to use."},
     },
     "required_one_of": [["state", "enabled"]],
@@ -30,7 +30,7 @@ OPTIONS = {
         "options": ["name", "pattern", "runlevel"],
     },
     "platforms": "posix",
-    "returns": {"name": "The service.", "state": "The state.", "enabled": "Whether it starts at boot."},
+    "returns": {"name": "The service.", "state": "The state.", "enabled": "Whether the service starts at boot."},
 }
 
 

@@ -8,7 +8,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "platforms": "posix",
-    "returns": {"ansible_facts": "services: {name: name, state, status, source}."},
+    "returns": {"ansible_facts": "The fact services, which maps each name to its name, state, status and source."},
 }
 
 

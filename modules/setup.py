@@ -8,7 +8,10 @@ OPTIONS = {
             "type": "list",
             "elements": "str",
             "default": ["all"],
-            "doc": "Groups of facts: all, min, hardware, network, virtual, facter, ohai, or one collector; ! excludes.",
+            "doc": (
+                "Groups of facts: all, min, hardware, network, virtual, facter, ohai, or the name of a "
+                "collector. A leading ! excludes a group."
+            ),
         },
         "filter": {
             "type": "list",

@@ -7,7 +7,7 @@ OPTIONS = {
         "_raw_params": {"type": "str", "doc": "The command line in free form, passed to the shell unchanged."},
         "cmd": {"type": "str", "doc": "The command line, as a named option."},
         "executable": {"type": "path", "doc": "Absolute path of the shell; /bin/sh if unset."},
-        "chdir": {"type": "path", "doc": "Directory to run in; `creates` and `removes` are relative to it."},
+        "chdir": {"type": "path", "doc": "The directory to run in; `creates` and `removes` are relative to it."},
         "creates": {"type": "path", "doc": "Skip the command if this path or glob exists."},
         "removes": {"type": "path", "doc": "Skip the command unless this path or glob exists."},
         "stdin": {"type": "str", "doc": "Text for the command's standard input."},
@@ -26,9 +26,9 @@ OPTIONS = {
         "rc": "Exit status.",
         "stdout": "Standard output.",
         "stderr": "Standard error.",
-        "start": "When it started, in the host's local time.",
-        "end": "When it ended.",
-        "delta": "How long it took.",
+        "start": "When the command started, in the host's local time.",
+        "end": "When the command ended.",
+        "delta": "How long the command took.",
     },
 }
 

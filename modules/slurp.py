@@ -13,8 +13,8 @@ OPTIONS = {
     "platforms": "posix",
     "shared": [],
     "returns": {
-        "content": "The content, encoded.",
-        "encoding": "How it is encoded: base64 or utf-8.",
+        "content": "The file's content, encoded as `encoding` says.",
+        "encoding": "The encoding of `content`: base64 or utf-8.",
         "source": "The file that was read.",
     },
 }

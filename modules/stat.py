@@ -1,4 +1,4 @@
-"""Report a file's kind, size, owner, permissions, times and checksum."""
+"""Report a file's type, size, owner, permissions, times and checksum."""
 
 import os
 

@@ -15,7 +15,11 @@ OPTIONS = {
         },
         "dest": {"type": "path", "doc": "Directory of the working copy or export."},
         "revision": {"type": "str", "default": "HEAD", "aliases": ["rev", "version"], "doc": "The revision."},
-        "force": {"type": "bool", "default": False, "doc": "Discard local changes; without it they are an error."},
+        "force": {
+            "type": "bool",
+            "default": False,
+            "doc": "Discard local changes instead of failing. With `export`, write into an existing directory.",
+        },
         "in_place": {"type": "bool", "default": False, "doc": "Check out over an existing directory."},
         "username": {"type": "str", "doc": "User for the repository."},
         "password": {"type": "str", "no_log": True, "doc": "Password for the repository."},
@@ -23,7 +27,7 @@ OPTIONS = {
         "checkout": {"type": "bool", "default": True, "doc": "Check out if there is no working copy."},
         "update": {"type": "bool", "default": True, "doc": "Update an existing working copy."},
         "export": {"type": "bool", "default": False, "doc": "Export a tree without Subversion's own files."},
-        "switch": {"type": "bool", "default": True, "doc": "Switch the working copy to repo before the update."},
+        "switch": {"type": "bool", "default": True, "doc": "Switch the working copy to `repo` before the update."},
         "validate_certs": {"type": "bool", "default": False, "doc": "Require a trusted server certificate."},
     },
     "check_mode": "full",
@@ -33,7 +37,7 @@ OPTIONS = {
     "platforms": "posix",
     "returns": {
         "before": "The previous revision and URL.",
-        "after": "The current revision and URL, or the newest revision.",
+        "after": "The current revision and URL. Without a working copy, the repository's revision.",
     },
 }
 

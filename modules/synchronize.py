@@ -1,4 +1,4 @@
-"""Copy trees with rsync. The controller decides which side is remote."""
+"""Copy directory trees to or from the host with rsync."""
 
 import os
 import re
@@ -16,7 +16,11 @@ OPTIONS = {
             "choices": ["pull", "push"],
             "doc": "Whether to push to the host or pull from it.",
         },
-        "archive": {"type": "bool", "default": True, "doc": "Copy trees with links, modes, times, owners and devices."},
+        "archive": {
+            "type": "bool",
+            "default": True,
+            "doc": "Copy recursively, and preserve links, modes, times and owners (rsync --archive).",
+        },
         "recursive": {"type": "bool", "doc": "Recurse into directories; defaults to `archive`."},
         "links": {"type": "bool", "doc": "Copy links as links; defaults to `archive`."},
         "perms": {"type": "bool", "doc": "Preserve modes; defaults to `archive`."},
@@ -40,9 +44,16 @@ OPTIONS = {
         "link_dest": {"type": "list", "elements": "str", "doc": "Hard-link to identical files in these directories."},
         "quiet": {"type": "bool", "default": False, "doc": "Do not list the copied files."},
         "set_remote_user": {"type": "bool", "default": True, "doc": "Log in as the connection's user."},
-        "use_ssh_args": {"type": "bool", "default": False, "doc": "Use the configured SSH arguments."},
+        "use_ssh_args": {
+            "type": "bool",
+            "default": False,
+            "doc": "Pass the connection's SSH arguments to rsync's SSH.",
+        },
         "ssh_connection_multiplexing": {"type": "bool", "default": False, "doc": "Share SSH's control connections."},
-        "ssh_args": {"type": "str", "doc": "Extra arguments for SSH, set by use_ssh_args."},
+        "ssh_args": {
+            "type": "str",
+            "doc": "Extra arguments for SSH; with `use_ssh_args`, they default to the connection's.",
+        },
         "_local_rsync_path": {"type": "path", "default": "rsync", "doc": "The rsync program to run."},
     },
     "check_mode": "full",
@@ -51,8 +62,8 @@ OPTIONS = {
     "platforms": "posix",
     "returns": {
         "msg": "The output of rsync.",
-        "rc": "The exit status.",
-        "cmd": "The command.",
+        "rc": "The exit status of rsync.",
+        "cmd": "The rsync command line.",
         "stdout_lines": "The lines of msg.",
     },
 }

@@ -14,7 +14,7 @@ OPTIONS = {
             "choices": ["reloaded", "restarted", "started", "stopped"],
             "doc": "started and stopped act only if needed; restarted and reloaded always act.",
         },
-        "enabled": {"type": "bool", "doc": "Whether to start it at boot."},
+        "enabled": {"type": "bool", "doc": "Whether to start the unit at boot."},
         "masked": {"type": "bool", "doc": "Whether to mask the unit, so that it cannot start."},
         "force": {"type": "bool", "doc": "Overwrite conflicting links when enabling or masking."},
         "daemon_reload": {

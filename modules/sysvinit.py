@@ -12,10 +12,10 @@ OPTIONS = {
             "choices": ["started", "stopped", "restarted", "reloaded"],
             "doc": "started and stopped act only if needed; restarted and reloaded always act.",
         },
-        "enabled": {"type": "bool", "doc": "Whether to start it at boot."},
+        "enabled": {"type": "bool", "doc": "Whether to start the service at boot."},
         "sleep": {"type": "int", "default": 1, "doc": "Seconds to wait between stopping and starting on a restart."},
         "pattern": {"type": "str", "doc": "Text in the process list that shows the service is running."},
-        "runlevels": {"type": "list", "elements": "str", "doc": "The runlevels to enable it in."},
+        "runlevels": {"type": "list", "elements": "str", "doc": "The runlevels to enable the service in."},
         "arguments": {"type": "str", "aliases": ["args"], "doc": "Extra arguments for the script."},
         "daemonize": {"type": "bool", "default": False, "doc": "Detach a script that does not detach itself."},
     },
@@ -29,7 +29,10 @@ OPTIONS = {
         "options": ["name", "service", "pattern", "runlevels"],
     },
     "platforms": "posix",
-    "returns": {"name": "The service.", "status": "The service's enabled and running status, before and after."},
+    "returns": {
+        "name": "The service.",
+        "status": "For `enabled` and for the requested state: changed, rc, stdout and stderr.",
+    },
 }
 
 

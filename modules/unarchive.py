@@ -62,8 +62,8 @@ OPTIONS = {
     "platforms": "posix",
     "returns": {
         "handler": "The archive's type.",
-        "files": "Its members, with list_files.",
-        "dest": "Where it was unpacked.",
+        "files": "The archive's members, if `list_files` is set.",
+        "dest": "The directory that the archive was unpacked into.",
         "src": "The archive.",
     },
 }

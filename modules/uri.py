@@ -31,8 +31,8 @@ OPTIONS = {
             "default": [200],
             "doc": "The status codes that mean success.",
         },
-        "return_content": {"type": "bool", "default": False, "doc": "Return the content even if it is not JSON."},
-        "dest": {"type": "path", "doc": "File or directory to store the content in."},
+        "return_content": {"type": "bool", "default": False, "doc": "Return the response's body as `content`."},
+        "dest": {"type": "path", "doc": "File or directory to store the response's body in."},
         "creates": {"type": "path", "doc": "Do nothing if this path exists."},
         "removes": {"type": "path", "doc": "Do nothing unless this path exists."},
         "follow_redirects": {
@@ -64,7 +64,7 @@ OPTIONS = {
         "use_gssapi": {
             "type": "bool",
             "default": False,
-            "doc": "Authenticate with Kerberos (needs the gssapi package).",
+            "doc": "Not supported: the task fails if this is true.",
         },
         "unredirected_headers": {
             "type": "list",
@@ -81,8 +81,8 @@ OPTIONS = {
     "returns": {
         "status": "The HTTP status.",
         "url": "The final URL.",
-        "content": "The content, with return_content.",
-        "json": "The parsed content, if it is JSON.",
+        "content": "The response's body, if `return_content` is set or the status was not accepted.",
+        "json": "The parsed body, if it is JSON.",
         "msg": "The status message.",
         "redirected": "Whether a redirect was followed.",
         "path": "The file that was stored.",

@@ -20,8 +20,15 @@ OPTIONS = {
             "choices": ["absent", "drained", "present", "started", "stopped"],
             "doc": "started/present: open or existing; stopped/absent: closed or missing; drained: no connections.",
         },
-        "search_regex": {"type": "str", "doc": "Text that the file or the port's answer must contain."},
-        "timeout": {"type": "int", "default": 300, "doc": "Maximum seconds to wait."},
+        "search_regex": {
+            "type": "str",
+            "doc": "Regular expression to wait for in the file, or in the data that the port sends.",
+        },
+        "timeout": {
+            "type": "int",
+            "default": 300,
+            "doc": "Maximum seconds to wait. Without `port` and `path`, the task sleeps this long.",
+        },
         "connect_timeout": {"type": "int", "default": 5, "doc": "Timeout for each connection attempt, in seconds."},
         "delay": {"type": "int", "default": 0, "doc": "Seconds before the first check."},
         "sleep": {"type": "int", "default": 1, "doc": "Seconds between checks."},
@@ -40,8 +47,8 @@ OPTIONS = {
     "platforms": "posix",
     "returns": {
         "elapsed": "Seconds spent waiting.",
-        "match_groups": "The groups of search_regex.",
-        "match_groupdict": "Its named groups.",
+        "match_groups": "The groups that `search_regex` matched.",
+        "match_groupdict": "The named groups that `search_regex` matched.",
     },
 }
 

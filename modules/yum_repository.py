@@ -8,13 +8,17 @@ from pyplay.remote.module_utils import files
 
 OPTIONS = {
     "options": {
-        "name": {"type": "str", "required": True, "doc": "The repository's id, the section in the file."},
+        "name": {
+            "type": "str",
+            "required": True,
+            "doc": "The repository's id, which is the name of its section in the file.",
+        },
         "description": {"type": "str", "doc": "A human-readable name."},
         "state": {
             "type": "str",
             "default": "present",
             "choices": ["absent", "present"],
-            "doc": "Whether it should be present.",
+            "doc": "Whether the repository should be present.",
         },
         "file": {"type": "str", "doc": "Name of the file without .repo; the repository's id if unset."},
         "reposdir": {"type": "path", "default": "/etc/yum.repos.d", "doc": "Directory of the .repo files."},
@@ -59,11 +63,14 @@ OPTIONS = {
             "choices": ["never", "read-only:past", "read-only:present", "read-only:future"],
             "doc": "Commands that may work with older metadata.",
         },
-        "mirrorlist_expire": {"type": "str", "doc": "Age at which the mirror list expires."},
+        "mirrorlist_expire": {"type": "str", "doc": "Age at which the mirror list expires (no effect with dnf)."},
         "module_hotfixes": {"type": "bool", "doc": "Offer packages that module streams would hide."},
         "password": {"type": "str", "no_log": True, "doc": "Password for basic authentication."},
         "priority": {"type": "str", "doc": "Priority, 1 (first) to 99."},
-        "protect": {"type": "bool", "doc": "Keep other repositories from updating its packages (no effect with dnf)."},
+        "protect": {
+            "type": "bool",
+            "doc": "Keep other repositories from updating this one's packages (no effect with dnf).",
+        },
         "proxy": {"type": "str", "doc": "URL of a proxy, or _none_ for no proxy."},
         "proxy_password": {"type": "str", "no_log": True, "doc": "Password for the proxy."},
         "proxy_username": {"type": "str", "doc": "User for the proxy."},

@@ -21,7 +21,7 @@ OPTIONS = {
     "extends": "fetch",
     "options": {},
     "others": "ignored",  # as in Ansible
-    "returns": {"checksum": "SHA-1 of the file.", "dest": "The path on the controller.", "md5sum": "Its MD5 sum."},
+    "returns": {"checksum": "SHA-1 of the file.", "dest": "The path on the controller.", "md5sum": "MD5 of the file."},
 }
 _OPTIONS = Options("fetch", with_module_options(OPTIONS))
 

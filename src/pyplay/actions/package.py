@@ -20,7 +20,7 @@ OPTIONS = {
         "use": {
             "type": "raw",
             "default": "auto",
-            "doc": "The module to run; auto tries ansible_package_use, then facts, then detection.",
+            "doc": "The module to run; auto uses ansible_package_use, or else the host's pkg_mgr fact.",
         },
     },
     "others": "taken",  # options of that module

@@ -19,7 +19,7 @@ OPTIONS = {
     "check_mode": "none",
     "diff": False,
     "platforms": "all",
-    "returns": {"rc": "Its exit status.", "stdout": "Its output.", "stderr": "Its standard error."},
+    "returns": {"rc": "The exit status.", "stdout": "Standard output.", "stderr": "Standard error."},
 }
 _OPTIONS = Options("raw", OPTIONS)
 

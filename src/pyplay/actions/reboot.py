@@ -39,27 +39,27 @@ OPTIONS = {
             "type": "float",
             "default": 0,
             "aliases": ["pre_reboot_delay_sec"],
-            "doc": "Seconds to wait before shutdown, rounded down to minutes.",
+            "doc": "Seconds to wait before shutdown, rounded down to whole minutes.",
         },
         "reboot_command": {"type": "str", "doc": "Command to run instead of shutdown."},
         "reboot_timeout": {
             "type": "float",
             "default": 600,
             "aliases": ["reboot_timeout_sec"],
-            "doc": "Seconds to wait before giving up.",
+            "doc": "Seconds to wait for the host to come back.",
         },
         "search_paths": {
             "type": "list",
             "elements": "str",
             "default": ["/sbin", "/bin", "/usr/sbin", "/usr/bin", "/usr/local/sbin"],
-            "doc": "Directories to search for shutdown.",
+            "doc": "Directories to search for the shutdown program.",
         },
         "test_command": {"type": "str", "default": "whoami", "doc": "Command that must succeed after the reboot."},
     },
     "check_mode": "full",
     "diff": False,
     "platforms": "posix",
-    "returns": {"rebooted": "Whether it was rebooted.", "elapsed": "The duration in seconds."},
+    "returns": {"rebooted": "Whether the host was rebooted.", "elapsed": "The duration in seconds."},
 }
 _OPTIONS = Options("reboot", OPTIONS)
 

@@ -30,7 +30,7 @@ OPTIONS = {
     "check_mode": "partial",
     "diff": False,
     "platforms": "posix",
-    "returns": {"rc": "Its exit status.", "stdout": "Its output.", "stderr": "Its standard error."},
+    "returns": {"rc": "The exit status.", "stdout": "Standard output.", "stderr": "Standard error."},
 }
 _OPTIONS = Options("script", OPTIONS)
 

@@ -18,7 +18,7 @@ OPTIONS = {
         "use": {
             "type": "str",
             "default": "auto",
-            "doc": "The module to run; auto detects it.",
+            "doc": "The module to run; auto chooses it by the host's service manager.",
         },
     },
     "others": "taken",  # options of that manager's module

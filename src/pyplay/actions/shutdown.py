@@ -20,13 +20,13 @@ OPTIONS = {
             "type": "list",
             "elements": "path",
             "default": ["/sbin", "/usr/sbin", "/usr/local/sbin"],
-            "doc": "The only directories to search for shutdown.",
+            "doc": "Directories to search for the shutdown program; without it, systemctl or poweroff is used.",
         },
     },
     "check_mode": "full",
     "diff": False,
     "platforms": "posix",
-    "returns": {"shutdown": "Whether it was shut down.", "shutdown_command": "The command that was run."},
+    "returns": {"shutdown": "Whether the host was shut down.", "shutdown_command": "The command that was run."},
 }
 _OPTIONS = Options("community.general.shutdown", OPTIONS)
 

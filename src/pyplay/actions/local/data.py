@@ -1,4 +1,4 @@
-"""pyplay.builtin.data: a value as a resource, so that lifecycle rules can refer to it."""
+"""pyplay.builtin.data: store a value as a resource, so that lifecycle rules can refer to it."""
 
 from __future__ import annotations
 

@@ -22,7 +22,7 @@ OPTIONS = {
     "options": {
         "msg": {"type": "raw", "default": "Hello world!", "nullable": True, "doc": "The value to show."},
         "var": {"type": "raw", "nullable": True, "doc": "An expression, without delimiters, whose value is shown."},
-        "verbosity": {"type": "int", "default": 0, "doc": "Show it only at this -v level or above."},
+        "verbosity": {"type": "int", "default": 0, "doc": "Show the value only at this -v level or above."},
     },
     "mutually_exclusive": [["msg", "var"]],
     "check_mode": "full",

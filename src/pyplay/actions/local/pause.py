@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 OPTIONS = {
     "options": {
         "seconds": {"type": "float", "doc": "Seconds to wait; fractions are ignored."},
-        "minutes": {"type": "float", "doc": "Minutes to wait."},
+        "minutes": {"type": "float", "doc": "Minutes to wait; fractions are ignored."},
         "prompt": {"type": "raw", "doc": "The prompt; without a duration, the task waits for an answer."},
         "echo": {"type": "bool", "default": True, "doc": "Show the input as it is typed."},
     },

@@ -22,8 +22,11 @@ OPTIONS = {
         "mutually_exclusive": {"type": "raw", "doc": "Lists of mutually exclusive names."},
         "required_together": {"type": "raw", "doc": "Lists of names that must be given together."},
         "required_one_of": {"type": "raw", "doc": "Lists of names, at least one of which must be given."},
-        "required_if": {"type": "raw", "doc": "Lists of a name, a value, and the names that this value requires."},
-        "required_by": {"type": "raw", "doc": "Mapping of a name to the names that it needs."},
+        "required_if": {
+            "type": "raw",
+            "doc": "Lists of [name, value, names]: if `name` has that value, `names` are required.",
+        },
+        "required_by": {"type": "raw", "doc": "Maps a name to the names that must be given with it."},
     },
     "others": "ignored",  # as in Ansible
     "check_mode": "full",
