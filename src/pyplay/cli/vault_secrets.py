@@ -23,7 +23,7 @@ def ask_hidden(text: str) -> str:
 
 
 def vault_secrets(
-    words: Any,
+    args: Any,
     settings: Settings,
     on_warning: Callable[[Diagnostic], None],
     *,
@@ -31,17 +31,18 @@ def vault_secrets(
     prompt: Ask = ask_hidden,
     to_encrypt: bool = False,
 ) -> VaultSecrets:
-    """Return the vault passwords of a command whose options are the attributes of `words`.
+    """Return the vault passwords of a command whose options are the attributes of `args`. Raises AuthorError.
 
-    The settings contribute too: their ids first, their password file last. With `ask`, prompt if there is no password.
-    With `to_encrypt`, only files in the configured identity list may be missing. Raises AuthorError.
+    The identities in the settings come first, and the settings' password file comes last. With `ask`, prompt if no
+    password is configured. With `to_encrypt`, a missing password file is an error, unless it comes from
+    `vault_identity_list`.
     """
     files = [
-        *(words.vault_password_file or ()),
+        *(args.vault_password_file or ()),
         *([settings.vault_password_file] if settings.vault_password_file else []),
     ]
-    ids = (*settings.vault_identity_list, *(words.vault_id or ()))
-    is_prompt_requested = bool(words.ask_vault_pass or settings.ask_vault_pass)
+    ids = (*settings.vault_identity_list, *(args.vault_id or ()))
+    is_prompt_requested = bool(args.ask_vault_pass or settings.ask_vault_pass)
     return load_vault_secrets(
         ids=ids,
         password_files=files,
@@ -51,5 +52,5 @@ def vault_secrets(
         match=settings.vault_id_match,
         on_warning=on_warning,
         to_encrypt=to_encrypt,
-        optional=[identity for identity in settings.vault_identity_list if identity not in (words.vault_id or ())],
+        optional=[identity for identity in settings.vault_identity_list if identity not in (args.vault_id or ())],
     )

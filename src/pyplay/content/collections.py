@@ -84,25 +84,25 @@ class CollectionSelector:
         located = self._fetch_located(
             [requirement for requirement in requirements if requirement.type is not SourceType.GALAXY]
         )
-        named = [requirement for requirement in requirements if requirement.type is SourceType.GALAXY]
-        for requirement in named:
+        galaxy_requirements = [requirement for requirement in requirements if requirement.type is SourceType.GALAXY]
+        for requirement in galaxy_requirements:
             if requirement.server:
                 self._context.sources.set_server(requirement.name, requirement.server)
         versions, signatures = (
-            self._resolve_versions(named, located),
-            {requirement.name: requirement.signatures for requirement in named},
+            self._resolve_versions(galaxy_requirements, located),
+            {requirement.name: requirement.signatures for requirement in galaxy_requirements},
         )
-        chosen = [
+        selection = [
             *located.values(),
             *map_in_threads(
                 lambda name, position: self._get_by_name(name, versions[name], signatures.get(name, ()), position),
                 [name for name in versions if name not in located],
             ),
         ]
-        kept_entries = [staged.locked for staged in chosen if staged.archive is None]
+        kept_entries = [staged.locked for staged in selection if staged.archive is None]
         for entry in kept_entries:
             self._context.print_line(f"{entry.name} {entry.version} is already installed")
-        return [staged for staged in chosen if staged.archive is not None], kept_entries
+        return [staged for staged in selection if staged.archive is not None], kept_entries
 
     def _fetch_located(self, requirements: Sequence[Requirement]) -> dict[str, StagedContent]:
         """Fetch the collections that are required by location, and recursively the git repositories they depend on."""
@@ -156,14 +156,16 @@ class CollectionSelector:
         path = self._installed[entry.name].path
         return StagedContent(entry, path, None, read_collection(path).dependencies)
 
-    def _resolve_versions(self, named: Sequence[Requirement], located: Mapping[str, StagedContent]) -> dict[str, str]:
+    def _resolve_versions(
+        self, galaxy_requirements: Sequence[Requirement], located: Mapping[str, StagedContent]
+    ) -> dict[str, str]:
         """Return the version of each collection. No server is contacted if the installed ones suffice."""
         options, locked = self._context.options, {name: entry.version for name, entry in self._locked.items()}
         needs = [
             VersionRequirement(
                 requirement.name, requirement.version or ANY, str(requirement.origin or "the command line")
             )
-            for requirement in named
+            for requirement in galaxy_requirements
         ]
         if options.frozen:
             _check_locked(needs, locked)

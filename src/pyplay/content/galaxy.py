@@ -131,14 +131,14 @@ class GalaxyServer:
                     for version_info in self._pages(f"{listing}?page_size=50")
                 }
         branch = str(role.get("github_branch") or "master")
-        chosen = version or newest_role(releases) or branch
-        if releases and chosen not in {*releases, branch}:
+        selected_version = version or newest_role(releases) or branch
+        if releases and selected_version not in {*releases, branch}:
             message = f"the role {name} has no version {version}"
             raise ContentError.of("no-version", message, help=f"available versions: {', '.join(sorted(releases))}")
-        link = releases.get(chosen, {}).get("download_url")
+        link = releases.get(selected_version, {}).get("download_url")
         user, repository = role.get("github_user"), role.get("github_repo")
-        url = str(link) if link else f"https://github.com/{user}/{repository}/archive/{chosen}.tar.gz"
-        return Release(name, chosen, resolve_link(self.url, url), (), {})
+        url = str(link) if link else f"https://github.com/{user}/{repository}/archive/{selected_version}.tar.gz"
+        return Release(name, selected_version, resolve_link(self.url, url), (), {})
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
         """Write the archive to `target`. Raises ContentError if it does not match its announced hashes."""

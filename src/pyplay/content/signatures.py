@@ -75,8 +75,8 @@ def verify_signatures(
     valid_count = sum(not failure for failure in failures)
     required_count = max(len(signature_files), 1) if count == "all" else int(count)
     if valid_count < required_count:
-        why = "; ".join(sorted({failure for failure in failures if failure})) or "there are no more"
-        message = f"{name} has {valid_count} valid signatures, but needs {required_count}: {why}"
+        reason = "; ".join(sorted({failure for failure in failures if failure})) or "there are no more"
+        message = f"{name} has {valid_count} valid signatures, but needs {required_count}: {reason}"
         raise ContentError.of("signatures", message, help="check that the keyring contains its author's key")
 
 

@@ -158,14 +158,14 @@ class Sources:
 
     def _sources_for(self, name: str) -> list[ConfiguredSource]:
         """Return the sources to try for `name`, in order."""
-        chosen = [source for source in self._sources if source.serves(name)]
+        matching = [source for source in self._sources if source.serves(name)]
         explicit_server = self._explicit_servers.get(name)
         if explicit_server is None:
-            return chosen
-        first = next((number for number, source in enumerate(chosen) if source.direct), len(chosen))
+            return matching
+        first = next((number for number, source in enumerate(matching) if source.direct), len(matching))
         replacement = (
-            replace(chosen[first], server=explicit_server)
-            if first < len(chosen)
+            replace(matching[first], server=explicit_server)
+            if first < len(matching)
             else ConfiguredSource(explicit_server, direct=True)
         )
-        return [*chosen[:first], replacement, *(source for source in chosen[first:] if not source.direct)]
+        return [*matching[:first], replacement, *(source for source in matching[first:] if not source.direct)]

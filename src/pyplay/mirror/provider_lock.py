@@ -44,7 +44,7 @@ class ProviderLock:
 
     def choose_versions(self, requirement: ProviderRequirement, source: ProviderSource) -> list[str]:
         """Return the versions for a requirement: the locked ones if they match, otherwise the newest in `source`."""
-        available, chosen = set(source.versions(requirement.address)), list[str]()
+        available, selected = set(source.versions(requirement.address)), list[str]()
         locked = () if self._upgrade else self._entries.get(str(requirement.address), ())
         for constraint in requirement.versions:
             versions = (constraint.select(locked) or constraint.select(available))[: requirement.newest]
@@ -54,13 +54,13 @@ class ProviderLock:
                 raise ContentError.of(
                     "no-version", message, requirement.origin, help=f"its newest versions are {newest}"
                 )
-            chosen += versions
-        if missing := [version for version in chosen if version not in available]:
+            selected += versions
+        if missing := [version for version in selected if version not in available]:
             message = f"{source.shown} does not have {requirement.address} {missing[0]}, which is locked"
             raise ContentError.of(
                 "no-version", message, requirement.origin, help="use --upgrade to choose another version"
             )
-        return list(dict.fromkeys(chosen))
+        return list(dict.fromkeys(selected))
 
     def check_hashes(self, address: ProviderAddress, version: str, platform: str, hashes: Sequence[str]) -> None:
         """Raise ContentError if the archive is locked, and `hashes` conflict with the lock or share no hash with it."""

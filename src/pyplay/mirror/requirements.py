@@ -71,7 +71,7 @@ def read_providers(path: Path) -> list[ProviderRequirement]:
         reader.add_error(f"`{KEY}` is not a list", reader.key_origin(data, KEY), "start each entry with `- `")
         entries = []
     key_origin = reader.key_origin(data, KEY) if is_map(data) else Origin(str(path))
-    requirements = [each for entry in entries if (each := reader.entry(entry, key_origin)) is not None]
+    requirements = [requirement for entry in entries if (requirement := reader.entry(entry, key_origin)) is not None]
     if reader.errors:
         raise ContentError(reader.errors)
     return requirements

@@ -24,12 +24,12 @@ COLOUR_CODES: Mapping[str, str] = {
 _NUMBERED = late_pattern(r"color(\d{1,3})|gr[ae]y(\d{1,2})|rgb([0-5])([0-5])([0-5])")
 
 
-def palette(named: Mapping[str, str]) -> Mapping[str, str]:
-    """Return the default palette with overrides from `named`, which maps kinds of text to colour names.
+def palette(overrides: Mapping[str, str]) -> Mapping[str, str]:
+    """Return the default palette with overrides from `overrides`, which maps kinds of text to colour names.
 
     Colour names are as in Ansible's settings: `bright red`, `color9`, `gray3`, `rgb512`. Unknown names are ignored.
     """
-    codes = {kind: colour_code(name.strip().lower()) for kind, name in named.items()}
+    codes = {kind: colour_code(name.strip().lower()) for kind, name in overrides.items()}
     return {**PALETTE, **{kind: code for kind, code in codes.items() if code}}
 
 

@@ -56,8 +56,8 @@ class FailureFormatter:
         message = "" if private else failure_reason(result).strip()
         repeats = "\n" not in message and message == str(result.get("msg") or "").strip()  # the result line has it
         lines = [] if repeats or private else self._truncate(message.removeprefix("Task failed: ")).split("\n")
-        where = self._source_excerpt(result, private=private)
-        text = "\n".join([*(f"  {line}" for line in lines), *([where] if where else [])])
+        source_excerpt = self._source_excerpt(result, private=private)
+        text = "\n".join([*(f"  {line}" for line in lines), *([source_excerpt] if source_excerpt else [])])
         new_text = "" if text in self._shown_failures else text
         self._shown_failures.add(text)
         return "\n".join(part for part in (new_text, self.hint(result, private=private)) if part)

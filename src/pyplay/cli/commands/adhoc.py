@@ -58,9 +58,9 @@ def command(**params: Any) -> int:
     from pyplay.cli.running.session import Session  # noqa: PLC0415
 
     session = Session(params, choose_reporters=partial(reporters, one_line=params["one_line"]))
-    with session.screen.keeping_faults():
+    with session.screen.logging_errors():
         if params["list_hosts"]:
-            session.screen.say(list_hosts(session, params["pattern"]))
+            session.screen.write(list_hosts(session, params["pattern"]))
             return 0
         program = click.get_current_context().find_object(Program) or Program()
         return run(session, params, program.zygote)

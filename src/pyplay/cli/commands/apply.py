@@ -37,18 +37,18 @@ def command(**params: Any) -> int:
     from pyplay.plan.archive import is_plan_file  # noqa: PLC0415
 
     check_options(params)
-    paths, early = params["playbooks"], o.running_program().zygote
+    paths, zygote = params["playbooks"], o.running_program().zygote
     if any(map(is_plan_file, paths)):
         if len(paths) > 1:
             raise OptionsError.of("plan-option", "a saved plan cannot be combined with other plans or playbooks")
         options = saved_plan_overrides(click.get_current_context(), APPLY_OPTIONS)
-        return flow.carry_out(flow.restore(paths[0]), options, early=early)
+        return flow.carry_out(flow.restore(paths[0]), options, zygote=zygote)
     from pyplay.cli.planning import making  # noqa: PLC0415  # a saved plan needs none of it
 
     flow.check_can_ask(params)
-    with EarlyLocks() as held:
-        proposal, planning = flow.propose(params, early, held)
+    with EarlyLocks() as early_locks:
+        proposal, planning = flow.propose(params, zygote, early_locks)
         making.show(proposal.document, planning.screen.output)
         if proposal.plan.has_work and not flow.is_approved(planning):
             return 1
-        return flow.carry_out(proposal, params, earlier=planning, locks=held.locks)
+        return flow.carry_out(proposal, params, earlier=planning, locks=early_locks.locks)

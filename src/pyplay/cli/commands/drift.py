@@ -44,7 +44,7 @@ def command(**params: Any) -> int:
     from pyplay.report.masking import mask_value  # noqa: PLC0415
 
     session = quiet_session(params)
-    with session.screen.keeping_faults(), closing(open_ledger(session)) as ledger:
+    with session.screen.logging_errors(), closing(open_ledger(session)) as ledger:
         session.check_limit()
         document = find_drift(session, ledger, o.running_program().zygote)
     for host_report in document["hosts"].values():

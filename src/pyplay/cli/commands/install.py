@@ -168,11 +168,11 @@ def remove(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: An
 def verify(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     """Report changes to collections since they were built (default: all collections)."""
     roots = current_environment().collections(path)
-    chosen = [installed.find(name, ContentKind.COLLECTION, roots) for name in names] or list(
+    collections_to_check = [installed.find(name, ContentKind.COLLECTION, roots) for name in names] or list(
         installed.collections(roots)
     )
     code = 0
-    for collection in chosen:
+    for collection in collections_to_check:
         problems = installed.verify(collection)
         _print_line(f"{collection.name} {collection.version or '-'}: {'intact' if not problems else ''}".rstrip())
         for problem in problems:

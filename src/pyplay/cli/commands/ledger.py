@@ -1,4 +1,4 @@
-"""`pyplay ledger`: look at the record of what was applied, and correct it."""
+"""`pyplay ledger`: inspect and correct the record of applied resources."""
 
 from __future__ import annotations
 
@@ -50,11 +50,11 @@ def command() -> None:
 
     A KEY is SCOPE:KIND:IDENTITY, such as web1:path:/etc/motd; * matches any text.
     """
-    gc.enable()  # start-up disabled it, but a large ledger is read piece by piece
+    gc.enable()  # `cli.main` disabled it, but reading a large ledger creates much garbage
 
 
 def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[Subcommand], object]:
-    """Return a decorator for a subcommand that is given its session and its ledger."""
+    """Return a decorator that registers the subcommand `name`. The function is called with a session and a ledger."""
 
     def decorate(function: Subcommand) -> object:
         @functools.wraps(function)
@@ -68,41 +68,39 @@ def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[
     return decorate
 
 
-def _say(line: str) -> None:
+def _print_line(line: str) -> None:
     sys.stdout.write(one_line(line) + "\n")
 
 
-def _say_each(verb: str, entries: Iterable[Entry]) -> None:
+def _print_entries(verb: str, entries: Iterable[Entry]) -> None:
     for entry in entries:
-        _say(f"{verb} {entry.shown}")
+        _print_line(f"{verb} {entry.shown}")
 
 
 @_subcommand("list", _JSON, OF_STACK, [click.argument("keys", nargs=-1, metavar="[KEY]...")])
 def list_entries(session: Session, ledger: SqlLedger) -> None:
     """List resources: whether they are owned, adopted or observed, and which stacks claim them."""
-    words = session.words
+    args = session.args
     planned = [
         summary_of(entry) | {"status": "pending" if entry.pending else "intended"}
-        for entry in editing.unconfirmed(ledger, words.keys, words.stack)
+        for entry in editing.matching_intents(ledger, args.keys, args.stack)
     ]
-    for row in chain(map(summary_of, editing.chosen(ledger, words.keys, words.stack)), planned):
+    for row in chain(map(summary_of, editing.matching_entries(ledger, args.keys, args.stack)), planned):
         flags = "".join(f" ({flag})" for flag in row["flags"])
-        _say(
-            json.dumps(row)
-            if words.as_json
-            else f"{row['status']:<9} {row['key']}{flags}  [{', '.join(row['stacks'])}]"
+        _print_line(
+            json.dumps(row) if args.as_json else f"{row['status']:<9} {row['key']}{flags}  [{', '.join(row['stacks'])}]"
         )
 
 
 @_subcommand("show", _JSON, _KEYS)
 def show(session: Session, ledger: SqlLedger) -> None:
     """Show resources with their attributes and claims."""
-    entries = list(editing.chosen(ledger, session.words.keys, session.words.stack))
-    editing.check_each_matches(entries, session.words.keys)
+    entries = list(editing.matching_entries(ledger, session.args.keys, session.args.stack))
+    editing.check_each_matches(entries, session.args.keys)
     for entry in entries:
         line = json.dumps(details_of(ledger, entry))
         as_yaml = functools.partial(yaml.safe_dump, sort_keys=False, default_flow_style=None, width=120)
-        sys.stdout.write(line + "\n" if session.words.as_json else as_yaml([json.loads(line)]))
+        sys.stdout.write(line + "\n" if session.args.as_json else as_yaml([json.loads(line)]))
 
 
 @_subcommand("runs", _JSON, OF_STACK)
@@ -110,23 +108,23 @@ def runs(session: Session, ledger: SqlLedger) -> None:
     """List the recorded runs, oldest first."""
     for run in ledger.documents(RUN):
         body = run.body
-        if session.words.stack in (None, body["stack"]):
+        if session.args.stack in (None, body["stack"]):
             outcome = f"{body.get('changed', 0)} changed" if "ended" in body else "unfinished"
             text = f"{run.name}  {body['operation']} {body['stack']}  {body['who']}  {outcome}"
-            _say(json.dumps({"run": run.name, **body}) if session.words.as_json else text)
+            _print_line(json.dumps({"run": run.name, **body}) if session.args.as_json else text)
 
 
 @_subcommand("workspaces")
 def workspaces(_session: Session, ledger: SqlLedger) -> None:
     """List the workspaces. A workspace is created when it is first written to."""
     for name in ledger.workspaces():
-        _say(f"{'*' if name == ledger.workspace else ' '} {name}")
+        _print_line(f"{'*' if name == ledger.workspace else ' '} {name}")
 
 
 @_subcommand("mv", LOCK, [click.argument("old"), click.argument("new")])
 def move(session: Session, ledger: SqlLedger) -> None:
     """Rename a host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY."""
-    old, new = session.words.old, session.words.new
+    old, new = session.args.old, session.args.new
     moved = MovedLedger(ledger, [move_of(old, new)])
     with locks_of(session, ledger, "ledger mv") as locks:
         locks.take([ledger_locks.WORKSPACE] if ledger.lineage() else ())
@@ -134,30 +132,30 @@ def move(session: Session, ledger: SqlLedger) -> None:
             raise LedgerError.of(
                 "no-entry", f"'{old}' is not in the ledger", help="run `pyplay ledger show` to list the names"
             )
-    _say(f"Moved {old} to {new}")
+    _print_line(f"Moved {old} to {new}")
 
 
 @_subcommand("own", LOCK, _KEYS)
 def own(session: Session, ledger: SqlLedger) -> None:
     """Treat resources as created by pyplay, so that --prune and destroy remove them."""
 
-    def owned(entry: Entry) -> Entry:
+    def make_owned(entry: Entry) -> Entry:
         is_owned = entry.ownership is Ownership.OWNED
         return entry if is_owned else replace(entry, ownership=Ownership.OWNED, original=None, kept="")
 
-    _say_each("Owned", editing.edit(session, ledger, "own", owned))
+    _print_entries("Owned", editing.edit(session, ledger, "own", make_owned))
 
 
 @_subcommand("untaint", LOCK, _KEYS)
 def untaint(session: Session, ledger: SqlLedger) -> None:
     """Clear the taint that a failed change left on resources."""
-    _say_each("Untainted", editing.edit(session, ledger, "untaint", lambda entry: replace(entry, tainted=False)))
+    _print_entries("Untainted", editing.edit(session, ledger, "untaint", lambda entry: replace(entry, tainted=False)))
 
 
 @_subcommand("forget", LOCK, _KEYS)
 def forget(session: Session, ledger: SqlLedger) -> None:
     """Drop resources from the ledger, and leave them on their hosts. With --stack, drop only its claims."""
-    _say_each("Forgot", editing.forget(session, ledger))
+    _print_entries("Forgot", editing.forget(session, ledger))
 
 
 @_subcommand("pull")
@@ -179,27 +177,29 @@ _FORCE = o.option("--force", is_flag=True, help="Overwrite a newer or unrelated 
 def push(session: Session, ledger: SqlLedger) -> None:
     """Replace the workspace with a FILE that `pull` wrote; - is standard input."""
     with tempfile.TemporaryFile() as spool, locks_of(session, ledger, "ledger push") as locks:
-        shutil.copyfileobj(session.words.file, spool)
+        shutil.copyfileobj(session.args.file, spool)
         spool.seek(0)
         locks.take([ledger_locks.WORKSPACE])
-        dump.push(ledger, spool, force=session.words.force)
-    _say(f"Pushed to the workspace {ledger.workspace} of {ledger.database.shown}")
+        dump.push(ledger, spool, force=session.args.force)
+    _print_line(f"Pushed to the workspace {ledger.workspace} of {ledger.database.shown}")
 
 
 @_subcommand("unlock", [click.argument("holder", required=False, metavar="[ID]")])
 def unlock(session: Session, ledger: SqlLedger) -> None:
     """Release the locks of a dead process. Without an ID, list the lock holders."""
-    locks, wanted = ledger.locks(), session.words.holder
+    locks, holder_id = ledger.locks(), session.args.holder
     holders = sorted({holder.id for holder in locks.values()})
-    if wanted is None:
-        for each in holders:
-            _say(f"{each}  {ledger_locks.describe({name: by for name, by in locks.items() if by.id == each})}")
-    elif wanted in holders:
-        ledger.unlock(wanted)
-        _say(f"Unlocked {wanted}")
+    if holder_id is None:
+        for held_by in holders:
+            _print_line(
+                f"{held_by}  {ledger_locks.describe({name: by for name, by in locks.items() if by.id == held_by})}"
+            )
+    elif holder_id in holders:
+        ledger.unlock(holder_id)
+        _print_line(f"Unlocked {holder_id}")
     else:
         raise LedgerError.of(
-            "no-lock", f"'{wanted}' holds no lock", help="run `pyplay ledger unlock` to list the holders"
+            "no-lock", f"'{holder_id}' holds no lock", help="run `pyplay ledger unlock` to list the holders"
         )
 
 
@@ -212,15 +212,17 @@ def import_resources(**params: Any) -> int:
     """Record the current state of the existing resources that playbooks manage."""
     from pyplay.cli.planning.flow import propose  # noqa: PLC0415  # the other subcommands run no task
     from pyplay.cli.planning.ledger.applying import EarlyLocks  # noqa: PLC0415
-    from pyplay.cli.planning.ledger.importing import import_existing, left_out  # noqa: PLC0415
+    from pyplay.cli.planning.ledger.importing import import_existing, skipped_note  # noqa: PLC0415
 
-    with EarlyLocks("ledger import") as held:
-        proposal, session = propose(params, held=held)
+    with EarlyLocks("ledger import") as early_locks:
+        proposal, session = propose(params, early_locks=early_locks)
         with closing(open_ledger(session)) as ledger:
             plan = proposal.plan
             entries = (
-                import_existing(session, ledger, plan, plan.ledger, held.locks) if plan.ledger and held.locks else []
+                import_existing(session, ledger, plan, plan.ledger, early_locks.locks)
+                if plan.ledger and early_locks.locks
+                else []
             )
-    _say_each("Imported", entries)
-    _say(f"{len(entries)} imported.{left_out(plan)}")
+    _print_entries("Imported", entries)
+    _print_line(f"{len(entries)} imported.{skipped_note(plan)}")
     return 0 if plan.is_complete else 1

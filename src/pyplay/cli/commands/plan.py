@@ -71,9 +71,9 @@ def command(**params: Any) -> int:
         document = proposal.document
     making.show(document, session.screen.output, as_json=params["as_json"])
     if path and any(group["status"] == "planned" for group in document["groups"]):
-        session.screen.add(f"Saved. To apply this plan: pyplay apply {shlex.quote(path)}\n")
+        session.screen.write_note(f"Saved. To apply this plan: pyplay apply {shlex.quote(path)}\n")
     elif path:
-        session.screen.add(f"Saved as {shlex.quote(path)}, but it covers no hosts.\n")
+        session.screen.write_note(f"Saved as {shlex.quote(path)}, but it covers no hosts.\n")
     if not document["complete"]:
         return 1
     return 2 if params["detailed_exitcode"] and document["has_work"] else 0

@@ -50,7 +50,7 @@ def command(**params: Any) -> int:
     from pyplay.cli.running.session import Session  # noqa: PLC0415  # --help and --version need none of it
 
     session = Session(params)
-    with session.screen.keeping_faults():
+    with session.screen.logging_errors():
         plays = load_playbooks(session, run=not any(params[name] for name in _LISTING_PARAMS))
         session.check_hosts()
         session.check_limit()
@@ -86,5 +86,5 @@ def load_playbooks(session: Session, *, run: bool) -> list[tuple[str, list[Play]
 def _print_listing(session: Any, params: dict[str, Any], plays: Any) -> int:
     from pyplay.cli.running.listing import listing_text  # noqa: PLC0415  # only needed for listings
 
-    session.screen.say(listing_text(session, params, plays))
+    session.screen.write(listing_text(session, params, plays))
     return 0

@@ -50,7 +50,7 @@ class VaultCommand:
 
     def __init__(self, params: dict[str, Any]) -> None:
         self.params = params
-        self.words = SimpleNamespace(**params)
+        self.args = SimpleNamespace(**params)
         if params.get("new_vault_id") and params.get("new_vault_password_file"):
             raise click.UsageError("--new-vault-password-file and --new-vault-id are mutually exclusive")
         self.settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
@@ -61,7 +61,7 @@ class VaultCommand:
 
     def decryption_secrets(self) -> VaultSecrets:
         """Return the passwords for decrypting, prompting for one if none is configured."""
-        return vault_secrets(self.words, self.settings, print_stderr, ask=True)
+        return vault_secrets(self.args, self.settings, print_stderr, ask=True)
 
     def encryption_secret(self) -> VaultSecret:
         """Return the password to encrypt with. A password that is typed must be typed twice.
@@ -69,7 +69,7 @@ class VaultCommand:
         Raises OptionsError if the selected password is unavailable, or if there are several passwords and none is
         selected.
         """
-        secrets = vault_secrets(self.words, self.settings, print_stderr, ask=True, prompt=ask_twice, to_encrypt=True)
+        secrets = vault_secrets(self.args, self.settings, print_stderr, ask=True, prompt=ask_twice, to_encrypt=True)
         return self.pick(secrets)
 
     def pick(self, secrets: VaultSecrets) -> VaultSecret:

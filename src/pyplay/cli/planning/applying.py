@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.cli.names import INTERRUPTED
-from pyplay.cli.planning.ledger.applying import applying
+from pyplay.cli.planning.ledger.applying import record_apply
 from pyplay.cli.planning.removing.pruning import prune, restricting_option
 from pyplay.cli.planning.removing.remover import Remover
 from pyplay.cli.running.run import run_playbooks
@@ -42,7 +42,7 @@ def apply_plan(
     playbooks: Sequence[LoadedPlaybook],
     plan: Plan,
     options: ApplyOptions,
-    early: Zygote | None = None,
+    zygote: Zygote | None = None,
     *,
     locks: Locks | None = None,
 ) -> int:
@@ -51,20 +51,22 @@ def apply_plan(
     # tasks that replace resources must not be sent before earlier results are back
     if any(replacement.removes_first or replacement.watches for _, _, replacement in plan.replacements):
         session.disable_look_ahead()
-    with applying(session, plan, locks) as recording:
+    with record_apply(session, plan, locks) as recording:
         mode, ledger_tracker = ApplyMode(plan, options), recording and recording.recorder
         owed = OwedHandlers(applier, plan.owed, recording and recording.ledger, recording.stack if recording else "")
         try:
             code = run_playbooks(
-                session, playbooks, early, mode=mode, observer=owed.as_observer(), ledger_tracker=ledger_tracker
+                session, playbooks, zygote, mode=mode, observer=owed.as_observer(), ledger_tracker=ledger_tracker
             )
         finally:
             owed.write()
         if recording is not None and code != INTERRUPTED:
             recording.conclude()
         if recording is not None and recording.recorder.changed:
-            session.screen.add(f"Recorded as run {recording.run}.\n")
-        session.screen.add("".join(one_line(session.secrets.mask(line)) + "\n" for line in _summary_lines(applier)))
+            session.screen.write_note(f"Recorded as run {recording.run}.\n")
+        session.screen.write_note(
+            "".join(one_line(session.secrets.mask(line)) + "\n" for line in _summary_lines(applier))
+        )
         if recording is not None:
             owed.write(finished=() if code or restricting_option(session) else plan.hosts)
             if any(plan.replacements):

@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 
 def propose(
-    params: Mapping[str, Any], early: Zygote | None = None, held: EarlyLocks | None = None
+    params: Mapping[str, Any], zygote: Zygote | None = None, early_locks: EarlyLocks | None = None
 ) -> tuple[Proposal, Session]:
     """Plan the playbooks of `params`; return the proposal and the session that made it. Raises AuthorError."""
     from pyplay.cli.planning import making  # noqa: PLC0415  # the apply of a saved plan needs none of it
@@ -45,11 +45,11 @@ def propose(
     with recorder.installed():
         session = making.planning_session(params)
         recorder.use_vault(session.vault)
-        with session.screen.keeping_faults():
+        with session.screen.logging_errors():
             playbooks = load(session)
-            if held is not None:
-                held.take(session)
-            plan = making.make_plan(session, playbooks, early)
+            if early_locks is not None:
+                early_locks.take(session)
+            plan = making.make_plan(session, playbooks, zygote)
             document = making.describe(session, plan)
             snapshot = take_snapshot(recorder, session, plan)
     return Proposal(plan=plan, document=document, options=dict(params), snapshot=snapshot), session
@@ -83,12 +83,12 @@ def check_can_ask(params: Mapping[str, Any], hint: str = "") -> None:
 
 def is_approved(session: Session) -> bool:
     """Whether the user approves the plan, at the prompt or with --auto-approve."""
-    if session.words.auto_approve:
+    if session.args.auto_approve:
         return True
     answer = session.screen.terminal.ask("Apply this plan? Type 'yes' to confirm: ", echo=True)
     if (answer or "").strip() == "yes":
         return True
-    session.screen.say("Nothing was applied.\n")
+    session.screen.write("Nothing was applied.\n")
     return False
 
 
@@ -97,7 +97,7 @@ def carry_out(
     params: Mapping[str, Any],
     *,
     earlier: Session | None = None,
-    early: Zygote | None = None,
+    zygote: Zygote | None = None,
     locks: Locks | None = None,
 ) -> int:
     """Apply `proposal` and return the exit code. `params` override the plan's options. Raises AuthorError.
@@ -110,10 +110,10 @@ def carry_out(
         replay.use_vault(session.vault)
         for secret in proposal.snapshot.secrets:
             session.secrets.add(secret, derived=True)
-        with session.screen.keeping_faults():
+        with session.screen.logging_errors():
             options = ApplyOptions(
-                strict=bool(session.words.strict),
-                allow_newer=bool(session.words.allow_newer),
-                no_refresh=bool(session.words.no_refresh),
+                strict=bool(session.args.strict),
+                allow_newer=bool(session.args.allow_newer),
+                no_refresh=bool(session.args.no_refresh),
             )
-            return applying.apply_plan(session, load(session), proposal.plan, options, early, locks=locks)
+            return applying.apply_plan(session, load(session), proposal.plan, options, zygote, locks=locks)

@@ -63,19 +63,19 @@ def _session(params: Mapping[str, Any]) -> Session:
 
 
 def _print_graphs(session: Session, plan: Plan | None) -> int:
-    words = session.words
-    with session.screen.keeping_faults():
+    args = session.args
+    with session.screen.logging_errors():
         survey = survey_of(session, [play for _, plays in session.load_plays() for play in plays])
         session.check_limit()
         hosts = {host for play in survey.plays for host in survey.hosts(play)}.union(plan.hosts if plan else ())
-        if words.host and words.host not in hosts:
-            hint = did_you_mean(words.host, hosts) or "specify its inventory with -i"
-            raise OptionsError.of("unknown-host", f"no play includes the host '{words.host}'", help=hint)
-        graphs = pictures(survey, plan, words.host, auditing=session.loader if words.audit else None)
+        if args.host and args.host not in hosts:
+            hint = did_you_mean(args.host, hosts) or "specify its inventory with -i"
+            raise OptionsError.of("unknown-host", f"no play includes the host '{args.host}'", help=hint)
+        graphs = pictures(survey, plan, args.host, auditing=session.loader if args.audit else None)
         document = document_of(
-            graphs, lambda text: printable(session.secrets.mask(text)), str(Path.cwd()), reduced=not words.all_edges
+            graphs, lambda text: printable(session.secrets.mask(text)), str(Path.cwd()), reduced=not args.all_edges
         )
-        session.screen.output.out(_format_document(document, words.format or ("audit" if words.audit else "dot")))
+        session.screen.output.out(_format_document(document, args.format or ("audit" if args.audit else "dot")))
     return 2 if any(picture.findings for picture in graphs) else 0
 
 

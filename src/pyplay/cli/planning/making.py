@@ -46,27 +46,27 @@ def planning_session(params: Mapping[str, Any]) -> Session:
     return Session({**params, "planning": True}, choose_reporters=lambda _: ReporterChoice("null"))
 
 
-def preview(params: Mapping[str, Any], early: Zygote | None = None) -> tuple[dict[str, Any], Session]:
+def preview(params: Mapping[str, Any], zygote: Zygote | None = None) -> tuple[dict[str, Any], Session]:
     """Make a plan that is only displayed, and return its document and session. Raises AuthorError.
 
     This is faster than `flow.propose`, because a plan that is never applied needs no snapshot.
     """
     session = planning_session({**params, "only_shown": True})
-    with session.screen.keeping_faults():
-        return describe(session, make_plan(session, load(session), early)), session
+    with session.screen.logging_errors():
+        return describe(session, make_plan(session, load(session), zygote)), session
 
 
-def make_plan(session: Session, playbooks: Sequence[LoadedPlaybook], early: Zygote | None = None) -> Plan:
+def make_plan(session: Session, playbooks: Sequence[LoadedPlaybook], zygote: Zygote | None = None) -> Plan:
     """Probe the hosts and return the plan. Raises AuthorError as a run does, and KeyboardInterrupt."""
     # report errors in users' resource declarations before any host is contacted
     own_declarations(session.all_directories)
-    return plan_with_ledger(session, partial(_run_planning, session, playbooks, early))
+    return plan_with_ledger(session, partial(_run_planning, session, playbooks, zygote))
 
 
 def _run_planning(
     session: Session,
     playbooks: Sequence[LoadedPlaybook],
-    early: Zygote | None,
+    zygote: Zygote | None,
     ledger_tracker: MachineTracker | None,
     owed: Mapping[str, Any],
 ) -> Plan:
@@ -75,8 +75,8 @@ def _run_planning(
         code = run_playbooks(
             session,
             playbooks,
-            early,
-            mode=partial(plan_mode, file.name, only_shown=bool(session.words.only_shown)),
+            zygote,
+            mode=partial(plan_mode, file.name, only_shown=bool(session.args.only_shown)),
             observer=OwedHandlers(Planner(builder), owed).as_observer(),
             ledger_tracker=ledger_tracker,
         )
@@ -88,7 +88,7 @@ def _run_planning(
 def describe(session: Session, plan: Plan) -> dict[str, Any]:
     """Return the document of `plan`, with the session's secrets masked."""
     diffs = partial(diff_text, safe=str, context=session.screen.output.diff_context)
-    brief = bool(session.words.only_shown) and not (session.words.as_json or session.screen.output.verbosity)
+    brief = bool(session.args.only_shown) and not (session.args.as_json or session.screen.output.verbosity)
     return document_of(plan, partial(mask_value, mask=session.secrets.mask), diffs, brief=brief)
 
 

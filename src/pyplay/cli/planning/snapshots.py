@@ -74,11 +74,11 @@ def _reserve_step_files(reserve: Reserve, session: Session, steps: Iterable[Step
 
 
 def _password_files(session: Session) -> Iterator[str]:
-    words, settings = session.words, session.settings
-    yield from (name.split("@", 1)[-1] for name in (*(words.vault_id or ()), *settings.vault_identity_list))
-    yield from words.vault_password_file or ()
+    args, settings = session.args, session.settings
+    yield from (name.split("@", 1)[-1] for name in (*(args.vault_id or ()), *settings.vault_identity_list))
+    yield from args.vault_password_file or ()
     yield from filter(None, (settings.vault_password_file, os.environ.get("PYPLAY_KEY_FILE")))
-    for source in (words, settings):
+    for source in (args, settings):
         yield from filter(None, (source.connection_password_file, source.become_password_file))
 
 
@@ -112,10 +112,10 @@ def _check_local_directories(snapshot: Snapshot, plan: Plan) -> None:
         raise AuthorError.of("plan-source", message)
 
 
-def _with_source_line(fault: Diagnostic) -> Diagnostic:
-    if fault.origin is None or fault.source is not None:
-        return fault
-    return replace(fault, source=source_line(fault.origin) or "")
+def _with_source_line(diagnostic: Diagnostic) -> Diagnostic:
+    if diagnostic.origin is None or diagnostic.source is not None:
+        return diagnostic
+    return replace(diagnostic, source=source_line(diagnostic.origin) or "")
 
 
 def _distinct_steps(plan: Plan) -> Iterable[Step]:

@@ -45,19 +45,20 @@ def visit_hosts(
     session: Session,
     visits: Mapping[str, Visit],
     *,
-    words: Mapping[str, Mapping[str, Any]] | None = None,
+    connection_vars: Mapping[str, Mapping[str, Any]] | None = None,
     on_answer: Callable[[str, Any], None] | None = None,
-    early: Zygote | None = None,
+    zygote: Zygote | None = None,
 ) -> dict[str, Any]:
-    """Run the visit of each host in a worker, and return its answer or `VisitFailure`. Answers must be picklable.
+    """Run each host's visit in a worker, and return the results by host. A failed visit gives a `VisitFailure`.
 
-    `words` are the connection variables of hosts that the inventory does not have. `on_answer` is called as each visit
-    ends. `--limit` is left to the caller. Raises AuthorError as a run does, and KeyboardInterrupt.
+    Results must be picklable. `connection_vars` say how to reach hosts that are not in the inventory. `on_answer` is
+    called as each visit ends. The caller must apply `--limit` itself. Raises AuthorError as a run does, and
+    KeyboardInterrupt.
     """
     if not visits:
         return {}
     visit_session = _quiet_session(session)
-    names = {_add_host(visit_session, name, (words or {}).get(name, {})): name for name in visits}
+    names = {_add_host(visit_session, name, (connection_vars or {}).get(name, {})): name for name in visits}
     task: dict[str, Any] = {
         "name": "Visit",
         "ansible.builtin.ping": {},
@@ -72,27 +73,27 @@ def visit_hosts(
         "any_errors_fatal": False,
         "tasks": [task],
     }
-    basedir = session.directories[0] if session.words.playbooks and session.directories else session.directory
+    basedir = session.directories[0] if session.args.playbooks and session.directories else session.directory
     plays = visit_session.loader.load_text(json.dumps([play]), AD_HOC, basedir=basedir)
     collector = _AnswerCollector(names, on_answer)
     mode = VisitMode({host: visits[name] for host, name in names.items()})
-    if run_playbooks(visit_session, [("", plays)], early, mode=mode, observer=collector) == INTERRUPTED:
+    if run_playbooks(visit_session, [("", plays)], zygote, mode=mode, observer=collector) == INTERRUPTED:
         raise KeyboardInterrupt
     return {name: collector.answers.get(name, VisitFailure("the host did not answer")) for name in visits}
 
 
 def _quiet_session(session: Session) -> Session:
     """Return a session that reports only warnings, with a copy of the inventory."""
-    params = {**session.words.params, **dict.fromkeys(_CLEARED_OPTIONS)}
+    params = {**session.args.params, **dict.fromkeys(_CLEARED_OPTIONS)}
     visit_session = Session(params, choose_reporters=lambda _: ReporterChoice("null"), earlier=session)
     visit_session.prepare_visits(copy.deepcopy(session.inventory))
     visit_session.inventory.add_group(_GROUP)
     return visit_session
 
 
-def _add_host(session: Session, name: str, words: Mapping[str, Any]) -> str:
+def _add_host(session: Session, name: str, connection_vars: Mapping[str, Any]) -> str:
     """Put a host into the group that is visited, and return its name in the inventory."""
-    host = session.inventory.get_host(name) or session.inventory.add_host(name, variables=as_options(words))
+    host = session.inventory.get_host(name) or session.inventory.add_host(name, variables=as_options(connection_vars))
     if not host.implicit:
         session.inventory.join(_GROUP, (host.name,))
     return host.name

@@ -120,16 +120,16 @@ class CallbackHost:
 
 def _cli_args(session: Session) -> dict[str, Any]:
     """Return the value of `ansible.context.CLIARGS`, with secrets masked. Source: observed with ansible-core 2.21."""
-    options, words, settings = session.options, session.words, session.settings
+    options, args, settings = session.options, session.args, session.settings
     arguments: dict[str, Any] = {
         **command_line(options, settings),
-        "args": words.playbooks or words.pattern,
-        "ask_pass": bool(words.ask_pass),
-        "become_ask_pass": bool(words.ask_become_pass),
-        "extra_vars": words.extra_vars or (),
+        "args": args.playbooks or args.pattern,
+        "ask_pass": bool(args.ask_pass),
+        "become_ask_pass": bool(args.ask_become_pass),
+        "extra_vars": args.extra_vars or (),
         "inventory": tuple(session.inventory.sources),
     }
-    if not words.playbooks:
-        arguments |= {"module_name": words.module_name or settings.module_name, "module_args": words.module_args}
+    if not args.playbooks:
+        arguments |= {"module_name": args.module_name or settings.module_name, "module_args": args.module_args}
     shown = mask_value(arguments, session.secrets.mask)
     return {name: tuple(value) if isinstance(arguments.get(name), tuple) else value for name, value in shown.items()}

@@ -73,7 +73,7 @@ def with_check_errors(session: Session, error: PlaybookError, *, run: bool) -> P
 
     The user then sees all errors at once. Errors that may only be a consequence of the parse error are left out.
     """
-    _refuse_plan_files(session.words.playbooks or ())
+    _refuse_plan_files(session.args.playbooks or ())
     plays = [play for play in session.loader.plays.values() if play.flush_points]  # only fully parsed plays
     session.services.add_role_plugins()
     try:

@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 def run_playbooks(
     session: Session,
     playbooks: Sequence[LoadedPlaybook],
-    early: Zygote | None = None,
+    early_zygote: Zygote | None = None,
     *,
     mode: RunMode | Callable[[], RunMode] | None = None,
     observer: Observer | None = None,
@@ -44,8 +44,9 @@ def run_playbooks(
 ) -> int:
     """Run the plays of `playbooks` and return the exit code. Raises AuthorError for errors found at run time.
 
-    `early` is the zygote that was forked when the command began, if there is one. A plan or an apply passes its `mode`
-    for the workers and its `observer` for the engine; a run with a ledger passes its `ledger_tracker`.
+    `early_zygote` is the zygote that `cli.main` forked at start-up, if any. Plans and applies pass a `mode`, which
+    changes how the workers run tasks, and an `observer`, which receives the engine's results. A run that uses the
+    ledger passes a `ledger_tracker`, which collects the workers' reports about resources.
     """
     _check_settings(session)
     if session.vars_plugins is not None:
@@ -72,10 +73,10 @@ def run_playbooks(
     shared_tasks = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_base_directory)
     pool = LookAheadPool(shared_tasks, session.secrets, terminal=terminal, progress=inputs.progress)
     # the inputs may hold objects of plugin classes that this zygote has not loaded
-    if early is not None and session.plugins.may_have_run:
-        early.close()
-        early = None
-    zygote = send_inputs(inputs, log.fd, early)
+    if early_zygote is not None and session.plugins.may_have_run:
+        early_zygote.close()
+        early_zygote = None
+    zygote = send_inputs(inputs, log.fd, early_zygote)
     gc.freeze()  # freeze + unfreeze moves all objects to the oldest generation, which is rarely scanned
     gc.unfreeze()
     relax_garbage_collection()
@@ -149,7 +150,7 @@ def _run_plays(
         find_strategy_plugin=lambda name: getattr(session.plugins.classes.find("strategy", name), "path", None),
         beat=session.screen.beat,
         observer=observer or Observer(),
-        playbook_ended=RetryFiles(session.settings, session.screen.add, session.warn).write,
+        playbook_ended=RetryFiles(session.settings, session.screen.write_note, session.warn).write,
     )
     with unwinding_on_signals(), callbacks or nullcontext():
         if ledger_tracker is None:

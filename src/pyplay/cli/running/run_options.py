@@ -30,7 +30,7 @@ class CommandValues:
 
 
 def run_options(
-    words: CommandValues,
+    args: CommandValues,
     settings: Settings,
     extra_vars: Mapping[str, Any],
     secrets: SecretTexts,
@@ -41,36 +41,36 @@ def run_options(
     Requested passwords are read and added to `secrets`. If `earlier` is given, its passwords are reused, so that the
     user is not prompted twice.
     """
-    tags = _split_tags(words.tags) or tuple(settings.tags_run)
-    skip_tags = _split_tags(words.skip_tags) or tuple(settings.tags_skip)
+    tags = _split_tags(args.tags) or tuple(settings.tags_run)
+    skip_tags = _split_tags(args.skip_tags) or tuple(settings.tags_skip)
     return RunOptions(
-        check=bool(words.check),
-        planning=bool(words.planning),
-        diff=bool(words.diff or settings.diff_always),
-        forks=words.forks or settings.forks,
-        parallelism=words.parallelism,
-        targets=tuple(words.target or ()),
-        limit=words.limit,
-        tags=tags or (("all", "never") if words.list_tags and not skip_tags else ("all",)),
+        check=bool(args.check),
+        planning=bool(args.planning),
+        diff=bool(args.diff or settings.diff_always),
+        forks=args.forks or settings.forks,
+        parallelism=args.parallelism,
+        targets=tuple(args.target or ()),
+        limit=args.limit,
+        tags=tags or (("all", "never") if args.list_tags and not skip_tags else ("all",)),
         skip_tags=skip_tags,
         extra_vars=extra_vars,
-        inventory_sources=tuple(words.inventory or _configured_inventory(settings)),
-        connection=words.connection,
-        user=words.user,
-        private_key_file=words.private_key,
-        timeout=words.timeout,
-        ssh_common_args=words.ssh_common_args or "",
-        ssh_extra_args=words.ssh_extra_args or "",
-        become=bool(words.become),
-        become_user=words.become_user,
-        become_method=words.become_method,
-        force_handlers=bool(words.force_handlers),
-        flush_cache=bool(words.flush_cache),
-        start_at_task=words.start_at_task,
-        step=bool(words.step),
-        verbosity=max(words.verbose or 0, settings.verbosity),
-        module_path=tuple(part for path in words.module_path or () for part in path.split(os.pathsep)),
-        **(_read_passwords(words, settings, secrets) if earlier is None else _passwords_of(earlier)),
+        inventory_sources=tuple(args.inventory or _configured_inventory(settings)),
+        connection=args.connection,
+        user=args.user,
+        private_key_file=args.private_key,
+        timeout=args.timeout,
+        ssh_common_args=args.ssh_common_args or "",
+        ssh_extra_args=args.ssh_extra_args or "",
+        become=bool(args.become),
+        become_user=args.become_user,
+        become_method=args.become_method,
+        force_handlers=bool(args.force_handlers),
+        flush_cache=bool(args.flush_cache),
+        start_at_task=args.start_at_task,
+        step=bool(args.step),
+        verbosity=max(args.verbose or 0, settings.verbosity),
+        module_path=tuple(part for path in args.module_path or () for part in path.split(os.pathsep)),
+        **(_read_passwords(args, settings, secrets) if earlier is None else _passwords_of(earlier)),
     )
 
 
@@ -78,14 +78,14 @@ def _passwords_of(options: RunOptions) -> dict[str, Any]:
     return {"connection_password": options.connection_password, "become_password": options.become_password}
 
 
-def _read_passwords(words: CommandValues, settings: Settings, secrets: SecretTexts) -> dict[str, str | None]:
+def _read_passwords(args: CommandValues, settings: Settings, secrets: SecretTexts) -> dict[str, str | None]:
     """Read the requested passwords. An empty answer for the become password selects the login password."""
-    login_file = words.connection_password_file or settings.connection_password_file
-    become_file = words.become_password_file or settings.become_password_file
-    asks_login = bool(words.ask_pass or settings.ask_pass) and not login_file
+    login_file = args.connection_password_file or settings.connection_password_file
+    become_file = args.become_password_file or settings.become_password_file
+    asks_login = bool(args.ask_pass or settings.ask_pass) and not login_file
     login = read_password(asks_login, login_file, "SSH password: ")
     prompt = f"BECOME password{'[defaults to SSH password]' if asks_login else ''}: "
-    become = read_password(bool(words.ask_become_pass or settings.become_ask_pass), become_file, prompt)
+    become = read_password(bool(args.ask_become_pass or settings.become_ask_pass), become_file, prompt)
     secret_settings = (getattr(settings, row.name) for row in SETTINGS if row.secret)
     for text in (login, become, *secret_settings):
         if text:
@@ -100,9 +100,9 @@ def _configured_inventory(settings: Settings) -> Sequence[str]:
     return [source for source in settings.inventory if outside.exists(source)]
 
 
-def _split_tags(words: Sequence[str] | None) -> tuple[str, ...]:
+def _split_tags(values: Sequence[str] | None) -> tuple[str, ...]:
     """Split the comma-separated values of `--tags` or `--skip-tags`.
 
     Empty names are kept. As in ansible-core, `--tags ""` therefore selects nothing.
     """
-    return tuple(tag.strip() for word in words or () for tag in word.split(","))
+    return tuple(tag.strip() for value in values or () for tag in value.split(","))

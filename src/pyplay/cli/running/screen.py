@@ -135,11 +135,11 @@ class Screen:
             warned=self.warned,
         )
 
-    def say(self, text: str) -> None:
+    def write(self, text: str) -> None:
         """Write finished text to standard output, and into the log."""
         self._with_logging(self._write_flushed)(text)
 
-    def add(self, text: str) -> None:
+    def write_note(self, text: str) -> None:
         """Write text that accompanies the reporters' output, such as a summary.
 
         It goes to standard error if standard output is machine-readable.
@@ -154,7 +154,7 @@ class Screen:
         return self.choice.stdout in MACHINE_READABLE or self._options.planning
 
     @contextmanager
-    def keeping_faults(self) -> Generator[None]:
+    def logging_errors(self) -> Generator[None]:
         """Write any error that leaves the block to the log file, and re-raise it. `cli.edge` prints it."""
         try:
             yield

@@ -68,7 +68,7 @@ class Session:
         choose_reporters: Callable[[Settings], ReporterChoice] | None = None,
         earlier: Session | None = None,
     ) -> None:
-        self.words = CommandValues(params)
+        self.args = CommandValues(params)
         environ = dict(os.environ) if outside.view().is_live else outside.environ()  # a dict is faster to query
         self.settings: Settings = load_settings(environ, outside.getcwd())
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
@@ -77,12 +77,12 @@ class Session:
         )  # relocates warnings before display
         warnings = [*self.settings.warnings, *deprecations(params)]
         self.vault: VaultSecrets = (
-            earlier.vault if earlier else vault_secrets(self.words, self.settings, warnings.append)
+            earlier.vault if earlier else vault_secrets(self.args, self.settings, warnings.append)
         )
         merging = self.settings.hash_behaviour == "merge"
-        self.extra_vars = parse_extra_vars(self.words.extra_vars or (), self.vault, warnings.append, merging=merging)
+        self.extra_vars = parse_extra_vars(self.args.extra_vars or (), self.vault, warnings.append, merging=merging)
         self.options: RunOptions = run_options(
-            self.words, self.settings, self.extra_vars, self.secrets, earlier.options if earlier else None
+            self.args, self.settings, self.extra_vars, self.secrets, earlier.options if earlier else None
         )
         if self.options.planning:
             self.settings = self.settings.changed(send_ahead=False, retry_files_enabled=False)
@@ -195,9 +195,9 @@ class Session:
         folders = self.plugins.folders(kind)
         if not folders:
             return []
-        playbook_directories = [play.basedir for play in self.loader.plays.values()] if self.words.playbooks else []
-        playbook_directories += [self.directory] if self.words.playbook_dir or self.settings.playbook_dir else []
-        playbook_directories += [os.path.dirname(outside.abspath(path)) for path in self.words.playbooks or ()]  # noqa: PTH120  # str paths
+        playbook_directories = [play.basedir for play in self.loader.plays.values()] if self.args.playbooks else []
+        playbook_directories += [self.directory] if self.args.playbook_dir or self.settings.playbook_dir else []
+        playbook_directories += [os.path.dirname(outside.abspath(path)) for path in self.args.playbooks or ()]  # noqa: PTH120  # str paths
         explicit_folders = {
             *(f"{directory}/{kind}_plugins" for directory in playbook_directories),
             *getattr(self.settings, f"{kind}_plugins"),
@@ -239,10 +239,10 @@ class Session:
         The working directory is left out if other users control it, unless it also holds a playbook. A command without
         a playbook uses only `--playbook-dir`, if that is set.
         """
-        playbooks: Sequence[str] = [path for path in self.words.playbooks or () if not _is_full_name(path)]
+        playbooks: Sequence[str] = [path for path in self.args.playbooks or () if not _is_full_name(path)]
         # keep symlinks
         playbook_directories = [os.path.dirname(outside.abspath(path)) for path in playbooks]  # noqa: PTH120
-        if not playbook_directories and (self.words.playbook_dir or self.settings.playbook_dir):
+        if not playbook_directories and (self.args.playbook_dir or self.settings.playbook_dir):
             return [self.directory]
         cwd = outside.getcwd()
         return list(
@@ -282,7 +282,7 @@ class Session:
     @property
     def directory(self) -> str:
         """The playbook directory of a command that has no playbook."""
-        path = self.words.playbook_dir or self.settings.playbook_dir or ""
+        path = self.args.playbook_dir or self.settings.playbook_dir or ""
         return outside.abspath(outside.expanduser(path))
 
     def load_plays(self, loader: PlaybookLoader | None = None) -> list[tuple[str, list[Play]]]:
@@ -290,13 +290,13 @@ class Session:
 
         Raises AuthorError with the errors of all the playbooks.
         """
-        paths = {path: self._playbook_path(path) for path in self.words.playbooks}
+        paths = {path: self._playbook_path(path) for path in self.args.playbooks}
         missing = [_missing_playbook_error(path) for path in paths.values() if not outside.can_be_read(path)]
         if missing:
             raise AuthorError(missing)
         errors: list[Diagnostic] = []
         plays: list[tuple[str, list[Play]]] = []
-        for path in self.words.playbooks:
+        for path in self.args.playbooks:
             try:
                 plays.append((path, (loader or self.loader).load_playbook(paths[path])))
             except PlaybookError as error:

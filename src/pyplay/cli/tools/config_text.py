@@ -61,13 +61,13 @@ def describe_settings(type_: str, plugins: Sequence[PluginOption]) -> dict[str, 
 
 
 def _describe_setting(row: Setting) -> dict[str, Any]:
-    own = [row.own_env] if row.own else []
+    pyplay_variables = [row.own_env] if row.own else []
     description: dict[str, Any] = {
         "name": row.name,
         "description": row.doc,
         "type": TYPES[row.kind],
         "default": plain_value(row.default),
-        "env": [{"name": name} for name in (*own, *row.env)],
+        "env": [{"name": name} for name in (*pyplay_variables, *row.env)],
         "ini": [
             *([{"section": OWN_SECTION, "key": row.name}] if row.own else []),
             *({"section": section, "key": key} for section, key in row.ini),

@@ -69,8 +69,8 @@ def read_cli_config(path: Path) -> Block:
         raw = path.read_bytes()
         text = raw.decode("utf-8-sig")
     except (OSError, UnicodeError) as error:
-        why = error.strerror if isinstance(error, OSError) else "it is not valid UTF-8"
-        raise ContentError.of("cli-config", f"{path} cannot be read: {why}") from error
+        reason = error.strerror if isinstance(error, OSError) else "it is not valid UTF-8"
+        raise ContentError.of("cli-config", f"{path} cannot be read: {reason}") from error
     if len(raw) > MAX_BYTES:
         raise ContentError.of("cli-config", f"{path} is larger than {MAX_BYTES >> 20} MB")
     if text.lstrip().startswith("{"):
@@ -214,6 +214,6 @@ class _Parser:
     def _syntax_error(self, token: _Token | None) -> ContentError:
         if token is None:
             return ContentError.of("cli-config", "the file ends inside a block", Origin(self._path), help="close it: }")
-        what = "the end of the line" if token.kind == "line" else f"{token.value[:40]!r}"
+        description = "the end of the line" if token.kind == "line" else f"{token.value[:40]!r}"
         origin = Origin(self._path, token.line, token.column)
-        return ContentError.of("cli-config", f"{what} is not allowed here", origin, help=_HELP)
+        return ContentError.of("cli-config", f"{description} is not allowed here", origin, help=_HELP)

@@ -244,8 +244,8 @@ class Default(_StdoutCallback):
             self._print_task_path(result.task)
         if result.ended.label is not None and not self._display.verbosity:
             result._result = without_item(result.result)
-        place = self._pyplay_failures.place(result.ended.result, private=result.ended.private)
-        for text in filter(None, (f"{head} => {self._result_text(result)}", place)):
+        details = self._pyplay_failures.place(result.ended.result, private=result.ended.private)
+        for text in filter(None, (f"{head} => {self._result_text(result)}", details)):
             self._write_line(text, state, stderr=self._is_enabled("display_failed_stderr"))
 
     def _write_job(self, result: Any, state: str, more: str = "") -> None:

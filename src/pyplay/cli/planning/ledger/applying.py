@@ -1,4 +1,7 @@
-"""The ledger's part in an apply: locks, the staleness check and intents."""
+"""The ledger's part in an apply: take locks, reject a stale plan, and write intents.
+
+A plan is *stale* if the ledger has changed since the plan was made. An *intent* records a change before it is made.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +31,10 @@ if TYPE_CHECKING:
 
 
 class EarlyLocks(ExitStack):
-    """The locks of a command that plans and applies. They are taken before the plan, so that it cannot go stale."""
+    """The locks of a command that both plans and applies.
+
+    They are taken before planning, so the plan cannot go stale.
+    """
 
     def __init__(self, operation: str = "apply") -> None:
         super().__init__()
@@ -43,20 +49,20 @@ class EarlyLocks(ExitStack):
             self.locks.take([scope_lock(host) for host in hosts_of(session)])
 
 
-class Applying(Recording):
-    """The recording of an apply, which holds `locks`."""
+class ApplyRecording(Recording):
+    """The ledger's record of an apply. Unlike a plain run, an apply holds `locks` and writes intents."""
 
     def __init__(self, session: Session, ledger: Ledger, stack: str, locks: Locks) -> None:
         super().__init__(session, ledger, stack, "apply", locks)
         self.locks = locks
 
-    def announce(self, plan: Plan) -> None:
-        """Write the changes of `plan`, and what they will overwrite, in one durable transaction."""
+    def write_intents(self, plan: Plan) -> None:
+        """Write an intent for each change in `plan`, with the state it will overwrite, in one durable transaction."""
         if (basis := plan.ledger) is not None:
             update(self.ledger, lambda: machines.recording_batch(self.ledger, basis.machines))
-        update(self.ledger, lambda: self._announcement(plan))
+        update(self.ledger, lambda: self._intents_batch(plan))
 
-    def _announcement(self, plan: Plan) -> Batch:
+    def _intents_batch(self, plan: Plan) -> Batch:
         ledger, batch = self.ledger, Batch(durable=True)
         planned: defaultdict[str, list[ChangeRecord]] = defaultdict(list)
         for name, host in planned_hosts(plan):
@@ -65,24 +71,24 @@ class Applying(Recording):
                     if report.resource.changes:
                         planned[report.key.scope].append(intents.intent_of(ledger, report, self.run, batch))
         for scope, new in planned.items():
-            document, keys = ledger.document(INTENT, scope), {each.entry.key for each in new}
-            older = [each for each in intents.read(ledger, document) if each.entry.key not in keys]
+            document, keys = ledger.document(INTENT, scope), {intent.entry.key for intent in new}
+            older = [intent for intent in intents.read(ledger, document) if intent.entry.key not in keys]
             intents.store(ledger, document, [*older, *new], batch)
         return batch
 
     def conclude(self) -> None:
-        """Drop the intents whose outcome is known, after a run that was not interrupted."""
-        update(self.ledger, self._conclusion)
+        """Delete this run's intents whose outcome is known. Call this only if the run was not interrupted."""
+        update(self.ledger, self._conclusion_batch)
 
-    def _conclusion(self) -> Batch:
+    def _conclusion_batch(self) -> Batch:
         batch = Batch(durable=True)
         for document in self.ledger.documents(INTENT):
             stored = intents.read(self.ledger, document)
             if any(intent.entry.run == self.run for intent in stored):
-                intents.store(self.ledger, document, self._still_open(stored), batch)
+                intents.store(self.ledger, document, self._unresolved_intents(stored), batch)
         return batch
 
-    def _still_open(self, stored: list[ChangeRecord]) -> Iterator[ChangeRecord]:
+    def _unresolved_intents(self, stored: list[ChangeRecord]) -> Iterator[ChangeRecord]:
         recorder = self.recorder
         for intent in stored:
             entry, claim = intent.entry, intent.entry.claims[0]
@@ -96,28 +102,28 @@ class Applying(Recording):
 
 
 @contextmanager
-def applying(session: Session, plan: Plan, locks: Locks | None = None) -> Generator[Applying | None]:
-    """Yield the recording of the apply of `plan`, None without a ledger. Raises LockedError and StaleError.
+def record_apply(session: Session, plan: Plan, locks: Locks | None = None) -> Generator[ApplyRecording | None]:
+    """Lock the ledger for applying `plan`, write its intents, and yield the recording. Yield None without a ledger.
 
-    `locks` are those that were taken before planning.
+    `locks` are the locks that were taken before planning, if any. Raises LockedError and StaleError.
     """
     if plan.ledger is None and not uses_ledger(session):
         yield None
         return
     stack = plan.ledger.stack if plan.ledger else stack_of(session)
-    with closing(open_ledger(session)) as ledger, ExitStack() as held:
-        own = locks or held.enter_context(locks_of(session, ledger, f"apply {stack}"))
-        pruned = {each.key.scope for each in plan.orphans.removals if plan.orphans.prunes}
-        own.take([scope_lock(scope) for scope in (*dict(planned_hosts(plan)), *hosts_by_scope(plan), *pruned)])
+    with closing(open_ledger(session)) as ledger, ExitStack() as exit_stack:
+        held_locks = locks or exit_stack.enter_context(locks_of(session, ledger, f"apply {stack}"))
+        pruned = {removal.key.scope for removal in plan.orphans.removals if plan.orphans.prunes}
+        held_locks.take([scope_lock(scope) for scope in (*dict(planned_hosts(plan)), *hosts_by_scope(plan), *pruned)])
         if locks is None:
             settle_intents(session, ledger)
-        if reasons := list(stale_reasons(plan, ledger, trusts_unchanged=bool(session.words.no_refresh))):
+        if reasons := list(stale_reasons(plan, ledger, trusts_unchanged=bool(session.args.no_refresh))):
             more = f", and {len(reasons) - 1} more" if len(reasons) > 1 else ""
             message = printable(f"the plan is stale, so nothing was applied: {reasons[0]}{more}")
             raise StaleError.of("stale-plan", message, help="make a new plan")
         join_stack(session, ledger, stack, plan.ledger.project if plan.ledger else project_of(session))
-        recording = Applying(session, ledger, stack, own)
+        recording = ApplyRecording(session, ledger, stack, held_locks)
         recording.begin()
-        recording.announce(plan)
+        recording.write_intents(plan)
         yield recording
         recording.end()

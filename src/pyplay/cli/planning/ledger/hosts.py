@@ -1,4 +1,8 @@
-"""Host bookkeeping for a run with a ledger: settle open intents before it, and review machines after it."""
+"""Checks on the hosts of a run that uses the ledger.
+
+Before the run, resolve the intents that an interrupted apply left open. After it, compare the machines that were
+contacted with those in the ledger, to detect hosts that were reinstalled or renamed.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,7 @@ if TYPE_CHECKING:
 
 
 def settle_intents(session: Session, ledger: Ledger, hosts: Collection[str] | None = None) -> None:
-    """Settle the intents that an interrupted apply left open on `hosts` (default: the hosts of the plays)."""
+    """Resolve the intents that an interrupted apply left open on `hosts` (default: the hosts of the plays)."""
     if ledger.documents(INTENT):
         from pyplay.cli.planning.ledger.recovery import recover  # noqa: PLC0415  # only after a crash
 
@@ -33,29 +37,32 @@ def hosts_of(session: Session) -> set[str]:
     hosts: set[str] = set()
     for play in session.loader.plays.values():
         with suppress(AuthorError):  # the run reports the error
-            pattern = session.render(_listed(play.hosts), {**play.vars, **session.extra_vars})
-            words = [str(word) for part in _listed(pattern) for word in _listed(part)]
-            hosts.update(map(str.__str__, select_names(session.inventory, words, limit=session.options.limit)))
+            pattern = session.render(_as_list(play.hosts), {**play.vars, **session.extra_vars})
+            patterns = [str(name) for part in _as_list(pattern) for name in _as_list(part)]
+            hosts.update(map(str.__str__, select_names(session.inventory, patterns, limit=session.options.limit)))
     return hosts
 
 
-def _listed(value: Any) -> list[Any]:
+def _as_list(value: Any) -> list[Any]:
     return list(cast("list[Any]", value)) if isinstance(value, (list, tuple)) else [value]
 
 
 def known_machines(ledger: Ledger) -> dict[str, Any]:
-    """Return the machines of the ledger by name."""
+    """Return the ledger's record of each machine, by name."""
     return {document.name: document.body for document in ledger.documents(MACHINE)}
 
 
-def review_machines(session: Session, known: Mapping[str, Any], met: Mapping[str, Any]) -> set[str]:
-    """Warn about machines that were replaced or renamed, and return the scopes that must not be pruned.
+def review_machines(session: Session, recorded: Mapping[str, Any], contacted: Mapping[str, Any]) -> set[str]:
+    """Compare the `contacted` machines with the `recorded` ones, and warn about any that were replaced or renamed.
 
-    `localhost` is exempt, because it differs from controller to controller.
+    Returns the scopes that must not be pruned as a result. `localhost` is not compared, because it is a different
+    machine for each controller that shares the ledger.
     """
-    known, met = ({name: body for name, body in each.items() if name != CONTROLLER} for each in (known, met))
-    void: set[str] = set()
-    for scopes, warning in review(known, met, session.inventory.hosts):
-        void.update(scopes)
+    recorded, contacted = (
+        {name: body for name, body in machines.items() if name != CONTROLLER} for machines in (recorded, contacted)
+    )
+    unprunable: set[str] = set()
+    for scopes, warning in review(recorded, contacted, session.inventory.hosts):
+        unprunable.update(scopes)
         session.warn(warning)
-    return void
+    return unprunable

@@ -1,4 +1,4 @@
-"""Record the existing resources that a plan's probes find."""
+"""`pyplay ledger import`: record the resources that a plan finds already existing on the hosts."""
 
 from __future__ import annotations
 
@@ -29,9 +29,11 @@ if TYPE_CHECKING:
 
 def import_existing(session: Session, ledger: Ledger, plan: Plan, basis: Basis, locks: Locks) -> list[Entry]:
     """Record the resources of `plan` that exist and that its stack does not claim yet; return their entries."""
-    patterns = session.words.only or ()
-    matching = [each for each in _existing(ledger, plan, basis.stack) if matches(Entry(key=each.key), patterns)]
-    check_each_matches([Entry(key=each.key) for each in matching], patterns)
+    patterns = session.args.only or ()
+    matching = [
+        report for report in _existing_resources(ledger, plan, basis.stack) if matches(Entry(key=report.key), patterns)
+    ]
+    check_each_matches([Entry(key=report.key) for report in matching], patterns)
     scopes = {report.key.scope for report in matching}
     locks.take(set(map(scope_lock, scopes)))
     join_stack(session, ledger, basis.stack, basis.project)
@@ -43,17 +45,17 @@ def import_existing(session: Session, ledger: Ledger, plan: Plan, basis: Basis, 
     }
     new = [report for report in matching if report.key not in claimed]
     differing = {report.key for report in new if report.resource.changes}
-    batch = Writer(ledger, recording.run).batch(list(map(_as_found, new)))
-    entries = [replace(each, accepted=each.key in differing) for each in batch.put if isinstance(each, Entry)]
-    if session.words.own:
-        entries = [replace(each, ownership=Ownership.OWNED, original=None) for each in entries]
+    batch = Writer(ledger, recording.run).batch(list(map(_as_unchanged, new)))
+    entries = [replace(entry, accepted=entry.key in differing) for entry in batch.put if isinstance(entry, Entry)]
+    if session.args.own:
+        entries = [replace(entry, ownership=Ownership.OWNED, original=None) for entry in entries]
     ledger.write(replace(batch, put=entries, durable=True))
     recording.end()
     return entries
 
 
-def left_out(plan: Plan) -> str:
-    """Say what `plan` could not probe; empty if it saw everything."""
+def skipped_note(plan: Plan) -> str:
+    """Return a sentence about the hosts and tasks that `plan` could not probe, or "" if it probed all of them."""
     planned = dict(planned_hosts(plan))
     undecided = sum(
         step.verdict is Verdict.UNDECIDED and step.is_work for host in planned.values() for step in host.steps
@@ -63,13 +65,13 @@ def left_out(plan: Plan) -> str:
     return listed and f" Skipped: {listed}; run `pyplay plan` to see why."
 
 
-def _existing(ledger: Ledger, plan: Plan, stack: str) -> Iterator[Report]:
+def _existing_resources(ledger: Ledger, plan: Plan, stack: str) -> Iterator[Report]:
     for name, host in planned_hosts(plan):
-        for report in (each for step in host.steps for each in reports_of(stack, name, step, ledger.codec)):
+        for report in (candidate for step in host.steps for candidate in reports_of(stack, name, step, ledger.codec)):
             if report.resource.before is not None and report.claim.present and not report.claim.implied:
                 yield report
 
 
-def _as_found(report: Report) -> Report:
+def _as_unchanged(report: Report) -> Report:
     resource = replace(report.resource, change=Change.NONE, after=report.resource.before, kept={})
     return replace(report, resource=resource, tainted=False)

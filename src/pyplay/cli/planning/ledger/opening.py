@@ -28,28 +28,31 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.store.sql import SqlLedger
 
-DEFAULT = ".pyplay/ledger.db"
+DEFAULT_PATH = ".pyplay/ledger.db"
 
 
 def quiet_session(params: Mapping[str, Any]) -> Session:
-    """Return the session of a command that runs no playbook: it reports only warnings."""
+    """Return a session that prints only warnings, for a command that runs no playbook."""
     return Session(params, choose_reporters=lambda _: ReporterChoice("null"))
 
 
 def uses_ledger(session: Session) -> bool:
-    """Whether plans and applies have a ledger."""
+    """Whether the settings enable the ledger for plans and applies."""
     return session.settings.ledger != "never"
 
 
 def open_ledger(session: Session) -> SqlLedger:
-    """Return the session's workspace; close it after use. Reading creates no file. Raises AuthorError."""
+    """Open the session's workspace of the ledger. The caller must close it. Raises AuthorError.
+
+    The ledger's file is not created until something is written.
+    """
     if not uses_ledger(session):
         hint = "set `ledger = apply` under [pyplay], or PYPLAY_LEDGER=apply"
         raise OptionsError.of("no-ledger", "this needs the ledger, but the setting `ledger` is `never`", help=hint)
-    ledger = connect(_location(session), session.words.workspace or session.settings.workspace, _key(session))
+    ledger = connect(_ledger_location(session), session.args.workspace or session.settings.workspace, _key(session))
     with ExitStack() as on_error:
         on_error.callback(ledger.close)
-        moves = _moves(session) if session.words.playbooks else ()
+        moves = _moves(session) if session.args.playbooks else ()
         for move in moves:
             if move.sort == "stack" and session.settings.ledger_url:
                 hint = "remove it from `moved`; if the stack is yours, rename it with `pyplay ledger mv`"
@@ -62,9 +65,9 @@ def _moves(session: Session) -> list[Move]:
     """Return the `moved` entries of the loaded plays. Raises PlaybookError."""
     moves: list[Move] = []
     for play in session.loader.plays.values():
-        written = play.moved if play.moved is not None else play.vars.get("pyplay_moved", [])
-        origin = getattr(written, "origin", None) or play.origin
-        for move in moves_of(written, origin):
+        raw_moves = play.moved if play.moved is not None else play.vars.get("pyplay_moved", [])
+        origin = getattr(raw_moves, "origin", None) or play.origin
+        for move in moves_of(raw_moves, origin):
             in_use = {"host": session.inventory.hosts, "stack": (stack_of(session),)}.get(move.sort, ())
             if move.old in in_use:
                 message = f"the {move.sort} {move.old} has moved, but its name is still in use"
@@ -75,18 +78,21 @@ def _moves(session: Session) -> list[Move]:
 
 
 def project_directory() -> Path:
-    """Return the nearest directory from here upward that has the user's ledger, or else the current one."""
-    here = Path.cwd()
-    having = (place for place in (here, *here.parents) if os.path.isfile(place / DEFAULT))  # noqa: PTH113  # never raises
-    return next((place for place in having if not _foreign_owner(place)), here)
+    """Return the nearest directory, from the current one upward, that has a ledger owned by the user.
+
+    If there is none, return the current directory.
+    """
+    cwd = Path.cwd()
+    candidates = (directory for directory in (cwd, *cwd.parents) if os.path.isfile(directory / DEFAULT_PATH))  # noqa: PTH113  # never raises
+    return next((directory for directory in candidates if not _foreign_owner(directory)), cwd)
 
 
 def stack_of(session: Session) -> str:
     """Return the name of the stack: `--stack`, or the paths of the playbooks within the project."""
-    if named := session.words.stack or session.settings.stack:
-        return named
+    if explicit_name := session.args.stack or session.settings.stack:
+        return explicit_name
     root = _root_of(session)
-    return "+".join(os.path.relpath(path, root) for path in session.words.playbooks or ())
+    return "+".join(os.path.relpath(path, root) for path in session.args.playbooks or ())
 
 
 def _root_of(session: Session) -> Path:
@@ -94,13 +100,19 @@ def _root_of(session: Session) -> Path:
 
 
 def project_of(session: Session) -> str:
-    """Return the name of the session's project. A local ledger records it too, because it may be shared later."""
+    """Return the name of the session's project.
+
+    It is recorded even in a local ledger, because that ledger may be shared with other projects later.
+    """
     return project_name(_root_of(session))
 
 
 def check_stack(session: Session, ledger: Ledger, stack: str, project: str) -> None:
-    """Raise LedgerError if the ledger is shared and `stack` is another project's, unless the user named the stack."""
-    if session.settings.ledger_url and not (session.words.stack or session.settings.stack):
+    """Raise LedgerError if `stack` belongs to another project in a shared ledger.
+
+    There is no check if the user chose the stack's name, with `--stack` or the setting.
+    """
+    if session.settings.ledger_url and not (session.args.stack or session.settings.stack):
         hint = (
             "if they are different projects, choose another name with --stack or use another --workspace; "
             f"if they are the same project, apply once with --stack {stack}"
@@ -110,11 +122,11 @@ def check_stack(session: Session, ledger: Ledger, stack: str, project: str) -> N
 
 def locks_of(session: Session, ledger: Ledger, operation: str) -> Locks:
     """Return locks for `operation` that wait as long as `--lock-timeout` says."""
-    timeout = session.words.lock_timeout or 0
+    timeout = session.args.lock_timeout or 0
     return Locks(ledger, operation, timeout=timeout, on_wait=lambda text: session.screen.remark(printable(text)))
 
 
-def _location(session: Session) -> str:
+def _ledger_location(session: Session) -> str:
     settings = session.settings
     if settings.ledger_url and "://" in settings.ledger_url:
         return settings.ledger_url
@@ -123,14 +135,14 @@ def _location(session: Session) -> str:
         base = Path(settings.config_file or "").parent if in_file else Path.cwd()
         return str(base / os.path.expanduser(settings.ledger_url))  # noqa: PTH111  # never raises
     project = project_directory()
-    if owner := _foreign_owner(project):  # a ledger says what to run on hosts
-        message = f"the ledger {project / DEFAULT} belongs to another user, {owner}"
+    if owner := _foreign_owner(project):  # a ledger holds module calls that will run on hosts
+        message = f"the ledger {project / DEFAULT_PATH} belongs to another user, {owner}"
         raise LedgerError.of("ledger", message, help="if you trust it, set `ledger_url` to its path")
-    return str(project / DEFAULT)
+    return str(project / DEFAULT_PATH)
 
 
 def _foreign_owner(project: Path) -> str | None:
-    path = project / DEFAULT
+    path = project / DEFAULT_PATH
     return other_owner(str(path.parent), os.environ) or other_owner(str(path), os.environ)
 
 
@@ -138,10 +150,10 @@ def _key(session: Session) -> LedgerKey:
     label = session.settings.ledger_vault_id
     if not label:
         return LedgerKey(partial(ensure_key, dict(os.environ)))
-    return LedgerKey(partial(_stretched, session.vault.pick(label).password, label))
+    return LedgerKey(partial(_derive_key, session.vault.pick(label).password, label))
 
 
-def _stretched(password: bytes, label: str) -> Key:
+def _derive_key(password: bytes, label: str) -> Key:
     import hashlib  # noqa: PLC0415  # few ledgers take their key from a vault password
 
     return Key(hashlib.scrypt(password, salt=f"pyplay ledger {label}".encode(), n=1 << 14, r=8, p=1))

@@ -23,24 +23,30 @@ if TYPE_CHECKING:
     from pyplay.cli.running.session import Session
 
 
-def plan_with_ledger(session: Session, walk: Callable[[MachineTracker | None, Mapping[str, Any]], Plan]) -> Plan:
-    """Return the plan that `walk` makes, compared with the ledger if there is one. It takes no lock."""
+def plan_with_ledger(
+    session: Session, run_planning: Callable[[MachineTracker | None, Mapping[str, Any]], Plan]
+) -> Plan:
+    """Call `run_planning` to make a plan, and complete the plan with information from the ledger, if there is one.
+
+    That adds the cause of each change, the orphans and replacements, and the ledger versions that the apply will check.
+    No lock is taken.
+    """
     check_options(session)
     if not uses_ledger(session) and not (
-        session.words.prune or session.words.no_refresh or session.words.stack or session.words.workspace
+        session.args.prune or session.args.no_refresh or session.args.stack or session.args.workspace
     ):
-        return walk(None, {})
+        return run_planning(None, {})
     with closing(open_ledger(session)) as ledger:
         stack, project = stack_of(session), project_of(session)
         check_stack(session, ledger, stack, project)
         settle_intents(session, ledger)
-        ledger_tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=bool(session.words.no_refresh)))
+        ledger_tracker = MachineTracker(LedgerView(ledger, stack, records=False, trusts=bool(session.args.no_refresh)))
         owed = read_owed(ledger, stack)
-        plan, met, known = walk(ledger_tracker, owed), ledger_tracker.machines, known_machines(ledger)
-        replaced = {name for name in met if is_other_machine(known.get(name), met[name])}
-        void = tuple(sorted(replaced | review_machines(session, known, met)))
-        plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=bool(session.words.only_shown))
-        where = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack, "project": project}
-        basis = Basis(versions=versions, machines=met, void=void, **where)
+        plan, contacted, recorded = run_planning(ledger_tracker, owed), ledger_tracker.machines, known_machines(ledger)
+        replaced = {name for name in contacted if is_other_machine(recorded.get(name), contacted[name])}
+        void = tuple(sorted(replaced | review_machines(session, recorded, contacted)))
+        plan, versions = compare_with_ledger(plan, ledger, replaced, only_causes=bool(session.args.only_shown))
+        identity = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack, "project": project}
+        basis = Basis(versions=versions, machines=contacted, void=void, **identity)
         refuse(check_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
         return with_removals(session, ledger, replace(plan, ledger=basis, owed=owed), basis)

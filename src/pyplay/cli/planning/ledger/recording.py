@@ -1,4 +1,4 @@
-"""Recording a run: its document, and a plain run with a ledger."""
+"""Record a run in the ledger. This serves applies, imports, and plain runs with the setting `ledger = always`."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ class Recording:
         self.ledger.write(Batch(put=[self._document]))
 
     def end(self) -> None:
-        """Record the end of the run, and its observations."""
+        """Record the end time of the run, and which resources it saw and changed."""
         document = self.ledger.document(RUN, self.run)
         ending = {"ended": now(), "seen": self.recorder.seen, "changed": self.recorder.changed}
         self.ledger.write(Batch(put=[replace(document, body={**(document.body or {}), **ending})]))
@@ -65,18 +65,18 @@ class _RecordedRun(MachineTracker):
     @contextmanager
     def observing(self, observer: Observer) -> Generator[Observer]:
         self._recording.begin()
-        with self._recording.recorder.observing(observer) as both:
-            yield both
+        with self._recording.recorder.observing(observer) as combined_observer:
+            yield combined_observer
 
 
-def run_recorded(session: Session, playbooks: Sequence[LoadedPlaybook], early: Zygote | None = None) -> int:
-    """Run the playbooks plainly, record what they do, and return the exit code. It takes no lock."""
+def run_recorded(session: Session, playbooks: Sequence[LoadedPlaybook], zygote: Zygote | None = None) -> int:
+    """Run the playbooks without a plan, record their changes, and return the exit code. No lock is taken."""
     with closing(open_ledger(session)) as ledger:
         stack = stack_of(session)
         join_stack(session, ledger, stack, project_of(session))
         settle_intents(session, ledger)
-        known, recording = known_machines(ledger), Recording(session, ledger, stack, "run")
-        code = run_playbooks(session, playbooks, early, ledger_tracker=_RecordedRun(recording))
+        recorded, recording = known_machines(ledger), Recording(session, ledger, stack, "run")
+        code = run_playbooks(session, playbooks, zygote, ledger_tracker=_RecordedRun(recording))
         recording.end()
-        review_machines(session, known, recording.recorder.machines)
+        review_machines(session, recorded, recording.recorder.machines)
         return code

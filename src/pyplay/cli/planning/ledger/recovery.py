@@ -1,4 +1,4 @@
-"""Find out what an interrupted apply has done."""
+"""Recover from an interrupted apply, by checking on the hosts which of its intended changes were made."""
 
 from __future__ import annotations
 
@@ -20,24 +20,29 @@ if TYPE_CHECKING:
 
 
 def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = None, stack: str | None = None) -> None:
-    """Settle the open intents by observing their resources; `hosts` and `stack` narrow the selection.
+    """Resolve open intents by reading the state of their resources. `hosts` and `stack` narrow the selection.
 
-    Intents stay open if their apply is still running or their machine is unreachable.
+    An intent stays open if its apply is still running or its machine is unreachable.
     """
-    documents, wanted = ledger.documents(INTENT), None if hosts is None else set(hosts)
+    documents, selected_hosts = ledger.documents(INTENT), None if hosts is None else set(hosts)
     busy = {name for name, holder in ledger.locks().items() if not (is_dead(holder) or is_this_process(holder))}
     runs: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))  # by machine and scope
-    for document in (each for each in documents if scope_lock(each.name) not in busy):
+    for document in (candidate for candidate in documents if scope_lock(candidate.name) not in busy):
         for intent in intents.read(ledger, document):
             claim = intent.entry.claims[0]
-            if wanted is None or claim.host in wanted or claim.machine in wanted or claim.stack == stack:
+            if (
+                selected_hosts is None
+                or claim.host in selected_hosts
+                or claim.machine in selected_hosts
+                or claim.stack == stack
+            ):
                 runs[claim.machine][document.name].add(intent.entry.run)
-    known: dict[str, Any] = {machine: ledger.document(MACHINE, machine).body or {} for machine in runs}
+    machine_records: dict[str, Any] = {machine: ledger.document(MACHINE, machine).body or {} for machine in runs}
     visits = {machine: LedgerSurvey(ledger, machine, list(scopes), of_intents=True) for machine, scopes in runs.items()}
-    words = {machine: body.get("words", {}) for machine, body in known.items()}
-    for machine, answer in visit_hosts(session, visits, words=words).items():
+    connection_vars = {machine: body.get("words", {}) for machine, body in machine_records.items()}
+    for machine, answer in visit_hosts(session, visits, connection_vars=connection_vars).items():
         for scope, names in runs[machine].items():
             if isinstance(answer, SurveyResult) and not (
-                scope == machine and is_unproven(known[machine], answer.marks)
+                scope == machine and is_unproven(machine_records[machine], answer.marks)
             ):
                 intents.settle(ledger, scope, answer.observed, names)

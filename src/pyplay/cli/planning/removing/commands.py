@@ -156,7 +156,7 @@ def _open_session(params: Mapping[str, Any]) -> Generator[tuple[Session, Ledger]
     if not params["check"]:
         flow.check_can_ask(params, "add --auto-approve, or use --check to preview the changes")
     session = Session(params, choose_reporters=lambda _: ReporterChoice("null"))
-    with session.screen.keeping_faults(), closing(open_ledger(session)) as ledger:
+    with session.screen.logging_errors(), closing(open_ledger(session)) as ledger:
         session.check_limit()
         recover(session, ledger)
         yield session, ledger
@@ -172,7 +172,7 @@ def _lock_scopes(remover: Remover, scopes: Iterable[str], stack: str, operation:
 
     covered = sorted(filter(is_covered, scopes))
     with locks_of(remover.session, remover.ledger, f"{operation} {stack}") as locks:
-        if not remover.session.words.check:
+        if not remover.session.args.check:
             locks.take([scope_lock(scope) for scope in covered])
         yield covered
 
@@ -183,7 +183,7 @@ def _confirm_and_remove(remover: Remover, removals: Sequence[Removal], stack: st
     document = orphans_document(orphans, partial(mask_value, mask=session.secrets.mask))
     write_removals(session.screen.output, document)
     session.screen.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
-    if session.words.check or not removals:
+    if session.args.check or not removals:
         return FAILED if orphans.has_failures or (remover.unknown_hosts and not removals) else 0
     if not flow.is_approved(session):
         return 1

@@ -23,7 +23,7 @@ def edges_of(session: Session) -> list[tuple[str, str]]:
     If the playbook cannot be read, warn and return an empty list. `destroy` works without a playbook.
     """
     try:
-        return list(_edges(session)) if session.words.playbooks else []
+        return list(_edges(session)) if session.args.playbooks else []
     except AuthorError as error:
         diagnostic = error.diagnostics[0]
         message = f"removals are ordered by the ledger alone: {diagnostic.message}"

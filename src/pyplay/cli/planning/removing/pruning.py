@@ -43,18 +43,18 @@ def restricting_option(session: Session) -> str:
         "--tags": "all" not in options.tags,
         "--skip-tags": options.skip_tags,
         "--start-at-task": options.start_at_task,
-        "--target": session.words.target,
+        "--target": session.args.target,
     }
     return next((name for name, value in restrictions.items() if value), "")
 
 
 def check_options(session: Session) -> None:
     """Raise OptionsError if `--prune` or its related options are used in a combination that cannot work."""
-    words = session.words
-    if words.prune and (option := restricting_option(session)):
+    args = session.args
+    if args.prune and (option := restricting_option(session)):
         message = f"--prune cannot be used with {option}: finding orphans needs a plan of the whole playbook"
         raise OptionsError.of("prune-option", message, help=f"remove {option}; you can still select hosts with --limit")
-    if not words.prune and (words.with_data or words.max_prune is not None):
+    if not args.prune and (args.with_data or args.max_prune is not None):
         raise OptionsError.of("prune-option", "--with-data and --max-prune need --prune", help="add --prune")
 
 
@@ -87,7 +87,7 @@ def _probe_removals(
         return replace(orphans, removals=others), remover.probe(replaced) if replaced else ()
     by_scope = group_removals(others, lambda removal: removal.key.scope).items()
     entries = remover.ledger.entries
-    refuse(fault for scope, group in by_scope for fault in check_removals(group, entries(scope), "--prune"))
+    refuse(error for scope, group in by_scope for error in check_removals(group, entries(scope), "--prune"))
     _check_max_prune(remover.session, others)
     probed = remover.probe([*replaced, *others])
     return replace(orphans, removals=tuple(with_actions(probed[len(replaced) :]))), probed[: len(replaced)]
@@ -96,7 +96,7 @@ def _probe_removals(
 def _find_orphans(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
     """Return the recorded resources that the playbook no longer asks for."""
     session, ledger = remover.session, remover.ledger
-    prunes = bool(session.words.prune)
+    prunes = bool(session.args.prune)
     if restricting_option(session) or plan.undecided_plays or not plan.is_complete:
         reason = "a play is undecided" if plan.is_complete else "a host was not planned; exclude it with --limit"
         return Orphans(notes=(f"Nothing is pruned: {reason}.",) if prunes else ())
@@ -106,7 +106,7 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
         entries = ledger.entries(scope)
         view = ScopeView(coverage, scope, users.get(scope, ()), entries.values())
         if view.has_ended_claims():
-            with_data = bool(session.words.with_data)
+            with_data = bool(session.args.with_data)
             removals += decide(entries.values(), view.ends, view.wanted, remover.rule, with_data=with_data)
         undecided |= view.undecided
     removals = remover.spare_shared(removals, plan, basis.machines)
@@ -158,9 +158,11 @@ def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
 
 
 def _check_max_prune(session: Session, removals: Sequence[Removal]) -> None:
-    max_prune = session.settings.max_prune if session.words.max_prune is None else session.words.max_prune
+    max_prune = session.settings.max_prune if session.args.max_prune is None else session.args.max_prune
     counts = Counter(
-        removal.key.scope for removal in removals if removal.changes and not all(one.implied for one in removal.claims)
+        removal.key.scope
+        for removal in removals
+        if removal.changes and not all(claim.implied for claim in removal.claims)
     )
     for scope, count in counts.most_common(1):
         if 0 < max_prune < count:

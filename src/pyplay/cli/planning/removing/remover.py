@@ -173,8 +173,8 @@ class Remover:
             name: RemovalVisit(self.ledger, group, check=check, machine=machine_records[name])
             for name, group in requested.items()
         }
-        words = {name: body.get("words", {}) for name, body in machine_records.items()}
-        visit_hosts(self.session, visits, words=words, on_answer=on_answer)
+        connection_vars = {name: body.get("words", {}) for name, body in machine_records.items()}
+        visit_hosts(self.session, visits, connection_vars=connection_vars, on_answer=on_answer)
 
     def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, Outcome] | None = None) -> None:
         """Record in the ledger that `removals` were carried out. Raises LedgerError."""
@@ -201,7 +201,7 @@ class Remover:
             if not any(removal.changes for removal in group):
                 self.record(group)
         self._visit(
-            (one for group in by_machine.values() for one in group),
+            (removal for group in by_machine.values() for removal in group),
             partial(self._record_outcomes, by_machine),
             check=False,
         )
@@ -243,4 +243,4 @@ class Remover:
 
     def print_line(self, text: str) -> None:
         """Print a line that may contain untrusted text from a host."""
-        self.session.screen.add(one_line(self.session.secrets.mask(text)) + "\n")
+        self.session.screen.write_note(one_line(self.session.secrets.mask(text)) + "\n")

@@ -94,7 +94,7 @@ class _TaskIndex:
 
 def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Sequence[Removal]) -> Plan:
     """Return `plan` with the removals that its replacements need. Some are taken from `orphans`. Raises AuthorError."""
-    tasks, taken, hosts = _TaskIndex(remover.session), dict[Key, Change](), dict(plan.hosts)
+    tasks, assigned_changes, hosts = _TaskIndex(remover.session), dict[Key, Change](), dict(plan.hosts)
     entries = lru_cache(8)(remover.ledger.entries)
     inputs = ReplacementInputs(
         stack=basis.stack,
@@ -108,7 +108,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     for name, host in planned_hosts(plan):
         spreads = any(step.lifecycle.get(CREATE_FIRST) for step in host.steps)
         steps = spread(host.steps, tasks.needed_by) if spreads else host.steps
-        hosts[name] = replace(host, steps=tuple(choose_replacements(inputs, name, steps, taken)))
+        hosts[name] = replace(host, steps=tuple(choose_replacements(inputs, name, steps, assigned_changes)))
     return replace(plan, hosts=hosts)
 
 

@@ -49,9 +49,9 @@ def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: in
     if not due_removals:
         return code
     ordered = [
-        one
+        removal
         for group in group_removals(due_removals, lambda removal: removal.key.scope).values()
-        for one in in_order(group)
+        for removal in in_order(group)
     ]
     code, counts = remover.carry_out(list(recheck_orphans(remover, ordered, run)), stack, "prune")
     remover.print_line(f"Old resources: {counts}.")
