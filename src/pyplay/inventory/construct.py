@@ -26,9 +26,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Constructor:
-    """Applies the options in `config` to one host at a time, and collects the outcome in `result`.
+    """Applies the options in `config` to one host at a time, and collects the new variables and groups in `result`.
 
-    `path` is the file that `config` was read from. Unless the option `strict` is set, failing expressions are skipped.
+    `path` is the file that `config` was read from. An expression that fails is skipped, unless the option `strict` is
+    set.
     """
 
     config: Mapping[str, Any]
@@ -74,7 +75,7 @@ class Constructor:
                 self.result.add_host(host, self.result.group(safe_group_name(str(name))))
 
     def condition(self, expression: Any, variables: Mapping[str, Any]) -> bool:
-        """Whether a condition holds. Raises AuthorError, also for a non-boolean value."""
+        """Evaluate a condition. Raises AuthorError if that fails, or if the result is not a boolean."""
         is_true = self.evaluate(expression, variables)
         if not isinstance(is_true, bool):
             raise self.error(f"the condition '{expression}' does not return a boolean", origin_of(expression))
@@ -126,7 +127,7 @@ class Constructor:
         return f"{key}{separator}{item}"
 
     def join(self, host: str, name: str, parent: Any) -> None:
-        """Add `host` to the group `name`, a child of `parent` if that is given."""
+        """Add `host` to the group `name`. If `parent` is given, also make that group a child of `parent`."""
         self.result.add_host(host, self.result.group(name))
         if parent:
             parent_name = safe_group_name(str(parent))
@@ -134,17 +135,20 @@ class Constructor:
 
     def entries(self) -> list[Mapping[str, Any]]:
         """Return the validated entries of `keyed_groups`."""
-        written: object = self.config.get("keyed_groups") or SourceList()
-        entries = as_list(written)
+        raw: object = self.config.get("keyed_groups") or SourceList()
+        entries = as_list(raw)
         if entries is None:
-            raise self.error("'keyed_groups' must be a list", origin_of(written))
+            raise self.error("'keyed_groups' must be a list", origin_of(raw))
         return [entry for item in entries if (entry := self.entry(item)) is not None]
 
-    def entry(self, written: Any) -> Mapping[str, Any] | None:
-        """Validate one entry of `keyed_groups`. If it has no `key`, return None, or raise if `strict` is set."""
-        entry = as_mapping(written)
+    def entry(self, raw: Any) -> Mapping[str, Any] | None:
+        """Validate one entry of `keyed_groups`, and return it.
+
+        An entry without a `key` raises InventoryError if `strict` is set, and gives None otherwise.
+        """
+        entry = as_mapping(raw)
         if entry is None or (self.strict and entry.get("key") is None):
-            raise self.error("a keyed group must be a mapping with 'key'", origin_of(written))
+            raise self.error("a keyed group must be a mapping with 'key'", origin_of(raw))
         if entry.get("key") is None:
             return None
         if entry.get("default_value") is not None and "trailing_separator" in entry:
@@ -153,20 +157,23 @@ class Constructor:
 
     def mapping(self, option: str) -> Mapping[Any, Any]:
         """Return the value of `option`. Raises InventoryError unless it is a mapping."""
-        written = self.config.get(option) or SourceMap()
-        value = as_mapping(written)
+        raw = self.config.get(option) or SourceMap()
+        value = as_mapping(raw)
         if value is None:
-            raise self.error(f"'{option}' must be a mapping of names to expressions", origin_of(written))
+            raise self.error(f"'{option}' must be a mapping of names to expressions", origin_of(raw))
         return value
 
     def evaluate(self, expression: Any, variables: Mapping[str, Any]) -> Any:
-        """Evaluate a Jinja expression that is written without `{{ }}`. Raises AuthorError, also for a non-string."""
+        """Evaluate a Jinja expression that is written without `{{ }}`.
+
+        Raises AuthorError if that fails, or if `expression` is not a string.
+        """
         if not isinstance(expression, str):
             raise self.error(f"an expression must be a string, not {expression!r}: quote it", origin_of(expression))
         return self.render(Trusted(f"{{{{ {expression} }}}}", origin_of(expression)), variables)
 
     def template(self, value: Any, variables: Mapping[str, Any]) -> Any:
-        """Return `value` rendered if it is a template."""
+        """Render `value` if it is a template, and otherwise return it unchanged."""
         return self.render(value, variables) if isinstance(value, str) and "{" in value else value
 
     def raise_if_strict(self, what: str, error: AuthorError) -> None:
@@ -181,7 +188,10 @@ class Constructor:
 
 
 def flag(config: Mapping[str, Any], option: str, *, default: bool) -> bool:
-    """Return the value of a boolean option. Any of Ansible's spellings is accepted, and others give `default`."""
+    """Return the value of a boolean option, in any of Ansible's spellings.
+
+    An invalid or missing value gives `default`.
+    """
     boolean = read_boolean(config.get(option))
     return default if boolean is None else boolean
 

@@ -50,7 +50,10 @@ def parse_constructed(config: SourceMap, path: str, context: ParseContext) -> Fr
 
 
 def _variables(host: Host, config: SourceMap, context: ParseContext) -> dict[str, Any]:
-    """Return the variables that expressions see for `host`: from the inventory and, if requested, vars files."""
+    """Return the variables that expressions see for `host`.
+
+    `group_vars` and `host_vars` are included only if the option `use_vars_plugins` is set.
+    """
     inventory = context.inventory
     variables: dict[str, Any] = {"inventory_hostname": host.name, "inventory_hostname_short": short_hostname(host.name)}
     if flag(config, "use_vars_plugins", default=False):
@@ -69,7 +72,7 @@ def require_render(context: ParseContext, path: str, config: SourceMap) -> Rende
 
 
 def check_options(config: SourceMap, valid_options: tuple[str, ...], path: str, context: ParseContext) -> None:
-    """Warn about options that the plugin does not have; ansible-core ignores them."""
+    """Warn about options that the plugin does not have. ansible-core ignores them silently."""
     for key in config:
         if key not in valid_options:
             context.on_warning(

@@ -48,9 +48,9 @@ class SourceParser(Protocol):
     """The parser for one kind of inventory source, such as INI files or scripts."""
 
     def accepts(self, source: str, context: ParseContext, /) -> bool:
-        """Whether `source` may be of this kind, judging only by name and permissions."""
+        """Whether this parser may be able to read `source`. This is a quick test that does not parse the source."""
         ...
 
     def parse(self, source: str, context: ParseContext, /) -> Fragment:
-        """Parse `source`. Raises AuthorError, as InventoryError or PlaybookError, if it cannot be read."""
+        """Parse `source`. Raises InventoryError or PlaybookError (both are AuthorErrors) if it cannot be read."""
         ...

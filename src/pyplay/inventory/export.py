@@ -30,11 +30,11 @@ class InventoryView:
     """Produces the data that `pyplay inventory` prints.
 
     Args:
-        export: Show each variable on the group or host that sets it. Otherwise each host shows all its variables,
-            including inherited ones.
+        export: Whether to show each variable on the group or host that sets it. If false, each host shows all its
+            variables, including inherited ones.
         hosts: The hosts to show (`--limit`). None means all.
         playbook_vars: The `group_vars` and `host_vars` next to a playbook.
-        around: If given, these are used instead of the `group_vars` and `host_vars` next to the inventory.
+        inventory_vars: If given, these sources replace the `group_vars` and `host_vars` next to the inventory.
         extra_vars: Variables to show with every host.
     """
 
@@ -45,12 +45,12 @@ class InventoryView:
         export: bool = False,
         hosts: Iterable[str] | None = None,
         playbook_vars: Sequence[VarsSource] = (),
-        around: Sequence[VarsSource] | None = None,
+        inventory_vars: Sequence[VarsSource] | None = None,
         extra_vars: Mapping[str, Any] | None = None,
     ) -> None:
         self.inventory, self.export = inventory, export
         self.playbook_vars, self.extra_vars = playbook_vars, extra_vars or {}
-        self.around = inventory.vars_files if around is None else around
+        self.inventory_vars = inventory.vars_files if inventory_vars is None else inventory_vars
         self.allowed = None if hosts is None else frozenset(hosts)
 
     # -- variables
@@ -58,15 +58,15 @@ class InventoryView:
     def host_vars(self, host: Host) -> dict[str, Any]:
         """Return the variables to show for `host`."""
         if not self.export:
-            layers = [*host_layers(self.inventory, host, self.playbook_vars, self.around), self.extra_vars]
+            layers = [*host_layers(self.inventory, host, self.playbook_vars, self.inventory_vars), self.extra_vars]
             return merge_layers(layers, merging=self.inventory.merging)
-        files = [*self.around, *self.playbook_vars]
+        files = [*self.inventory_vars, *self.playbook_vars]
         own_layers = [host.vars, *(values for source in files if (values := source.host(host.name)))]
         return merge_layers(own_layers, merging=self.inventory.merging)
 
     def group_vars(self, group: Group) -> dict[str, Any]:
         """Return the variables set on `group` itself, including its priority unless that is the default."""
-        files = [*self.around, *self.playbook_vars]
+        files = [*self.inventory_vars, *self.playbook_vars]
         layers = [group.vars, *(layer for source in files if (layer := source.group(group.name)))]
         values = merge_layers(layers, merging=self.inventory.merging)
         if group.priority != 1:
@@ -217,8 +217,8 @@ def _mask_vault(value: Any) -> Any:
 def plain(value: Any, *, mark: bool = False, reveal: bool = False) -> Any:
     """Convert `value` to plain Python types. A `!vault` value becomes `{"__ansible_vault": ciphertext}`.
 
-    With `mark`, a string that must not be templated becomes `{"__ansible_unsafe": text}`. Values from fully encrypted
-    files are replaced by asterisks, unless `reveal` is set.
+    If `mark` is true, an untrusted string, which must not be rendered, becomes `{"__ansible_unsafe": text}`. Values
+    from fully encrypted files are replaced by asterisks, unless `reveal` is true.
     """
     if isinstance(value, VaultText):
         return {"__ansible_vault": str.__str__(value)}

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class GroupPart:
-    """A source's definition of one group. `children` records where each child was named."""
+    """One source's definition of a group. `children` maps each child group to the location that names it."""
 
     vars: SourceMap = field(default_factory=SourceMap)
     hosts: dict[str, None] = field(default_factory=dict[str, None])
@@ -38,8 +38,10 @@ class GroupPart:
 class Fragment:
     """The hosts and groups of one source, in order of appearance.
 
-    `hosts` maps each host to its variables. Hosts without variables share `NO_VARS`. `ports` holds the ports written as
-    `host:port`. `merging` means `hash_behaviour = merge`: mappings that are assigned to the same variable are merged.
+    Attributes:
+        hosts: The variables of each host. Hosts without variables share `NO_VARS`.
+        ports: The ports that were given in the form `host:port`.
+        merging: Whether `hash_behaviour` is `merge`, so that mappings assigned to the same variable are merged.
     """
 
     hosts: dict[str, Mapping[str, Any]] = field(default_factory=dict[str, "Mapping[str, Any]"])
@@ -72,7 +74,7 @@ class Fragment:
             group.hosts[name] = None
 
     def add_hosts(self, names: Sequence[str], group: GroupPart) -> None:
-        """Add hosts that have only a name."""
+        """Add hosts that have no variables and no port, and put them in `group`."""
         hosts_by_name, members = self.hosts, group.hosts
         for name in names:
             if name not in hosts_by_name:
@@ -97,10 +99,10 @@ class Fragment:
                 yield name, origins.get(name) or origin_of(holder[name])
 
     def trust_option_values(self) -> None:
-        """Mark the values of connection and similar options as if the user had written them.
+        """Mark the values of connection options and similar variables as trusted, like text from the user's own files.
 
-        pyplay rejects untrusted values for variables such as `ansible_python_interpreter`. A value that an inventory
-        plugin or expression computed is as trustworthy as the plugin itself.
+        pyplay rejects untrusted values for variables such as `ansible_python_interpreter`. Trusting them here is safe,
+        because a value that an inventory plugin or expression computed is as trustworthy as the plugin itself.
         """
         host_variables = (variables for variables in self.hosts.values() if isinstance(variables, SourceMap))
         for variables in (*host_variables, *(part.vars for part in self.groups.values())):
@@ -120,13 +122,16 @@ class Fragment:
         inventory.adopt_orphans(names.values())
 
     def _merge_groups(self, inventory: Inventory, names: dict[str, str]) -> None:
-        """Add all groups, or none if one of them is invalid."""
+        """Add all groups to `inventory`. If one of them is invalid, add none.
+
+        `names` maps each group's name in the source to its name in the inventory.
+        """
         new = [name for name in names.values() if name not in inventory.groups]
         linked: list[tuple[str, str]] = []
         try:
             for name, part in self.groups.items():
-                for written, origin in part.children.items():
-                    link = (names[name], inventory.group_name(written))
+                for child, origin in part.children.items():
+                    link = (names[name], inventory.group_name(child))
                     if inventory.add_child(*link, origin=origin, adopt=False):
                         linked.append(link)
             for name, part in self.groups.items():

@@ -1,4 +1,4 @@
-"""The `generator` plugin: a host for every combination of layers.
+"""The `generator` inventory plugin. It creates a host for every combination of the values under `layers`.
 
 Source: the documentation of Ansible's `generator` inventory plugin.
 """
@@ -72,7 +72,10 @@ class _Generator:
             self.result.add_host(name, group[1])
 
     def group(self, template: Any, variables: Mapping[str, Any], child: str) -> tuple[str, GroupPart]:
-        """Add the group that a `parents` entry of `child` describes, with its own parents and variables."""
+        """Add the group that `template` describes, with its own parents and variables.
+
+        `template` is an entry in the `parents` list of the host or group `child`.
+        """
         entry = as_mapping(template)
         if entry is None or not entry.get("name"):
             message = (

@@ -1,7 +1,7 @@
 """A memory-efficient mapping of host names to `Host` objects.
 
-In a large inventory, most hosts have no variables and the same groups as the hosts next to them, and each process uses
-only some of the hosts. Such hosts share one `HostStub`, and their `Host` object is created on first access.
+In a large inventory, most hosts have no variables and are in the same groups as their neighbours. Such hosts share one
+`HostStub`. Their `Host` objects are created on first access, since each process uses only some of the hosts.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ class Hosts(MutableMapping[str, Host]):
         return self._entries.keys()
 
     def entries(self, names: Iterable[str] | None = None) -> Iterator[Host | HostStub]:
-        """Iterate over the hosts `names` (default: all), without creating `Host` objects for those that are stubs."""
+        """Iterate over the named hosts, or over all hosts. Stubs are returned as they are, not turned into a `Host`."""
         return iter(self._entries.values()) if names is None else map(self._entries.__getitem__, names)
 
     def _materialize(self, name: str, stub: HostStub) -> Host:

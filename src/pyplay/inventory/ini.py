@@ -27,7 +27,7 @@ _GROUP_NAME = late_pattern(r"([^:\]\s#]+)\s*(?:#.*)?\Z")
 _BARE = re.compile(r"[A-Za-z0-9_.\n-]*\n|(?:[ \t]*+[A-Za-z0-9_.-]++[ \t\r]*+\n)+")
 """Matches consecutive lines that hold only a host name, as most of a large inventory does.
 
-The first alternative, without white space, is the fastest.
+The regex's first alternative covers lines without white space. It exists only because it is faster.
 """
 
 _SECTION_KINDS = ("hosts", "vars", "children")
@@ -36,7 +36,7 @@ _SECTION_KINDS = ("hosts", "vars", "children")
 def parse_ini(text: str, path: str, *, earlier: Collection[str] = (), merging: bool = False) -> Fragment:
     """Parse the INI inventory `text` from `path`. Raises InventoryError with line and column.
 
-    `earlier` holds the groups from previous sources, which sections may also refer to.
+    `earlier` holds the names of the groups from previous sources. This file may refer to them without defining them.
     """
     return _IniReader(path, earlier, merging=merging).read(text)
 
@@ -107,7 +107,7 @@ class _IniReader:
         """Return the location at which `line` starts. `raw` is the same line before it was stripped."""
         return Origin(self.path, number, raw.index(line) + 1)
 
-    def error(self, code: str, message: str, origin: Origin, *, length: int = 0, help: str = "") -> InventoryError:  # noqa: A002  # the field's name
+    def error(self, code: str, message: str, origin: Origin, *, length: int = 0, help: str = "") -> InventoryError:  # noqa: A002
         """Return an InventoryError for the caller to raise."""
         return InventoryError([Diagnostic(code, message, origin, length=length, help=help)])
 
@@ -226,7 +226,7 @@ class _IniReader:
             self.parents.setdefault(child, []).append((parent, origin))
 
     def check_pending(self) -> None:
-        """Raise for groups that are defined neither here nor in an earlier source."""
+        """Raise InventoryError if the file refers to groups that are defined neither in it nor in an earlier source."""
         errors: list[Diagnostic] = []
         for name, (_, origin) in [item for item in self.pending.items() if item[0] in self.earlier]:
             self.define(name, origin)

@@ -68,7 +68,7 @@ def group_layers(
     playbook_vars: Sequence[VarsSource] = (),
     inventory_vars: Sequence[VarsSource] | None = None,
 ) -> tuple[Layer, ...]:
-    """Return the layers that `host` has from its groups, computed once for all hosts with the same groups."""
+    """Return the layers that `host` inherits from its groups. Hosts with the same groups share the result."""
     cache = inventory.cache()
     inventory_vars = inventory.vars_files if inventory_vars is None else inventory_vars
     key = ("layers", host.groups, tuple(map(id, playbook_vars)), len(inventory_vars))
@@ -85,6 +85,7 @@ def group_layers(
 def _stack(
     inventory: Inventory, groups: list[Group], playbook_vars: Sequence[VarsSource], inventory_vars: Sequence[VarsSource]
 ) -> list[Layer]:
+    """Return the variable layers of `groups`, in the order that the setting `precedence` specifies."""
     top = [group for group in groups if group.name == "all"]
     others = [group for group in groups if group.name != "all"]
     layers: dict[str, list[Layer | None]] = {
@@ -100,10 +101,10 @@ def _stack(
 
 
 def _by_group(groups: list[Group], files: list[VarsSource]) -> list[Layer | None]:
-    """Return all group_vars, group by group instead of directory by directory."""
+    """Return the `group_vars` layers ordered by group first, and by directory within each group."""
     return [source.group(group.name) for group in groups for source in files]
 
 
 def merge_layers(layers: Sequence[Layer], *, merging: bool = False) -> dict[str, Any]:
-    """Flatten `layers` into one mapping, the last one winning; with `merging`, nested mappings are merged."""
+    """Flatten `layers` into one mapping. Later layers win. If `merging` is true, nested mappings are merged."""
     return combine_layers(layers, merging=merging)

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 _VARS_DIRS = ("group_vars", "host_vars", "vars_plugins")
 _YAML_STARTS = ("{", "---", "all:")
-"""An inventory without an extension that starts like this is more likely YAML (or JSON) than INI."""
+"""If a file without an extension starts with one of these, it is more likely YAML (or JSON) than INI."""
 
 
 def load_inventory(
@@ -47,10 +47,13 @@ def load_inventory(
 ) -> Inventory:
     """Read `sources` in order and return the inventory. Values from later sources win.
 
-    A source is a file, a directory or a comma-separated list of hosts. Relative paths start at `basedir`. `render` is
-    needed by plugins that evaluate expressions. `find_plugin` returns the parser of a third-party plugin. `fresh`
-    bypasses the caches of plugins. An unreadable source causes a warning, or an InventoryError if the settings demand
-    that.
+    A source is a file, a directory or a comma-separated list of hosts. An unreadable source causes a warning, or an
+    InventoryError if the settings demand that.
+
+    - `basedir` is the directory against which relative paths are resolved.
+    - `render` renders a template. Plugins that evaluate expressions need it.
+    - `find_plugin` returns the parser of a third-party plugin, given its name.
+    - If `fresh` is true, the caches of plugins are bypassed.
     """
     inventory = Inventory(
         precedence=settings.precedence,
@@ -163,7 +166,10 @@ class _InventoryLoader:
     def attempt(
         self, name: str, parser: SourceParser, source: str, where: str | None, reasons: list[tuple[str, Diagnostic]]
     ) -> bool:
-        """Try one parser and return whether it succeeded. If so, report its warnings, else add to `reasons`."""
+        """Try one parser, and return whether it succeeded.
+
+        On success, the parser's warnings are reported. On failure, its errors are added to `reasons`.
+        """
         warnings: list[Diagnostic] = []
         try:
             fragment = parser.parse(source, replace(self.context, on_warning=warnings.append))
@@ -222,9 +228,9 @@ class _InventoryLoader:
 
 
 def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: str = "") -> Diagnostic:
-    """Return the warning for a source with this `text` that no parser accepts.
+    """Return the warning for a source that no parser accepts. `text` is the content of the source.
 
-    It shows the error from the parser that was most likely intended.
+    The warning shows the error from the parser that was most likely intended.
     """
     if not outside.exists(source) and "," not in source:
         message = f"the inventory source {source} does not exist"
@@ -246,8 +252,11 @@ def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: 
 def _most_likely(source: str, reasons: list[tuple[str, Diagnostic]], *, looks_like_yaml: bool) -> Diagnostic | None:
     """Return the error of the parser that the user most likely intended.
 
-    That is the plugin that the file names, or else the parser that the file's content or extension suggests, or else
-    the last parser whose error has a line number.
+    The candidates are, in order:
+
+    1. The plugin that the file's `plugin` key names.
+    2. The parser that the file's content or extension suggests.
+    3. The last parser whose error has a line number.
     """
     if not reasons:
         return None

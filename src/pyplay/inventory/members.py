@@ -23,9 +23,13 @@ NO_VARS: Mapping[str, Any] = MappingProxyType({})
 class Host:
     """One host.
 
-    `groups` are the groups that list the host directly, in order. `source` is the inventory source that first listed
-    it. `implicit` marks the localhost that exists although no inventory lists it. To save time and memory, hosts
-    without variables share `NO_VARS`, and hosts with the same groups share the `groups` tuple.
+    To save time and memory, hosts without variables share `NO_VARS`, and hosts in the same groups share one `groups`
+    tuple.
+
+    Attributes:
+        groups: The groups that list the host directly, in order.
+        source: The inventory source that first listed the host.
+        implicit: Whether this is the localhost that exists although no inventory lists it.
     """
 
     name: str
@@ -43,7 +47,7 @@ class Host:
 
     @property
     def inventory_file(self) -> str | None:
-        """The file that first named this host, None for host lists and hosts added at run time."""
+        """The file that first listed this host. None if the host came from a host list or was added at run time."""
         return self.source
 
     @property
@@ -69,5 +73,5 @@ class Group:
 
 def short_hostname(name: str) -> str:
     """Return `inventory_hostname_short`: the name without its domain. An IPv4 address stays whole."""
-    words = name.split(".")
-    return name if len(words) == 4 and all(word.isdigit() for word in words) else words[0]
+    parts = name.split(".")
+    return name if len(parts) == 4 and all(word.isdigit() for word in parts) else parts[0]

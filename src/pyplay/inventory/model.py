@@ -86,7 +86,7 @@ class Inventory:
         self._cache, self._cache_version = {}, -1
 
     def replace_with(self, fresh: Inventory) -> None:
-        """Replace all contents with the reloaded inventory `fresh`."""
+        """Replace the contents of this inventory with those of `fresh`, a newly loaded inventory."""
         version = max(self.version, fresh.version) + 1
         self.__dict__.update(fresh.__dict__)
         self.version = version
@@ -101,7 +101,9 @@ class Inventory:
         return self._cache
 
     def localhost(self, name: str = "localhost") -> Host | None:
-        """Return the implicit localhost under `name`, or None if the inventory lists a localhost of its own.
+        """Return the implicit localhost under `name`.
+
+        Return None if `name` is not a name for localhost, or if the inventory lists a localhost of its own.
 
         The implicit localhost belongs to no group unless `group_by` adds it to one, but it does get the variables of
         `all`. It runs modules locally, with the Python that runs pyplay.
@@ -116,8 +118,8 @@ class Inventory:
     def get_host(self, name: str) -> Host | None:
         """Return the host `name`, or None if there is none.
 
-        As in Ansible, `localhost`, `127.0.0.1` and `::1` are interchangeable. If the requested one is missing, this
-        returns the first of them that the inventory lists, or else the implicit localhost.
+        As in Ansible, `localhost`, `127.0.0.1` and `::1` are interchangeable. If the inventory does not list the
+        requested name, the first of the three that it does list is used. The last resort is the implicit localhost.
         """
         if name in self.hosts:
             return self.hosts[name]
@@ -129,8 +131,8 @@ class Inventory:
     def groups_of(self, host: Host) -> list[Group]:
         """Return all groups of `host`, ancestors included, in the order in which their variables are merged.
 
-        Order: depth, then priority, then name, so that a child's value beats its parent's. The list is shared between
-        hosts with the same groups: do not change it.
+        The groups are sorted by depth, then priority, then name, so that a child's value overrides its parent's. The
+        list is shared between hosts with the same groups, so do not change it.
         """
         cache = self.cache()
         key = ("groups", host.groups)
@@ -183,7 +185,7 @@ class Inventory:
         return depths[name]
 
     def groups_map(self) -> dict[str, list[str]]:
-        """Return host names by group name (the magic variable `groups`). Shared: do not change it."""
+        """Return the host names by group name (the magic variable `groups`). It is shared, so do not change it."""
         cache = self.cache()
         by_group: dict[str, list[str]] | None = cache.get("groups_map")
         if by_group is None:
@@ -211,8 +213,8 @@ class Inventory:
         also put in `ungrouped`.
         """
         host = self.ensure_host(name, dict(variables or {}), port=port, source=source)
-        for written in groups:
-            group = self.group_name(written)
+        for raw_name in groups:
+            group = self.group_name(raw_name)
             if group not in self.groups:
                 self.add_group(group)
             self.join(group, (name,))
@@ -264,7 +266,7 @@ class Inventory:
         self.version += 1
 
     def update_ungrouped(self, hosts: Collection[str]) -> None:
-        """Add to `ungrouped` the `hosts` that have no group except `all`, and remove the other `hosts` from it."""
+        """Update the membership of `hosts` in `ungrouped`. A host belongs there if it has no group except `all`."""
         ungrouped: list[str] = []
         unchanged: Host | HostStub | None = None
         for name, entry in zip(hosts, self.hosts.entries(hosts), strict=True):
@@ -289,7 +291,7 @@ class Inventory:
         variables: Mapping[str, Any] | None = None,
         origin: Origin | None = None,
     ) -> Group:
-        """Add the group `name`, or parents and variables to a group that exists.
+        """Add the group `name`. If it already exists, add `parents` and `variables` to it.
 
         A group without parents is a child of `all`. Raises InventoryError if a group would become its own ancestor.
         """
@@ -306,8 +308,8 @@ class Inventory:
         """Make the group `child` a child of the group `parent`, and return whether this link is new.
 
         Missing groups are created. As in Ansible, a group that is already a child of `all` stays one. If `adopt` is
-        true, a `parent` without a parent of its own becomes a child of `all`. Otherwise the caller must take care of
-        that.
+        true, a `parent` without a parent of its own becomes a child of `all`. Otherwise the caller must call
+        `adopt_orphans` later.
         Raises InventoryError, naming the cycle, if `child` is an ancestor of `parent`.
         """
         existing = self.groups.get(child)
@@ -359,9 +361,10 @@ class Inventory:
         self._adopted.clear()
 
     def set_group_vars(self, name: str, variables: Mapping[str, Any], *, origin: Origin | None = None) -> None:
-        """Merge `variables` into the group `name`; `ansible_group_priority` sets its priority instead.
+        """Merge `variables` into the group `name`.
 
-        Raises InventoryError if the priority is not a whole number.
+        `ansible_group_priority` sets the group's priority, and is not stored as a variable. Raises InventoryError if it
+        is not an integer.
         """
         group = self.groups[name]
         values = variables
@@ -384,7 +387,7 @@ class Inventory:
         self.version += 1
 
     def _path(self, start: str, goal: str) -> list[str]:
-        """Return the groups from `start` down to `goal`, empty if `goal` is not below `start`."""
+        """Return the chain of groups from `start` down to `goal`, or an empty list if `goal` is not below `start`."""
         if start == goal:
             return [start]
         came_from: dict[str, str] = {start: start}
@@ -423,7 +426,7 @@ class Inventory:
 
 
 def _first_vars(variables: Mapping[str, Any] | None, port: int | None) -> Mapping[str, Any]:
-    """Return the variables for a new host. A SourceMap is used as it is, since parsers create one per host."""
+    """Return the variables for a new host. A SourceMap is not copied, since parsers create one for each host."""
     if port is None and isinstance(variables, SourceMap):
         return variables
     if port is None and not variables:
@@ -440,7 +443,7 @@ def merge_vars(
     *,
     merging: bool = False,
 ) -> None:
-    """Update `target` with `values` and their key origins; with `merging`, nested mappings are merged."""
+    """Update `target` with `values` and their locations. If `merging` is true, nested mappings are merged."""
     add_vars(target, values, merging=merging)
     origins = key_origins if key_origins is not None else getattr(values, "key_origins", None)
     if origins:

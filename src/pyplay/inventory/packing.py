@@ -27,7 +27,7 @@ class Packed:
         names: The host names, followed by group members that are not inventory hosts (the implicit localhost).
             They are joined by newlines, unless a name contains a newline or is a str subclass.
         hosts: How many of `names` are hosts.
-        runs: One (first host number, groups, source) for each run of consecutive hosts with equal groups and source.
+        runs: The run-length encoding of the hosts' groups and sources, as `(first host number, groups, source)`.
         variables: The variables of the hosts that have any, by host number.
         groups: The name, variables, host numbers, children, parents and priority of each group.
     """
@@ -61,7 +61,10 @@ def pack(hosts: Hosts, groups: Mapping[str, Group]) -> Packed:
 
 
 class _HostNumbering:
-    """Assigns numbers to group members. `names` lists them all; the first `hosts` of them are hosts."""
+    """Assigns numbers to the members of groups.
+
+    `names` lists all members, starting with the inventory hosts. `hosts` is the number of inventory hosts.
+    """
 
     def __init__(self, hosts: Hosts) -> None:
         self.names = list(hosts)
@@ -82,7 +85,7 @@ class _HostNumbering:
         return range(start, self._next)
 
     def _matches_at(self, start: int, names: list[str]) -> bool:
-        """Whether `names` match the hosts from `start` on."""
+        """Whether `names` equals the consecutive hosts that begin at the number `start`."""
         end = start + len(names)
         return end <= self.hosts and self.names[start:end] == names
 

@@ -138,7 +138,7 @@ def _parse_yaml(source: str, context: ParseContext) -> Fragment:
 
 
 def _is_file(source: str, _context: ParseContext) -> bool:
-    """Whether there is something to read: a file, a pipe (`-i <(command)`), /dev/null."""
+    """Whether `source` is a file or something that reads like one, such as a pipe (`-i <(command)`) or /dev/null."""
     return outside.exists(source) and not outside.is_dir(source)
 
 
@@ -152,7 +152,7 @@ def _is_toml(source: str, _context: ParseContext) -> bool:
 
 
 def _parse_toml(source: str, context: ParseContext) -> Fragment:
-    import tomllib  # noqa: PLC0415  # few inventories are written in it
+    import tomllib  # noqa: PLC0415  # few inventories are TOML
 
     text, _secret = _text(source, context)
     try:
@@ -201,13 +201,13 @@ def _config(source: str, name: str, context: ParseContext) -> SourceMap:
 
 
 def _parse_constructed(source: str, context: ParseContext) -> Fragment:
-    from pyplay.inventory.constructed import parse_constructed  # noqa: PLC0415  # few inventories have it
+    from pyplay.inventory.constructed import parse_constructed  # noqa: PLC0415  # rarely needed
 
     return parse_constructed(_config(source, "constructed", context), source, context)
 
 
 def _parse_generator(source: str, context: ParseContext) -> Fragment:
-    from pyplay.inventory.generator import parse_generator  # noqa: PLC0415  # few inventories have it
+    from pyplay.inventory.generator import parse_generator  # noqa: PLC0415  # rarely needed
 
     return parse_generator(_config(source, "generator", context), source, context)
 
@@ -229,7 +229,7 @@ _PARSERS: dict[str, SourceParser] = {
 }
 
 SELF_MARKING_PARSERS = frozenset({"host_list", "advanced_host_list", "script", "yaml", "ini", "toml"})
-"""The parsers that already mark the strings that they read as user-written (`Trusted`).
+"""The parsers that mark the strings they read as `Trusted` themselves, so that templates in them may be rendered.
 
 The output of all other parsers goes through `Fragment.trust_option_values`.
 """

@@ -40,9 +40,10 @@ def select(
 ) -> list[Host]:
     """Return the hosts that match both `pattern` and `limit`, in the order of the pattern, without duplicates.
 
-    A part of the pattern that matches nothing is reported to `on_warning`. Depending on the inventory's `mismatch`
-    setting, it is ignored or raises InventoryError instead. InventoryError is also raised if the pattern is malformed,
-    or if `limit` matches no host of the inventory.
+    If a part of the pattern matches nothing, the inventory's `mismatch` setting decides what happens: the part is
+    ignored, is reported to `on_warning`, or raises InventoryError.
+
+    InventoryError is also raised if the pattern is malformed, or if `limit` matches no host of the inventory.
     """
     names = _limited_names(inventory, pattern, limit, on_warning)
     hosts = (inventory.get_host(name) for name in names)
@@ -70,7 +71,7 @@ def _limited_names(
     limit: str | Sequence[str] | None,
     on_warning: OnWarning | None,
 ) -> Sequence[str]:
-    """Return the names for `pattern` that `limit` allows."""
+    """Return the names of the hosts that match both `pattern` and `limit`."""
     names = _matching_names(inventory, pattern, on_warning)
     if limit is None:
         return names
@@ -169,7 +170,7 @@ class _Matcher:
         self.inventory, self.origin, self.on_warning = inventory, origin, on_warning
 
     def __call__(self, part: str) -> list[str]:
-        """Return the names for `part`, without its `!` or `&`."""
+        """Return the names of the hosts that match `part`. The caller has already removed any leading `!` or `&`."""
         if not part:
             raise self.error("a host pattern ends in '&' or '!'")
         expression, start, end = self.subscript(part)
@@ -181,7 +182,7 @@ class _Matcher:
         return names[start : end + 1 if end >= 0 else None]
 
     def as_set(self, part: str) -> set[str]:
-        """Return the names for `part` as a set. A group's set is cached: many patterns may intersect with it."""
+        """Return the hosts that match `part` as a set. A group's set is cached, since many patterns may use it."""
         if part not in self.inventory.groups:
             return set(self(part))
         cache, key = self.inventory.cache(), ("host set", part)
@@ -204,7 +205,10 @@ class _Matcher:
         return match[1], int(match[3]), int(match[5]) if match[5] else -1
 
     def expression(self, text: str) -> list[str]:
-        """Return the hosts whose name, or one of whose groups, matches the name, wildcard or regex `text`."""
+        """Return the hosts that match `text` by their own name or by the name of a group.
+
+        `text` is a plain name, a wildcard pattern or a regex.
+        """
         inventory = self.inventory
         if text in ("all", "*"):
             return inventory.hosts_in("all")
@@ -269,7 +273,10 @@ def _limit_parts(limit: str | Sequence[str]) -> list[str]:
 
 
 def _limit_file(path: str) -> list[str]:
-    """Return the patterns in the file at `path`; `#` starts a comment. A pipe is refused: it is read repeatedly."""
+    """Return the patterns in the file at `path`. `#` starts a comment.
+
+    The file may be read more than once, so a pipe is refused.
+    """
     try:
         with outside.open_text(outside.expanduser(path), encoding="utf-8") as file:
             lines = file.read().splitlines()

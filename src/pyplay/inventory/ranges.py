@@ -1,4 +1,4 @@
-"""Parse host names as inventories write them: expand ranges such as `web[1:3]`, and split off ports.
+"""Parse the host names in inventories: expand ranges such as `web[1:3]`, and split off ports.
 
 Source: Ansible user guide, "Adding ranges of hosts" and "Non-standard SSH ports".
 """
@@ -35,7 +35,7 @@ def is_ipv6(text: str) -> bool:
     """Whether `text` is a bare IPv6 address (a zone such as `%eth0` included)."""
     if text.count(":") < 2:
         return False
-    from ipaddress import AddressValueError, IPv6Address  # noqa: PLC0415  # few hosts have two colons
+    from ipaddress import AddressValueError, IPv6Address  # noqa: PLC0415  # few host names get this far
 
     try:
         IPv6Address(text)
@@ -63,7 +63,7 @@ def split_port(text: str) -> tuple[str, int | None]:
 def expand_range(text: str) -> list[str]:
     """Return the names that `text` expands to: `web[01:03]` gives web01, web02, web03.
 
-    Several ranges in one name vary like nested loops, the last one fastest.
+    If a name has several ranges, every combination is returned. The last range varies fastest.
     Raises HostRangeError if a range is invalid, or if there would be more than `MAX_NAMES` names.
     """
     if "[" not in text:
@@ -152,7 +152,7 @@ class _PaddedNumbers(Sequence[str]):
 
 
 def expand_host(text: str) -> tuple[list[str], int | None]:
-    """Return the host names that `text` expands to and the port written after them. Raises HostRangeError."""
+    """Return the host names that `text` expands to, and the port if `text` has one. Raises HostRangeError."""
     name, port = split_port(text)
     if "[" in name:
         return expand_range(name), port

@@ -30,8 +30,10 @@ _GROUP_KEYS = ("hosts", "vars", "children")
 def run_script(path: str, on_warning: Callable[[Diagnostic], None], *, vault: VaultSecrets | None = None) -> Fragment:
     """Run the script with `--list` and return the inventory that it prints.
 
-    If the output has no `_meta.hostvars`, the script is also run with `--host NAME` for each host. Its standard error
-    becomes a warning. Raises InventoryError if the script cannot be run, fails, or prints no inventory.
+    If the output has no `_meta.hostvars`, the script is also run with `--host NAME` for each host. Anything that the
+    script writes to standard error becomes a warning.
+
+    Raises InventoryError if the script cannot be run, fails, or prints no inventory.
     """
     return _Script(path, on_warning, vault).read()
 
@@ -66,7 +68,7 @@ class _Script:
         return self.result
 
     def check_meta(self, meta: Any) -> None:
-        """Raise InventoryError if `_meta` is malformed or names a profile that is not for inventories."""
+        """Raise InventoryError if `_meta` is malformed, or names a JSON serialization profile other than `_PROFILE`."""
         values = as_mapping(meta)
         if values is None:
             raise self.error(f"'_meta' is '{type(meta).__name__}' instead of 'dict'")
@@ -133,7 +135,7 @@ class _Script:
             part.vars.update(trusted(variables, self.origin, self.vault))
 
     def members(self, name: str, part: GroupPart, parts: Mapping[str, Any]) -> None:
-        """Add hosts and children."""
+        """Add the `hosts` and `children` that the mapping `parts` lists to the group `part`."""
         for key in ("hosts", "children"):
             if not isinstance(parts.get(key) or [], list):
                 raise self.error(f"'{key}' of group '{name}' is not a list")

@@ -19,7 +19,7 @@ Form = Literal["json", "yaml", "toml"]
 def list_text(view: InventoryView, form: Form = "json", *, reveal: bool = False) -> str:
     """Return the output of `--list` in the format `form`, without a final newline.
 
-    `reveal` shows values from encrypted files instead of masking them.
+    Values from encrypted files are masked, unless `reveal` is true.
     """
     data = {"json": view.list_data, "yaml": view.tree_data, "toml": view.toml_data}[form]()
     return _text(data, form, reveal=reveal)

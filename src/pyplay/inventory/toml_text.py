@@ -1,6 +1,8 @@
-"""Writing TOML: the part of the language that inventories need. Source: https://toml.io/en/v1.0.0.
+"""Write TOML, limited to the part of the language that inventories need.
 
 Arrays have one item per line, as in the library that `ansible-inventory` uses.
+
+Source: https://toml.io/en/v1.0.0.
 """
 
 from __future__ import annotations
@@ -21,9 +23,9 @@ _BARE_KEY = re.compile(r"[A-Za-z0-9_-]+\Z")
 
 
 def toml_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
-    """Return `data` as a TOML document, with `reveal` as in `json_text`.
+    """Return `data` as a TOML document. Values from encrypted files are masked, unless `reveal` is true.
 
-    TOML has no None: it is left out of tables and becomes an empty string in arrays.
+    TOML has no null. A None value is therefore left out of tables, and becomes an empty string in arrays.
     """
     return "\n".join(_table(plain(data, reveal=reveal), ())).lstrip("\n")
 
@@ -46,7 +48,7 @@ def _key(name: str) -> str:
 
 
 def _text(text: str) -> str:
-    """Return a basic string: JSON's escapes are valid TOML, but TOML also needs DEL escaped."""
+    """Return `text` as a TOML "basic string". JSON's escapes are valid in TOML, but DEL must be escaped, too."""
     return json.dumps(str.__str__(text), ensure_ascii=False).replace("\x7f", "\\u007f")
 
 

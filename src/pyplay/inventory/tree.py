@@ -27,7 +27,7 @@ def parse_tree(
 ) -> Fragment:
     """Parse the groups in `data`, which was read from `path`. Raises InventoryError.
 
-    With `lists` (for TOML), `children` and `hosts` may also be lists of names.
+    If `lists` is true, as it is for TOML, `children` and `hosts` may also be lists of names.
     """
     groups = as_mapping(data)
     if groups is None:
@@ -117,12 +117,12 @@ class _TreeReader:
         message = f"the variables of host '{host}' are not a mapping"
         raise InventoryError([Diagnostic("inventory-tree", message, origin_of(values) or origin)])
 
-    def warn(self, code: str, message: str, origin: Origin, help: str = "") -> None:  # noqa: A002  # the field's name
+    def warn(self, code: str, message: str, origin: Origin, help: str = "") -> None:  # noqa: A002  # as in Diagnostic
         """Warn about a skipped entry."""
         self.on_warning(Diagnostic(code, message, origin, help=help, severity=Severity.WARNING))
 
 
 def key_origin(holder: object, key: object, path: str) -> Origin:
-    """Return the origin of `key` in the mapping `holder`, or else of the file."""
+    """Return the location of `key` in the mapping `holder`. If that is unknown, use the mapping's or the file's."""
     origins: Mapping[Any, Origin] = getattr(holder, "key_origins", {})
     return origins.get(key) or origin_of(holder) or Origin(path)

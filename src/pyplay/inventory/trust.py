@@ -1,4 +1,4 @@
-"""Mark the strings in script output and TOML files as user-written, so that templates in them are rendered.
+"""Mark the strings in script output and TOML files as trusted, so that templates in them are rendered.
 
 pyplay renders only strings of the type `Trusted`. The YAML and INI parsers create that type themselves, but the JSON
 and TOML parsers return plain strings.
@@ -41,7 +41,7 @@ def trusted(value: Any, origin: Origin | None, vault: VaultSecrets | None = None
 
 
 def plain(value: Any) -> Any:
-    """Return a copy of the JSON `value` with its unsafe markers replaced by their plain strings."""
+    """Return a copy of the JSON `value` in which each `{"__ansible_unsafe": text}` is replaced by `text`."""
     mapping = as_mapping(value)
     if mapping is not None:
         text = mapping.get(_UNSAFE)

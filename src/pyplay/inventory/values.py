@@ -26,8 +26,8 @@ _QUOTING = late_pattern(r"""["'\\\#]""")
 _QUOTED = late_pattern(r""""((?:[^"\\]|\\.)*+)"|'([^']*+)'|\\(.)""", re.DOTALL)
 _ESCAPED = late_pattern(r'\\(["\\])')
 _INTEGER = late_pattern(r"-?(?:0|[1-9][0-9]*)\Z")
-# A value that starts with a letter can be a literal only if it has a quote, a parenthesis or a comment, or is a
-# constant.
+# Matches values that need no literal parsing: dotted numbers such as IP addresses, and most text that starts with a
+# letter. Such text can be a Python literal only if it has a quote, parenthesis or comment, or is in `_CONSTANTS`.
 _PLAIN_TEXT = late_pattern(r"""[A-Za-z_/][^'"(\#\\\n]*+\Z|[0-9]+(?:\.[0-9]+){2,}\Z""")
 _CONSTANTS = {"True": True, "False": False, "None": None}
 _NOT_LITERAL: Any = object()
@@ -80,8 +80,8 @@ def parse_value(text: str, origin: Origin) -> Any:
 
     `1` is an int, `True` a bool, `[1, 2]` a list, and `'05'` the string 05. `yes`, `0644` and `a b` stay strings.
 
-    Types that playbooks do not have are converted at any depth: tuples and sets become lists, and `1j` and `...` become
-    strings. If a mapping has keys of such a type, the whole value stays a string.
+    Python types that YAML lacks are converted, at any depth. Tuples and sets become lists, and `1j` and `...` become
+    strings. If a mapping has keys of one of these types, the whole value stays a string.
     """
     if _PLAIN_TEXT.match(text):
         bare = text.rstrip()

@@ -41,10 +41,10 @@ def load_vars_dir(
     duplicates: Any = "warn",
     merging: bool = False,
 ) -> SourceMap:
-    """Return the variables that `basedir`/`kind` holds for the group or host `name`, empty if none.
+    """Return the variables of the group or host `name` from the directory `basedir`/`kind`. They may be empty.
 
-    `cache` holds each file's contents by path; with `merging`, mappings from several files are merged. Raises
-    PlaybookError for files that cannot be read or hold no mapping.
+    `cache` holds each file's contents by path. If `merging` is true, mappings from several files are merged. Raises
+    PlaybookError if a file cannot be read or does not contain a mapping.
     """
     variables = SourceMap()
     for path in files_for(os.path.join(basedir, kind), name, extensions):  # noqa: PTH118  # str paths
@@ -90,7 +90,8 @@ def load_vars_file(
 def files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[str]:
     """Return the variable files of the group or host `name` in `directory`.
 
-    The bare name is tried first, then each extension, and the first match is used. A directory yields all its files.
+    The bare name is tried first, then each extension, and the first match is used. If the match is a directory,
+    all its files are returned.
     """
     if "/" in name or name in ("", ".", ".."):
         return []
@@ -118,7 +119,7 @@ def _files_in(directory: str, extensions: tuple[str, ...]) -> list[str]:
 
 
 class VarsFiles:
-    """The `group_vars` and `host_vars` of one directory, read when first asked for, each file once.
+    """The `group_vars` and `host_vars` of one directory. Each file is read once, when it is first needed.
 
     The two directories are listed once, so that thousands of hosts without a file need no further disk access.
     """
@@ -176,10 +177,10 @@ class VarsFiles:
         return values or None
 
     def _candidate_names(self, kind: VarsDirName) -> frozenset[str]:
-        """Return the names for which there may be files."""
+        """Return the group or host names that may have a file or directory under `kind`."""
         names = self._names.get(kind)
         if names is None:
-            names = self._names[kind] = frozenset(_stems(os.path.join(self.basedir, kind), self.extensions))  # noqa: PTH118  # once per directory
+            names = self._names[kind] = frozenset(_stems(os.path.join(self.basedir, kind), self.extensions))  # noqa: PTH118
         return names
 
 

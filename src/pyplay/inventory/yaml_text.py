@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 class _Dumper(yaml.SafeDumper):
     """PyYAML's safe dumper, extended to pyplay's types. Shared lists and mappings become anchors and aliases."""
 
-    def ignore_aliases(self, data: Any) -> bool:  # PyYAML asks for each value whether it is worth an alias
+    def ignore_aliases(self, data: Any) -> bool:  # PyYAML calls this for each value
         """Never use an alias for a date. PyYAML already treats all other scalars this way."""
         return isinstance(data, dt.date) or bool(super().ignore_aliases(data))  # pyright: ignore[reportUnknownMemberType]  # untyped in the stubs
 

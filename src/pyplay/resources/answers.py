@@ -1,6 +1,10 @@
 """Cross-check the resources that a host reports against the module call that the worker sent.
 
-A compromised host could otherwise put resources into a plan or the ledger that the task never named.
+A compromised host could otherwise put resources that the task never named into a plan, or into the ledger (the
+database of applied resources).
+
+An *endpoint* is a remote service that holds resources, such as a database server. An *implied* resource is one that a
+task affects without naming it, such as a parent directory.
 """
 
 from __future__ import annotations
@@ -30,9 +34,9 @@ def check_consistent(resources: Sequence[Resource], result: Mapping[str, Any], e
 
 
 def check_kinds(resources: Sequence[Resource], kind: str) -> None:
-    """Raise BadEntryError if a module that manages resources of `kind` reports other kinds, except as reads.
+    """Raise BadEntryError if the module reports a kind of resource that it does not manage.
 
-    An empty `kind` means that the module manages nothing.
+    `kind` is the kind that the module manages, or "" if it manages nothing. Any kind may be reported as a read.
     """
     allowed = (kind, *_IMPLIED_KINDS) if kind else ()
     if any(resource.id.kind not in allowed and resource.change is not Change.READ for resource in resources):

@@ -1,7 +1,8 @@
 """Size limits for a host's report of resources as a whole.
 
-Plans and the ledger expand a report: they track every directory above each path, and link each implied resource to all
-the named resources of the call. Without these limits, a report of one megabyte could take gigabytes on the controller.
+Plans and the ledger (the database of applied resources) need much more memory than the report itself. They track every
+directory above each path. They also link each *implied* resource, such as a package's dependency, to every resource
+that the task names. Without these limits, a report of one megabyte could take gigabytes on the controller.
 """
 
 from __future__ import annotations
@@ -62,6 +63,7 @@ def _paths(resources: Sequence[Resource]) -> list[str]:
 
 
 def _ancestor_bytes(path: str) -> int:
+    """Estimate the memory that all parent paths of `path` take. On average, each is half as long as `path`."""
     return (path.count("/") + path.count("#")) * (len(path) // 2 + _OVERHEAD)
 
 

@@ -1,7 +1,7 @@
 """Declarations, which tell pyplay what resources a third-party module manages.
 
 Built-in modules report their resources themselves. For other modules, a declaration derives the resources from the
-call's arguments. It is written in a `resources.yml` file or in the module's OPTIONS. See `docs/resources.md`.
+call's arguments. Declarations go in a `resources.yml` file or in the module's OPTIONS. See `docs/resources.md`.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 FILE = "resources.yml"
 TOP_KEY = "pyplay_resources"
-"""The key that distinguishes such a file from a playbook or a manifest of the same name."""
+"""The top-level key of `resources.yml`. It distinguishes the file from a playbook or manifest of the same name."""
 
 _THIS_MACHINE = re.compile(r"$|/|unix:|(\w+://)?(localhost|127\.0\.0\.1|::1)(:\d+)?$")
 
@@ -42,7 +42,7 @@ class DesiredResources(NamedTuple):
         endpoint: The server that they are on. Empty for the host itself.
         present: Whether they should exist.
         attributes: The attribute values that the arguments specify.
-        created: Keys of the result, each with a regular expression that shows that the call created the resource.
+        created: A regular expression for each of some result keys. A match shows that the call created the resource.
         file: The file that contains the resources, if any.
         paths: The absolute paths among the arguments.
     """
@@ -59,7 +59,10 @@ class DesiredResources(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Declaration:
-    """The resources of one module. An option is written `NAME`, `NAME|ALIAS` or `NAME=DEFAULT`."""
+    """Describes how the arguments of one module determine its resources. `docs/resources.md` explains the fields.
+
+    The fields refer to the module's options as `NAME`, `NAME|ALIAS` or `NAME=DEFAULT`.
+    """
 
     kind: str
     identity: Sequence[str] = ()
@@ -96,10 +99,10 @@ class Declaration:
         )
 
     def _scope(self, args: Mapping[str, Any]) -> tuple[str, str]:
-        """Return the endpoint, and a suffix for the resource's name.
+        """Return the endpoint (the remote server that holds the resource), and a suffix for the resource's name.
 
-        A remote server is an endpoint, and needs no suffix. A local server is not an endpoint. Its suffix, such as
-        `@5433`, holds the options that differ from their defaults.
+        For a remote server, the suffix is empty. For a server on the host itself, the endpoint is empty instead. The
+        suffix, such as `@5433`, then tells several local servers apart by the options that differ from their defaults.
         """
         values = [_option_text(args, option) for option in self.endpoint]
         if values and not _THIS_MACHINE.match(values[0]):
@@ -109,7 +112,7 @@ class Declaration:
 
 
 class Declarations:
-    """The declarations of a project by the names of their modules."""
+    """The declarations of a project, by module name."""
 
     def __init__(self, by_module: Mapping[str, Declaration]) -> None:
         self.by_module = by_module
@@ -150,7 +153,7 @@ def _declarations(document: Mapping[str, Any]) -> dict[str, Declaration]:
 
 
 def declaration_of(module: str, table: Any, origin: Origin | None = None) -> Declaration:
-    """Return the declaration that `table` makes for `module`. Raises PlaybookError."""
+    """Validate the mapping `table` and return it as the declaration of `module`. Raises PlaybookError."""
     if not is_map(table) or "kind" not in table:
         raise _error(f"the resource of {module} has no kind", origin, "write {kind: NAME, identity: [OPTION]}")
     for key, value in table.items():

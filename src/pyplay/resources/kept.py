@@ -1,17 +1,18 @@
 """The undo data of a change (`Resource.kept`), which lets pyplay restore the previous state.
 
-The host produces this mapping, and the ledger stores it. Packed values are unpacked only by the host that packed them.
+The host produces this mapping, and the ledger (the database of applied resources) stores it. *Packed* values are opaque
+to the controller: only the host that packed them unpacks them.
 The keys are:
 
-- `altered`: the attributes that updates have set, with their new values. Other attributes may have been changed by hand
-  since.
+- `altered`: the attributes that pyplay has changed, with their new values. Any other attribute that differs from its
+  original value may have been changed by hand.
 - `content`: the file's previous content, packed. False if it was too large.
 - `written`: the digest of the content that pyplay last wrote to the file.
 - `edits`: the lines that were replaced, packed, with one list item per module call.
 - `live`: the previous value of a kernel parameter.
 - `configured`: whether the package's configuration was left over from an earlier installation.
 - `directory`: set if the directory of a checkout already existed.
-- `lost`: the keys that are missing, because they were encrypted with a key that is not available.
+- `lost`: the names of the items above that are missing, because the encryption key for them is not available.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ _MAX_EDITS = 100
 
 
 def validate_undo_data(reported: Any) -> dict[str, Any]:
-    """Return the undo data from a host, dropping members with an unexpected name, type or size."""
+    """Return the undo data from a host, dropping items with an unexpected name, type or size."""
     if not is_map(reported):
         return {}
     kept: dict[str, Any] = {

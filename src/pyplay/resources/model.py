@@ -1,4 +1,8 @@
-"""A resource and its change, as a module call reports it."""
+"""A resource and its change, as a module call reports it.
+
+A *resource* is something that a module manages, such as a file or a package. The *ledger* is the database of the
+resources that have been applied.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 FILE_CONTENT = "file_content"
-"""For a resource that is part of a file, such as a line: the attribute that holds the digest of the whole file.
+"""The attribute that holds the digest of the whole file, in a resource that is part of a file (such as a line).
 
 The file's path is the first entry of the resource's `writes`.
 """
@@ -60,13 +64,14 @@ class Resource:
         needs: The resources that this one depends on, such as its parent directory, its owner, or the file that it
             is a part of.
         missing: The members of `needs` that did not exist when a plan ran the call in check mode.
-        reads: The real paths whose state determines the change. A trailing `/` means the whole tree.
-        writes: The real paths that the change modifies, in the same notation.
+        reads: The paths, with symlinks resolved, whose state determines the change. A trailing `/` means the whole
+            tree.
+        writes: The paths that the change modifies, in the same form as `reads`.
         opaque: Whether the change has further, unknown effects, such as those of a package's install scripts.
         edit: For a changed part of a file, the digests of the whole file before and after the change.
         secret: The attributes that the ledger stores encrypted.
-        cause: Why a plan changes the resource: the host has changed (`drift`), the playbook has changed (`wanted`),
-            or `both`. Empty if the ledger has no information.
+        cause: Why a plan changes the resource. It is `drift` if the host has changed, `wanted` if the playbook has
+            changed, or `both`. It is empty if the ledger has no information.
         implied: Whether the task affects the resource without naming it, like a parent directory or a package's
             dependency. Only the call that changes such a resource reports it.
         kept: The data needed to undo the change (see `kept.py`). It is secret, and is never compared with a plan.

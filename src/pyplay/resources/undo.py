@@ -22,9 +22,9 @@ class UndoRule:
     """How to revert a module's changes. In an option's value, `{name}` is replaced by the resource's name.
 
     Attributes:
-        remove: The options that make the module remove a resource. True if pyplay has its own code for that.
-        restore: The attributes that the module can restore when they are passed as options. True if pyplay has its
-            own code for that.
+        remove: The options that make the module remove a resource, or True if pyplay removes it with its own code.
+        restore: The attributes that the module can restore when they are passed as options, or True if pyplay
+            restores them with its own code.
         roll_back: The options that restore an earlier version. `{ATTRIBUTE}` is replaced by the attribute's earlier
             value. Only `pyplay undo` uses them.
         options: The options of the original call that are repeated in the reverting call. None means all.

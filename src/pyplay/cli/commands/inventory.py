@@ -80,7 +80,7 @@ def _format_inventory(session: Any, params: dict[str, Any]) -> str:
         export=params["export"] or session.settings.inventory_export,
         hosts=hosts,
         playbook_vars=plugins.sources_for(session.inventory, [session.directory], files) if plugins else files,
-        around=plugins.sources_for_inventory(session.inventory) if plugins else None,
+        inventory_vars=plugins.sources_for_inventory(session.inventory) if plugins else None,
         extra_vars=session.extra_vars,
     )
     reveal = params["reveal"]
