@@ -82,36 +82,39 @@ def build_entry(kind, entity, permissions, nfs):
 
 
 def build_argv(module, action, entry=None, test=False):
-    """Return the arguments for getfacl or setfacl, without the files."""
+    """Return the arguments for getfacl or setfacl, without the files.
+
+    `action` is "get", "set" or "remove". If `test` is true, setfacl only prints the ACLs that would result.
+    """
     args = module.args
     nfs = args["use_nfsv4_acls"]
     program = {"get": "nfs4_getfacl" if nfs else "getfacl"}.get(action, "nfs4_setfacl" if nfs else "setfacl")
-    words = [module.find_program(program, required=True)]
+    argv = [module.find_program(program, required=True)]
     if action == "get" and not nfs:
-        words += ["--omit-header", "--absolute-names"]
+        argv += ["--omit-header", "--absolute-names"]
     if args["recursive"] and (nfs or action == "get"):
-        words.append("--recursive" if not nfs else "-R")
+        argv.append("--recursive" if not nfs else "-R")
     if not nfs:
         if action != "get" and args["recalculate_mask"] != "default":
-            words.append("--mask" if args["recalculate_mask"] == "mask" else "--no-mask")
+            argv.append("--mask" if args["recalculate_mask"] == "mask" else "--no-mask")
         if action != "get" and test:
-            words.append("--test")
+            argv.append("--test")
         if action == "get" and not args["follow"]:
-            words.append("--physical")
+            argv.append("--physical")
         if args["default"]:
-            words.append("-d")  # must precede -m and -x, which it modifies
+            argv.append("-d")  # must precede -m and -x, which it modifies
     elif test:
-        words.append("--test")
+        argv.append("--test")
     if action != "get":
-        words += [("-a" if nfs else "-m") if action == "set" else "-x", entry]
-    return words if nfs else words + ["--"]
+        argv += [("-a" if nfs else "-m") if action == "set" else "-x", entry]
+    return argv if nfs else argv + ["--"]
 
 
-def run_for_lines(module, words, batch=None):
-    """Run getfacl or setfacl, and return its output lines without comments. Fails if the program does.
+def run_for_lines(module, argv, batch=None):
+    """Run getfacl or setfacl, and return its output lines without comments. Fails if the program fails.
 
-    The program works on the `path` option, or on `batch` if one is given. `batch` is a list of (open file, path) from
-    `open_targets`.
+    The program works on the `path` option, or on `batch` if that is given. `batch` is a list of (open file, path) from
+    `open_targets`. These files are passed as /proc/self/fd/N, so error messages are translated back to their paths.
     """
     names = {handle.name: path for handle, path in batch or ()}
     descriptors = tuple(handle.descriptor for handle, _ in batch or () if handle.descriptor >= 0)
@@ -119,16 +122,16 @@ def run_for_lines(module, words, batch=None):
     def restore_paths(text):
         return re.sub(r"/proc/self/fd/\d+", lambda match: names.get(match.group(), match.group()), text)
 
-    rc, out, err = module.run_command(words + (list(names) or [module.args["path"]]), pass_fds=descriptors)
+    rc, out, err = module.run_command(argv + (list(names) or [module.args["path"]]), pass_fds=descriptors)
     if rc != 0:
-        command_line, out, err = " ".join(words + [module.args["path"]]), restore_paths(out), restore_paths(err)
+        command_line, out, err = " ".join(argv + [module.args["path"]]), restore_paths(out), restore_paths(err)
         msg = ": ".join(["%s exited with status %d" % (command_line, rc)] + (err or out).strip().splitlines()[-1:])
         module.fail(msg, lacks=find_unknown_entity(module.args), cmd=command_line, rc=rc, stdout=out, stderr=err)
     return [line.strip() for line in out.splitlines() if line.strip() and not line.startswith("#")]
 
 
 def open_targets(args):
-    """Yield (open file, path) for the `path` option and, with `recursive`, for everything below it.
+    """Yield (open file, path) for the `path` option. If `recursive` is set, also yield everything below it.
 
     The caller must close the files.
     """
@@ -152,7 +155,7 @@ def raise_unless_missing(error):
 def takes_entry(args, mode):
     """Whether setfacl should be run on a file with this mode.
 
-    Links have no ACL. Only directories have a default ACL, so a recursive change of it skips other files.
+    Links have no ACL. Only directories have a default ACL, so a recursive change of the default ACL skips other files.
     """
     return stat.S_ISDIR(mode) or not (stat.S_ISLNK(mode) or (args["recursive"] and args["default"]))
 
@@ -160,8 +163,8 @@ def takes_entry(args, mode):
 def change_posix_acl(module, action, entry):
     """Set or remove an entry, and return whether any ACL changed. Raises OSError, ModuleFailed.
 
-    setfacl is given open descriptors instead of paths. With a path, it first checks for a link and then writes by name,
-    so another user could put a link there in between.
+    setfacl is given open file descriptors instead of paths. Given a path, setfacl first checks for a link and then
+    writes by name. Another user could replace the file with a link between those two steps.
     """
     changed, remaining = False, open_targets(module.args)
     while True:
@@ -171,7 +174,7 @@ def change_posix_acl(module, action, entry):
                 return changed
             batch = [(handle, path) for handle, path in batch if takes_entry(module.args, handle.status.st_mode)]
             test_output = run_for_lines(module, build_argv(module, action, entry, test=True), batch) if batch else []
-            if any(not line.endswith("*,*") for line in test_output):  # setfacl marks an unchanged list with *
+            if any(not line.endswith("*,*") for line in test_output):  # setfacl prints * for an unchanged ACL
                 changed = True
                 if not module.check_mode:
                     run_for_lines(module, build_argv(module, action, entry), batch)
@@ -185,7 +188,7 @@ def find_unknown_entity(args):
 
 
 def change_nfs_acl(module, action, entry):
-    """Set or remove an entry of an NFSv4 list and return whether the list differed."""
+    """Set or remove an entry of an NFSv4 ACL, and return whether that changes the ACL."""
     present = any(line.replace(" ", "") == entry for line in run_for_lines(module, build_argv(module, "get")))
     changed = present != (action == "set")
     if changed and not module.check_mode:

@@ -125,33 +125,33 @@ class Apt:
     def options(self):
         """Return the arguments that are passed to every apt-get call."""
         args = self.args
-        words = ["-y", "-q", "-o", "DPkg::Lock::Timeout=%d" % args["lock_timeout"]]
+        arguments = ["-y", "-q", "-o", "DPkg::Lock::Timeout=%d" % args["lock_timeout"]]
         for option in args["dpkg_options"].split(","):
             if option.strip():
-                words += ["-o", "Dpkg::Options::=--%s" % option.strip().lstrip("-")]
+                arguments += ["-o", "Dpkg::Options::=--%s" % option.strip().lstrip("-")]
         allowed = (
             ("allow_unauthenticated", "--allow-unauthenticated"),
             ("allow_downgrade", "--allow-downgrades"),
             ("allow_change_held_packages", "--allow-change-held-packages"),
         )
-        words += [word for name, word in allowed if args[name] or args["force"]]
+        arguments += [argument for name, argument in allowed if args[name] or args["force"]]
         if args["default_release"]:
-            words += ["-t", args["default_release"]]
+            arguments += ["-t", args["default_release"]]
         if args["install_recommends"] is not None:
-            words += ["-o", "APT::Install-Recommends=%s" % ("yes" if args["install_recommends"] else "no")]
+            arguments += ["-o", "APT::Install-Recommends=%s" % ("yes" if args["install_recommends"] else "no")]
         if args["fail_on_autoremove"]:
-            words.append("--no-remove")
+            arguments.append("--no-remove")
         if self.check:
-            words.append("--simulate")
-        return words
+            arguments.append("--simulate")
+        return arguments
 
     def record_cache_status(self, updated):
         """Store whether the package lists changed, and when they were updated, for the result."""
         self.cache = {"cache_updated": updated, "cache_update_time": apt.cache_time()}
 
-    def run_apt_get(self, *words):
+    def run_apt_get(self, *arguments):
         """Run apt-get and return the result. If it fails, the module fails with its output."""
-        argv = ["apt-get"] + self.options() + list(words)
+        argv = ["apt-get"] + self.options() + list(arguments)
         with RcPolicy(None if self.check else self.args["policy_rc_d"]):
             rc, out, err = apt.run_when_unlocked(argv, self.args["lock_timeout"])
         result = {"stdout": out, "stderr": err}
@@ -184,7 +184,7 @@ class RcPolicy:
             files.replace_content(self.PATH, text.encode(), files.WantedAttributes(mode=0o755))
         return self
 
-    def __exit__(self, *about):
+    def __exit__(self, *exc_info):
         if self.status is None:
             return
         if self.saved is None:
@@ -202,7 +202,7 @@ def update_cache(task):
     if args["cache_valid_time"] and before + args["cache_valid_time"] >= time.time():
         return False
     if task.check:
-        task.module.notes["refreshes"] = True
+        task.module.notes["refreshes"] = True  # lets a plan know that the package lists would be updated
         return True
     delay = 1.0
     for attempt in range(max(args["update_cache_retries"], 1)):
@@ -239,7 +239,10 @@ def expand_globs(task, texts):
 
 
 def install_arguments(task, specs):
-    """Return the apt-get install arguments for the packages that are missing or at the wrong version."""
+    """Return the apt-get install arguments for the packages that are missing or at the wrong version.
+
+    A virtual package is left out if an installed package already provides it.
+    """
     installed = apt.installed([spec.name for spec in specs]) if specs else {}
     latest = task.args["state"] == "latest"
     pending = []
@@ -259,25 +262,26 @@ def install_arguments(task, specs):
         spec.name for spec, version in pending if version is None and not _candidate(available_by_name.get(spec.name))
     ]
     provided = apt.provided(maybe_virtual) if maybe_virtual else set()
-    words = []
+    arguments = []
     for spec, version in pending:
         if spec.name in provided and spec.version is None:
             continue
-        word = _install_argument(task, spec, version, available_by_name.get(spec.name))
-        if word:
-            words.append(word)
-    return words
+        argument = _install_argument(task, spec, version, available_by_name.get(spec.name))
+        if argument:
+            arguments.append(argument)
+    return arguments
 
 
 def _candidate(available):
+    """Return the version that apt would install, or None if there is none."""
     return available.candidate if available is not None else None
 
 
 def _install_argument(task, spec, version, available):
     """Return the apt-get argument for one package, or "" if there is nothing to do.
 
-    `version` is the installed version, or None. `available` describes what the package lists offer, and is None if they
-    do not contain the package.
+    `version` is the installed version, or None. `available` describes the versions in the package lists. It is None if
+    the lists do not contain the package.
     """
     if not _candidate(available) and not (available and available.versions):
         if version is not None and spec.version is None:
@@ -300,7 +304,7 @@ def _install_argument(task, spec, version, available):
 
 
 def mark_manual(task, specs):
-    """Mark automatically installed packages as manually installed."""
+    """Mark the requested packages as manually installed, so that autoremove keeps them."""
     automatic = apt.automatic()
     names = [spec.name for spec in specs if spec.name.split(":")[0] in automatic]
     if names and not task.check:
@@ -310,11 +314,11 @@ def mark_manual(task, specs):
 def install(task, names):
     """Install the packages, or upgrade them for state=latest."""
     specs = expand_globs(task, names)
-    words = install_arguments(task, specs)
+    arguments = install_arguments(task, specs)
     extra = ["--auto-remove"] if task.args["autoremove"] else []
     result = {"changed": False}
-    if words:
-        result = task.run_apt_get(*extra + ["install"] + words)
+    if arguments:
+        result = task.run_apt_get(*extra + ["install"] + arguments)
         result["changed"] = True
     elif task.args["autoremove"]:
         result = task.run_apt_get("autoremove")
@@ -327,11 +331,11 @@ def remove(task, names):
     specs = expand_globs(task, names)
     installed = apt.installed([spec.name for spec in specs]) if specs else {}
     removed_states = ("not-installed", "") if task.args["purge"] else ("not-installed", "config-files", "")
-    words = [spec.name for spec in specs if installed.get(spec.name, ("", ""))[1] not in removed_states]
-    if not words:
+    arguments = [spec.name for spec in specs if installed.get(spec.name, ("", ""))[1] not in removed_states]
+    if not arguments:
         return task.run_apt_get("autoremove") if task.args["autoremove"] else {"changed": False}
     extra = (["--purge"] if task.args["purge"] else []) + (["--auto-remove"] if task.args["autoremove"] else [])
-    result = task.run_apt_get(*extra + ["remove"] + words)
+    result = task.run_apt_get(*extra + ["remove"] + arguments)
     result["changed"] = True
     return result
 
@@ -371,8 +375,8 @@ def install_file(task, path):
 
 def upgrade(task, kind):
     """Upgrade all packages."""
-    words = ["dist-upgrade"] if kind in ("dist", "full") else ["--with-new-pkgs", "upgrade"]
-    result = task.run_apt_get(*(["--auto-remove"] if task.args["autoremove"] else []) + words)
+    arguments = ["dist-upgrade"] if kind in ("dist", "full") else ["--with-new-pkgs", "upgrade"]
+    result = task.run_apt_get(*(["--auto-remove"] if task.args["autoremove"] else []) + arguments)
     result["msg"] = result["stdout"]
     if not result["changed"]:
         del result["diff"]
@@ -386,7 +390,7 @@ def repair(task):
 
 
 def check_release(task):
-    """Fail if no source provides the default release. apt-get itself only checks that when installing."""
+    """Fail if no source provides the default release. apt-get itself checks this only when installing."""
     release = task.args["default_release"]
     if release:
         rc, _, err = process.run(["apt-cache", "-o", "APT::Default-Release=%s" % release, "policy"])

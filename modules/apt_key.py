@@ -52,10 +52,10 @@ class AptKey:
         if module.args["keyring"]:
             self.argv += ["--keyring", module.args["keyring"]]
 
-    def call(self, words, stdin=None, check=True):
-        """Run apt-key with the arguments `words`, and return (rc, stdout, stderr)."""
+    def call(self, arguments, stdin=None, check=True):
+        """Run apt-key with `arguments`, and return (rc, stdout, stderr)."""
         quiet = {"APT_KEY_DONT_WARN_ON_DANGEROUS_USAGE": "1"}
-        return self.module.run_command(self.argv + words, stdin=stdin, environment=quiet, check=check)
+        return self.module.run_command(self.argv + arguments, stdin=stdin, environment=quiet, check=check)
 
     def keys(self):
         """Return the ids (16 digits) of all keys and subkeys."""
@@ -96,7 +96,7 @@ def load_key(module):
 
 
 def add(module, program, data, wanted):
-    """Add the key to the trusted keys."""
+    """Import the key's bytes `data`. If `data` is None, fetch the key with the id `wanted` from the key server."""
     if data is not None:
         program.call(["add", "-"], stdin=data)
         return

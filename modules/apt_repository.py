@@ -53,7 +53,7 @@ _LINE = re.compile(r"^(deb|deb-src)\s+(?:\[([^\]]*)\]\s+)?(\S+)\s+(\S+)(.*)$")
 
 
 def normalize_line(line):
-    """Normalize a source line by sorting options and collapsing spaces; return None for other lines."""
+    """Return a source line with sorted options and single spaces, or None if `line` is not a source line."""
     match = _LINE.match(line.split("#")[0].strip() if "[" not in line else line.strip())
     if match is None:
         return None
@@ -82,7 +82,7 @@ def file_name(line, filename):
 
 
 def ppa_line(module):
-    """Return the source line of a PPA, fetching its key if it is being added."""
+    """Return the source line of a PPA. If the PPA is being added, also fetch its key."""
     args = module.args
     owner, _, name = args["repo"][4:].partition("/")
     name = name or "ppa"
@@ -95,7 +95,7 @@ def ppa_line(module):
 
 
 def fetch_key(module, owner, name, launchpad="https://launchpad.net/", keyserver="https://keyserver.ubuntu.com/"):
-    """Fetch the key that signs a PPA and trust it."""
+    """Fetch a PPA's signing key, and add it to APT's trusted keys."""
     import json  # noqa: PLC0415  # needed only for PPAs
 
     from pyplay.remote.module_utils import urls  # noqa: PLC0415

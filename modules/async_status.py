@@ -34,11 +34,14 @@ OPTIONS = {
 
 
 def read_status(path):
-    """Return the text of a status file. Raises OSError, or ValueError if another user may have planted it."""
+    """Return the text of a job's status file.
+
+    Raises OSError if the file cannot be read, and ValueError if another user may have planted it.
+    """
     with open(os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK), encoding="utf-8") as stream:
-        status = os.fstat(stream.fileno())
+        file_stat = os.fstat(stream.fileno())
         owners = ("0", str(os.geteuid()), os.environ.get("SUDO_UID"))
-        if not stat.S_ISREG(status.st_mode) or str(status.st_uid) not in owners:
+        if not stat.S_ISREG(file_stat.st_mode) or str(file_stat.st_uid) not in owners:
             raise ValueError("%s is not a status file of this user; run async_status as the job's user" % path)
         return stream.read()
 

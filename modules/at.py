@@ -66,14 +66,14 @@ def read_script(module):
 def add(module, at):
     """Schedule the job; in check mode, only check that its script exists."""
     args = module.args
-    words = [at, "now", "+", str(args["count"]), args["units"]]
+    argv = [at, "now", "+", str(args["count"]), args["units"]]
     if module.check_mode:
         read_script(module)
     elif args["script_file"] is not None:
-        words[1:1] = ["-f", args["script_file"]]
-        module.run_command(words, check=True)
+        argv[1:1] = ["-f", args["script_file"]]
+        module.run_command(argv, check=True)
     else:
-        module.run_command(words, stdin=args["command"] + "\n", check=True)
+        module.run_command(argv, stdin=args["command"] + "\n", check=True)
 
 
 def run(module):

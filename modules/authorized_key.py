@@ -77,7 +77,7 @@ def parse(line):
 def locate_file(module):
     """Return the path of the authorized_keys file and the user's passwd entry.
 
-    In check mode, the entry is None if the user does not exist yet and the `path` option is set.
+    A missing user is an error, except in check mode when the `path` option is set. The entry is then None.
     """
     args = module.args
     try:
@@ -118,7 +118,11 @@ def requested_keys(module):
 
 
 def edit(lines, requested, args):
-    """Return the new lines of the file."""
+    """Return the file's `lines` with the `requested` keys added, updated or removed.
+
+    Keys are compared by type and data. An existing line is replaced only if the task asks for other options or another
+    comment.
+    """
     parsed_lines = [(line, parse(line)) for line in lines]
     wanted = {(key.kind, key.data): key for key in requested}
     result, seen = [], set()
@@ -144,7 +148,7 @@ def edit(lines, requested, args):
 def update(module, path, entry, requested, directory):
     """Edit the file at `path`, and return (changed, text before, text after).
 
-    `entry` is the user's passwd entry. `directory` is a descriptor of the file's directory, or None if that directory
+    `entry` is the user's passwd entry. `directory` is a file descriptor for the parent of `path`, or None if the parent
     does not exist.
     """
     args = module.args
@@ -173,7 +177,10 @@ def update(module, path, entry, requested, directory):
 
 
 def open_directory(module, path, create=None):
-    """Return the directory of the file at `path` as a `UserDirectory`. Raises ModuleFailed."""
+    """Return the directory of the file at `path` as a `UserDirectory`. Raises ModuleFailed.
+
+    If `create` is given, a missing directory is created with those attributes.
+    """
     parent = os.path.dirname(path)
     try:
         return directories.UserDirectory(os.path.realpath(parent) if module.args["follow"] else parent, create)

@@ -70,9 +70,9 @@ def split_lines(text):
 
 
 def find_last_sequence(lines, wanted, start=0):
-    """Return the index at which the lines `wanted` last occur consecutively in `lines`, or -1.
+    """Return the index of the last place where `lines` contains the sequence `wanted`, or -1 if there is none.
 
-    Carriage returns at the end of a line are ignored. This finds markers, which may be several lines long.
+    Carriage returns at the end of a line are ignored. This is used to find markers, which may be several lines long.
     """
     wanted = [line.rstrip("\r") for line in wanted]
     size = len(wanted)
@@ -109,7 +109,7 @@ def insertion_index(lines, args):
     if re.search(r"\\n|\n|\(\?\w*[sm]\w*\)", pattern):  # the pattern can match across lines
         whole = "\n".join(lines) + "\n"
         position = None
-        for position in regex.finditer(whole):  # noqa: B007  # the last one counts
+        for position in regex.finditer(whole):  # noqa: B007  # only the last match is needed
             pass
         if position is None:
             return len(lines)
@@ -123,7 +123,11 @@ def insertion_index(lines, args):
 
 
 def edit(lines, args):
-    """Insert, replace or remove the block in `lines`. Return whether the file's last line is still the same line."""
+    """Insert, replace or remove the block in `lines`.
+
+    Returns whether the edit left the end of the file alone. In that case, the caller does not add a missing final
+    newline.
+    """
     begin = split_lines(args["marker"].replace("{mark}", args["marker_begin"]) + "\n")
     end = split_lines(args["marker"].replace("{mark}", args["marker_end"]) + "\n")
     at, _ = remove_block(lines, begin, end)

@@ -50,19 +50,19 @@ def run(module):
     if args["executable"]:
         module.warn("'executable' is no longer supported here: use the shell module instead")
     if line is None:
-        words = args["argv"]
+        argv = args["argv"]
     else:
         try:
-            words = commands.split(line)
+            argv = commands.split(line)
         except ValueError as error:
             module.fail("cannot split the command line into words: %s" % error, cmd=line, rc=256)
-    if not words:
+    if not argv:
         details = {"rc": 256} if line is not None else {"rc": 257, "cmd": "", "stdout": "", "stderr": ""}
         module.fail("no command given", **details)
-    expanded_words = words
+    expanded_argv = argv
     if args["expand_argument_vars"]:
-        expanded_words = [os.path.expandvars(os.path.expanduser(word)) for word in words]
-    return commands.run(module, words, expanded_words)
+        expanded_argv = [os.path.expandvars(os.path.expanduser(word)) for word in argv]
+    return commands.run(module, argv, expanded_argv)
 
 
 if __name__ == "__main__":

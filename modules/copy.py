@@ -5,8 +5,9 @@ are copied.
 """
 
 # The copy and template actions call this module with `checksum` (the content's SHA-1), `_size` and `_name` (the file
-# name to use if `dest` is a directory). They offer the content as a blob named `src`, which the module requests only if
-# the file differs. When the module is run directly, it copies `content`, or the file `src` on this host.
+# name to use if `dest` is a directory). They offer the content as a *blob* named `src`. A blob stays on the controller
+# until the module requests it, which happens only if the file differs. When the module is run without an action, it
+# copies `content`, or the file `src` on this host.
 
 import errno
 import os
@@ -68,8 +69,8 @@ class ContentSource:
     def __init__(self, args, descriptor_path=None):
         """Take the content from the `content` option, from a file on this host, or from the controller.
 
-        `descriptor_path` is a /proc path of the source file, if the caller has opened it already. It is read instead of
-        `src`, which another user might have replaced since.
+        If the caller has already opened the source file, `descriptor_path` is the /proc path of its file descriptor.
+        That path is read instead of `src`, because another user might have replaced `src` in the meantime.
         """
         self.text = None if args["content"] is None else args["content"].encode("utf-8", "surrogateescape")
         self.path = None
@@ -148,7 +149,7 @@ def resolve_destination(module, name):
 def make_parents(module, path, mode=None):
     """Create the directory `path` and its parents, all with the task's owner and group.
 
-    They get `directory_mode` if that option is set. Otherwise `path` itself gets `mode`.
+    If the `directory_mode` option is set, all new directories get that mode. Otherwise, only `path` itself gets `mode`.
     """
     wanted = files.WantedAttributes.from_args(module.args).copy_with(mode=module.args["directory_mode"])
     try:
@@ -162,8 +163,8 @@ def make_parents(module, path, mode=None):
 def put_file(module, source, path, wanted, directory=None):
     """Write the content to `path` if it differs, and return the result for this file.
 
-    `wanted` holds the attributes to set. `directory` is an optional descriptor of the file's directory. With it, the
-    file is accessed through the descriptor, so that another user cannot swap the directory for a link.
+    `wanted` holds the attributes to set. `directory` is an optional file descriptor for the parent of `path`. If it is
+    given, the file is accessed through it, so that another user cannot swap the parent for a link.
     """
     args = module.args
     shown_path = path
@@ -238,7 +239,7 @@ def _checksum(module, path, access_path):
 
 
 def _predict_attributes(path, wanted):
-    """Find out in check mode whether the attributes could be set, and what would change."""
+    """Return the attribute changes that a real run would make. Fails if the attributes are invalid."""
     target = os.path.realpath(path)
     if os.path.exists(target):
         unknown = [kind for kind, _ in files.unknown_names(wanted)]  # an earlier task may create them
@@ -249,6 +250,7 @@ def _predict_attributes(path, wanted):
 
 
 def _write(module, source, path, wanted, directory):
+    """Write the content to a temporary file, check it, and move it to `path`. Return the attribute changes."""
     # `put_file` has already resolved a link if the `follow` option is set
     with files.Replacement(path, wanted, follow=False, directory=directory) as new:
         try:
@@ -284,8 +286,8 @@ def copy_tree(module, source, target):
 class TreeCopier:
     """Copies a directory to another place on the host.
 
-    Both sides are accessed through directory descriptors, so that another user cannot redirect the copy by swapping a
-    directory for a link.
+    Source and target are both accessed through file descriptors of directories. Another user therefore cannot redirect
+    the copy by swapping a directory for a link.
     """
 
     def __init__(self, module, source, tree):
@@ -334,8 +336,8 @@ class TreeCopier:
         """Whether to copy the directory that `link` points to, instead of the link itself.
 
         `ancestors` holds the real paths of the directories that lead to the link, starting with the source. Following a
-        link to one of them would never end, so such a link is copied as a link. Fails if the link points to a directory
-        that contains the whole source.
+        link to an ancestor would recurse forever, so that link is copied as a link. Fails if the link points to a
+        directory that contains the whole source.
         """
         real = os.path.realpath(link)
         if not any((path + "/").startswith(real.rstrip("/") + "/") for path in ancestors):
@@ -346,9 +348,9 @@ class TreeCopier:
         return False
 
     def make_directory(self, relative_path, target_path, mode):
-        """Create a directory in the target, and return a descriptor of it.
+        """Create a directory in the target, and return a file descriptor for it.
 
-        It gets `directory_mode` if that option is set, and otherwise `mode`.
+        The directory's mode is the `directory_mode` option if that is set, and otherwise `mode`.
         """
         parent, name = os.path.split(relative_path)
         target_fd = self.tree.enter(parent)
@@ -368,8 +370,12 @@ class TreeCopier:
     def copy_link(self, entry, target, target_fd):
         """Copy a link as a link, with the wanted owner; return whether that changes anything."""
         text = entry.link_target()
-        status = files.lstat(entry.name, target_fd)
-        same = status is not None and stat.S_ISLNK(status.st_mode) and os.readlink(entry.name, dir_fd=target_fd) == text
+        link_stat = files.lstat(entry.name, target_fd)
+        same = (
+            link_stat is not None
+            and stat.S_ISLNK(link_stat.st_mode)
+            and os.readlink(entry.name, dir_fd=target_fd) == text
+        )
         check = self.module.check_mode
         if not same and not check:
             files.replace_with_link(
@@ -383,7 +389,7 @@ class TreeCopier:
     def copy_entry(self, entry, target, target_fd):
         """Copy a link or regular file to `target`, and return whether it differed.
 
-        `target_fd` is a descriptor of the directory that contains `target`.
+        `target_fd` is a file descriptor for the directory that contains `target`.
         """
         if entry.link_target() is not None and (not self.follow or entry.is_dangling()):
             return self.copy_link(entry, target, target_fd)
@@ -405,16 +411,16 @@ class TreeCopier:
 
 
 class TreeEntry:
-    """One entry of a source directory. It is accessed through that directory's descriptor, not by its path."""
+    """One entry of a source directory. It is accessed through that directory's file descriptor, not by its path."""
 
     def __init__(self, base, name, directory):
-        """Initialize with the directory's path, the name in it, and the directory's descriptor."""
+        """Initialize with the directory's path, the entry's name, and the directory's file descriptor."""
         self.path = os.path.join(base, name)
         self.name = name
         self.directory = directory
 
     def open(self, follow):
-        """Return a descriptor of the entry, or None if it is not a regular file. Raises OSError."""
+        """Return a file descriptor for the entry, or None if it is not a regular file. Raises OSError."""
         flags = os.O_RDONLY | os.O_NONBLOCK | (0 if follow else os.O_NOFOLLOW)
         if not stat.S_ISREG(os.stat(self.name, dir_fd=self.directory, follow_symlinks=follow).st_mode):
             return None  # opening a device can have side effects

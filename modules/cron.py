@@ -69,9 +69,9 @@ class Crontab:
         self.text = self._read()
         self.lines = self.text.splitlines()
 
-    def _argv(self, *words):
+    def _argv(self, *arguments):
         user = ["-u", self.user] if self.user and self.user != _current_user() else []
-        return [self.module.find_program("crontab", required=True)] + user + list(words)
+        return [self.module.find_program("crontab", required=True)] + user + list(arguments)
 
     def _read(self):
         if self.path:
@@ -109,7 +109,7 @@ class Crontab:
         return bool(self.path) and self.text != "" and not self.lines and not self.module.args["env"]
 
     def title(self):
-        """Return the table's name for diffs."""
+        """Return the crontab's name for diffs."""
         if self.path:
             return self.path
         return 'crontab for user "%s"' % self.user if self.user else "crontab"
@@ -144,7 +144,7 @@ def set_entry(table, args):
     lines = table.lines
     name = args["name"]
     position = next((index for index, line in enumerate(lines) if line == NAME_PREFIX + name), -1)
-    if position < 0 and args["state"] == "present":  # an identical entry without a name only gets the name
+    if position < 0 and args["state"] == "present":  # an identical unnamed entry is given the name
         line = entry_line(args, table.path)
         for index, old in enumerate(lines):
             if old == line and not (index and lines[index - 1].startswith(NAME_PREFIX)):

@@ -68,7 +68,7 @@ _FIELD_NAMES = {"name": "X-Repolib-Name", "uris": "URIs"}
 
 
 def field_name(option):
-    """Return the field's name for an option. Source: deb822 in sources.list(5)."""
+    """Return an option's field name, such as `Signed-By` for `signed_by`. Source: deb822 in sources.list(5)."""
     return _FIELD_NAMES.get(option) or "-".join(word.capitalize() for word in option.split("_"))
 
 
@@ -120,7 +120,7 @@ def read_original(module, path):
 
 
 def store_key(module, base):
-    """If `signed_by` is a URL, download the key into the keyring directory.
+    """If `signed_by` is a URL, download the key into the keyring directory, under the file name `base`.
 
     Returns (the value for Signed-By, the key file's path or None, whether the key file changed).
     """
@@ -160,7 +160,7 @@ def run(module):
     path = os.path.join(SOURCES, base + ".sources")
     if args["state"] == "absent":
         result = remove(module, base, path)
-        return dict(result, **files.describe(path)) if os.path.exists(path) else result  # check mode
+        return dict(result, **files.describe(path)) if os.path.exists(path) else result  # it exists in check mode
     signed_by, key, changed = store_key(module, base)
     text = source_text(args, signed_by)
     original = read_original(module, path)

@@ -52,7 +52,7 @@ def read_answers(module):
 
 
 def read_password(module):
-    """Return the stored password, which debconf-show hides, or None if there is none."""
+    """Return the stored password, or None if there is none. debconf-show cannot be used, because it hides passwords."""
     program = module.find_program("debconf-get-selections")
     if program is None:
         program = module.find_program("debconf-communicate", required=True)
@@ -90,7 +90,7 @@ def is_same_answer(module, wanted, stored):
 
 
 def run(module):
-    """Set the answer if it differs; without a question, return the current answers."""
+    """Set the answer if it differs. If the task names no question, only return the current answers."""
     args = module.args
     previous = read_answers(module)
     result = {"changed": False, "msg": "", "current": previous}

@@ -41,7 +41,8 @@ OPTIONS = {
 }
 
 SEARCH_WINDOW = 2000  # bytes of output to search for a prompt
-ANSWER_DELAY = 0.05  # seconds to wait before answering: turning echo off discards earlier input
+# Seconds to wait before answering. A program that turns echo off discards any input that arrived earlier.
+ANSWER_DELAY = 0.05
 
 
 class Question:
@@ -130,7 +131,7 @@ class Dialogue:
         return True
 
     def respond(self):
-        """Answer the first question in the new output; return whether there was one. Raises NoAnswerError."""
+        """Answer the first prompt in the new output; return whether there was one. Raises NoAnswerError."""
         import time  # noqa: PLC0415  # not needed if the command is skipped
 
         begin = max(self.matched_up_to, len(self.output) - SEARCH_WINDOW)

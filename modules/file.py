@@ -62,7 +62,7 @@ OPTIONS = {
 
 
 class FileTask:
-    """The state of one module call: its options, and the two sides of the diff, which grow as changes are made."""
+    """The state of one module call: its options, and a diff (`before` and `after`) that records each change."""
 
     def __init__(self, module):
         """Initialize with the module's arguments."""
@@ -79,7 +79,7 @@ class FileTask:
         self.changed = False
 
     def follow_link(self):
-        """Make the link's target the path to manage, and return the target's status (None if it is missing)."""
+        """Make the link's target the path to manage, and return its stat result (None if it is missing)."""
         self.path = self.before["path"] = self.after["path"] = os.path.realpath(self.path)
         return files.lstat(self.path)
 
@@ -91,13 +91,15 @@ class FileTask:
     def set_attributes(self, path, initial_mode=None, directory_fd=None):
         """Apply the task's owner, group, mode and other attributes to `path`.
 
-        In check mode, a path that a real run would have created does not exist. `initial_mode` is the mode that it
-        would have had, and is used to check that the attributes are valid. `directory_fd` is a descriptor of the path's
-        directory, which keeps another user from swapping that directory.
+        In check mode, `path` may be missing because it was not really created. The attributes are then only validated,
+        against a file with the mode `initial_mode`.
+
+        `directory_fd` is an optional file descriptor for the parent of `path`. Using it keeps another user from
+        swapping the parent for a link.
         """
         if self.check and initial_mode is not None and files.lstat(path) is None:
-            status = os.stat_result((initial_mode, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
-            files.predict(status, self.wanted, path)
+            file_stat = os.stat_result((initial_mode, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
+            files.predict(file_stat, self.wanted, path)
             return
         name = path if directory_fd is None else os.path.basename(path)
         changes = files.apply(name, self.wanted, self.check, path, directory_fd)
@@ -118,7 +120,7 @@ class FileTask:
         return result
 
 
-def wanted_times(task, status):
+def wanted_times(task, file_stat):
     """Return (atime, mtime) from the options, in nanoseconds. A time that should stay as it is becomes None."""
     args = task.module.args
     default = "now" if args["state"] == "touch" else "preserve"
@@ -126,13 +128,14 @@ def wanted_times(task, status):
     return tuple(
         _parse_time(task, args[name] or default, args[name + "_format"], now, current)
         for name, current in (
-            ("access_time", status and status.st_atime_ns),
-            ("modification_time", status and status.st_mtime_ns),
+            ("access_time", file_stat and file_stat.st_atime_ns),
+            ("modification_time", file_stat and file_stat.st_mtime_ns),
         )
     )
 
 
 def _parse_time(task, text, time_format, now, current):
+    """Return the time `text` in nanoseconds, or None if the `current` time is to be kept."""
     if text == "preserve":
         return None
     if text == "now":
@@ -146,21 +149,21 @@ def _parse_time(task, text, time_format, now, current):
 
 def set_times(task, path):
     """Set the wanted times on `path` if they differ, without following a link."""
-    status = files.lstat(path)
-    atime, mtime = wanted_times(task, status)
+    file_stat = files.lstat(path)
+    atime, mtime = wanted_times(task, file_stat)
     if atime is None and mtime is None:
         return
     task.changed = True
     for name, old, new in (
-        ("atime", status and status.st_atime_ns, atime),
-        ("mtime", status and status.st_mtime_ns, mtime),
+        ("atime", file_stat and file_stat.st_atime_ns, atime),
+        ("mtime", file_stat and file_stat.st_mtime_ns, mtime),
     ):
         if new is not None:
             task.before[name], task.after[name] = (old or new) / 1e9, new / 1e9
     both_now = atime is mtime  # `wanted_times` returns the same object for both if both are "now"
-    if not task.check and status is not None:
-        atime = status.st_atime_ns if atime is None else atime
-        mtime = status.st_mtime_ns if mtime is None else mtime
+    if not task.check and file_stat is not None:
+        atime = file_stat.st_atime_ns if atime is None else atime
+        mtime = file_stat.st_mtime_ns if mtime is None else mtime
         try:
             with files.FileHandle(path) as handle:
                 _set_times(handle, atime, mtime, both_now, follow=handle.name != path)
@@ -171,7 +174,8 @@ def set_times(task, path):
 def _set_times(handle, atime, mtime, both_now, follow):
     """Set the times of an open file.
 
-    A user who may write to the file but does not own it can only set both times to now, by passing no times.
+    Only the file's owner can set explicit times. Other users with write access can still set both times to now, by
+    passing no times to `os.utime`.
     """
     try:
         os.utime(handle.name, ns=(atime, mtime), follow_symlinks=follow)
@@ -181,11 +185,11 @@ def _set_times(handle, atime, mtime, both_now, follow):
         os.utime(handle.name, follow_symlinks=follow)
 
 
-def ensure_absent(task, status):
+def ensure_absent(task, file_stat):
     """Remove the path, recursively if it is a directory."""
-    if status is None:
+    if file_stat is None:
         return task.result()
-    kind = files.kind_of(status)
+    kind = files.kind_of(file_stat)
     task.record_state_change(kind, "absent")
     if kind == "directory":
         task.before["path_content"] = list_tree(task.path)
@@ -213,11 +217,11 @@ def list_tree(path):
     return below
 
 
-def ensure_file(task, status):
+def ensure_file(task, file_stat):
     """Set attributes and times of an existing path; never create a file."""
-    if task.follow and status is not None and stat.S_ISLNK(status.st_mode):
-        status = task.follow_link()
-    kind = files.kind_of(status)
+    if task.follow and file_stat is not None and stat.S_ISLNK(file_stat.st_mode):
+        file_stat = task.follow_link()
+    kind = files.kind_of(file_stat)
     if kind == "absent":
         text = "the file %s does not exist, and state=file does not create it: use touch or copy" % task.path
         files.fail(task.path, text, lacks=("path", task.path))
@@ -230,11 +234,11 @@ def ensure_file(task, status):
     return task.result()
 
 
-def ensure_directory(task, status):
+def ensure_directory(task, file_stat):
     """Create the directory and its missing parents. Parents get the attributes only if they are new."""
-    if task.follow and status is not None and stat.S_ISLNK(status.st_mode):
-        status = task.follow_link()
-    kind = files.kind_of(status)
+    if task.follow and file_stat is not None and stat.S_ISLNK(file_stat.st_mode):
+        file_stat = task.follow_link()
+    kind = files.kind_of(file_stat)
     if kind not in ("absent", "directory"):
         files.fail(task.path, "%s already exists as a %s" % (task.path, "file" if kind == "hard" else kind))
     if kind == "absent":
@@ -274,13 +278,13 @@ def set_attributes_recursively(task, path, seen):
                 task.set_attributes(target)
 
 
-def ensure_touch(task, status):
+def ensure_touch(task, file_stat):
     """Create an empty file if the path is missing; otherwise set its times."""
     target = task.path
-    if task.follow and status is not None and stat.S_ISLNK(status.st_mode):
+    if task.follow and file_stat is not None and stat.S_ISLNK(file_stat.st_mode):
         target = os.path.realpath(task.path)
-        status = files.lstat(target)
-    if status is None:
+        file_stat = files.lstat(target)
+    if file_stat is None:
         task.record_state_change("absent", "touch")
         if task.check:
             task.set_attributes(target, stat.S_IFREG | 0o666 & ~files.current_umask())
@@ -293,13 +297,13 @@ def ensure_touch(task, status):
         task.set_attributes(target)
         set_times(task, target)
     except ModuleFailed:
-        if status is None and not task.check:
+        if file_stat is None and not task.check:
             os.unlink(target)  # do not leave behind a new file with the wrong attributes
         raise
-    task.before.setdefault("state", files.kind_of(status))
+    task.before.setdefault("state", files.kind_of(file_stat))
     task.after["state"] = "touch"
     result = task.result("dest")
-    if task.check and status is None:
+    if task.check and file_stat is None:
         result["state"] = "file"
     return result
 
@@ -311,9 +315,9 @@ def _fail_missing_target(task, msg, kind, target):
     files.fail(task.path, msg, lacks=("path", target), src=task.src)
 
 
-def ensure_link(task, status):
+def ensure_link(task, file_stat):
     """Create a symbolic link, or change its target."""
-    kind = files.kind_of(status)
+    kind = files.kind_of(file_stat)
     has_src = task.src is not None
     if not has_src:
         if kind != "link":
@@ -340,7 +344,7 @@ def ensure_link(task, status):
 
 
 def _check_replaceable(task, kind, new):
-    """Check that the existing path may be replaced by a link."""
+    """Fail unless the existing path, of type `kind`, may be replaced by a link. Record the change to type `new`."""
     if not task.force:
         text = "%s already exists as a %s: set force to replace it" % (task.path, "file" if kind == "hard" else kind)
         files.fail(task.path, text)
@@ -352,7 +356,10 @@ def _check_replaceable(task, kind, new):
 
 
 def _put_link(task, make, source):
-    """Make a link under another name and rename it, so that the path never goes missing."""
+    """Create the link with `make` (`os.symlink` or `os.link`).
+
+    The link is created under a temporary name and then renamed, so that the path is never missing.
+    """
     try:
         files.replace_with_link(task.path, make, source)
     except OSError as error:
@@ -373,15 +380,15 @@ def _set_link_attributes(task):
         task.module.warn("the link %s is broken: no attributes were set" % task.path)
 
 
-def ensure_hard(task, status):
+def ensure_hard(task, file_stat):
     """Create a hard link to `src`."""
-    kind = files.kind_of(status)
+    kind = files.kind_of(file_stat)
     try:
         source = os.stat(task.src)
     except OSError:
         text = "src %s does not exist, but a hard link needs it" % task.src
         task.module.fail(text, lacks=("path", task.src), dest=task.path, src=task.src)
-    if kind in ("hard", "file") and (status.st_ino, status.st_dev) == (source.st_ino, source.st_dev):
+    if kind in ("hard", "file") and (file_stat.st_ino, file_stat.st_dev) == (source.st_ino, source.st_dev):
         pass
     elif kind == "absent":
         task.record_state_change("absent", "hard")
@@ -395,7 +402,7 @@ def ensure_hard(task, status):
 
 
 def peek(path):
-    """Return the file information that a diff needs before it requests the content."""
+    """Return a file's size and whether it looks binary, so that the caller can decide whether to diff it."""
     try:
         with open(path, "rb") as stream:
             head = stream.read(8192)
@@ -430,25 +437,25 @@ def run(module):
             task.path = os.path.join(task.path, name)
             task.before["path"] = task.after["path"] = task.path
     try:
-        status = files.lstat(task.path)
+        file_stat = files.lstat(task.path)
     except OSError as error:
         reason = "cannot access %s: %s" % (task.path, error.strerror or error)
         if args["state"] != "absent" or not isinstance(error, PermissionError):
             module.fail(reason, path=task.path)
         module.warn("%s: treating it as absent" % reason)
-        status = None
+        file_stat = None
     state = args["state"]
     if module.check_mode and state != "absent":
         for kind, name in files.unknown_names(task.wanted):
             module.warn("there is no %s %s on the host: in a real run, an earlier task must create it" % (kind, name))
     if state is None:
-        kind = files.kind_of(status)
+        kind = files.kind_of(file_stat)
         state = {"hard": "file", "absent": "directory" if args["recurse"] else "file"}.get(kind, kind)
     if args["recurse"] and state != "directory":
         files.fail(task.path, "recurse needs state=directory")
     if task.src is not None and state not in ("link", "hard"):
         files.fail(task.path, "src needs state=link or state=hard")
-    return STATES[state](task, status)
+    return STATES[state](task, file_stat)
 
 
 if __name__ == "__main__":

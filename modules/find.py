@@ -141,24 +141,24 @@ class FileFilter:
             return False
         return not any(pattern.match(name) for pattern in self.excludes)
 
-    def matches_status(self, status):
+    def matches_stat(self, file_stat):
         """Whether a file's type, age, size and mode match the options."""
         args = self.args
         kinds = {"file": stat.S_ISREG, "directory": stat.S_ISDIR, "link": stat.S_ISLNK}
-        if args["file_type"] != "any" and not kinds[args["file_type"]](status.st_mode):
+        if args["file_type"] != "any" and not kinds[args["file_type"]](file_stat.st_mode):
             return False
-        age = self.now - getattr(status, "st_" + args["age_stamp"])
+        age = self.now - getattr(file_stat, "st_" + args["age_stamp"])
         if self.age is not None and not (age >= self.age if self.age >= 0 else age <= -self.age):
             return False
         size_matches = self.size is None or (
-            status.st_size >= self.size if self.size >= 0 else status.st_size <= -self.size
+            file_stat.st_size >= self.size if self.size >= 0 else file_stat.st_size <= -self.size
         )
-        if stat.S_ISREG(status.st_mode) and not size_matches:
+        if stat.S_ISREG(file_stat.st_mode) and not size_matches:
             return False
         if args["mode"] is None:
             return True
-        actual = stat.S_IMODE(status.st_mode)
-        wanted = modes.parse_mode(args["mode"], 0, stat.S_ISDIR(status.st_mode), 0)
+        actual = stat.S_IMODE(file_stat.st_mode)
+        wanted = modes.parse_mode(args["mode"], 0, stat.S_ISDIR(file_stat.st_mode), 0)
         return actual == wanted if args["exact_mode"] else actual & wanted == wanted
 
     def matches_content(self, path):
@@ -174,12 +174,15 @@ class FileFilter:
             return False
 
 
-def file_facts(path, status, args):
+def file_facts(path, file_stat, args):
     """Return a file's entry in the result."""
-    entry_facts = status_facts(path, status)
-    for key, find_name, number in (("pw_name", _user_name, status.st_uid), ("gr_name", _group_name, status.st_gid)):
+    entry_facts = status_facts(path, file_stat)
+    for key, find_name, number in (
+        ("pw_name", _user_name, file_stat.st_uid),
+        ("gr_name", _group_name, file_stat.st_gid),
+    ):
         entry_facts[key] = find_name(number)
-    entry_facts.update(blocks=status.st_blocks, disk_usage_bytes=status.st_blocks * 512)
+    entry_facts.update(blocks=file_stat.st_blocks, disk_usage_bytes=file_stat.st_blocks * 512)
     if args["get_checksum"] and entry_facts["isreg"]:
         try:
             entry_facts["checksum"] = files.checksum(path, args["checksum_algorithm"])
@@ -227,7 +230,7 @@ class Search:
         return self.args["limit"] is not None and len(self.matched_files) >= self.args["limit"]
 
     def walk(self, top):
-        """Search the directory `top` and, with `recurse`, its subdirectories."""
+        """Search the directory `top`. If `recurse` is set, also search its subdirectories."""
         self.top = top
         if not os.path.isdir(top):
             self.skipped[top] = "'%s' is not a directory" % top
@@ -249,7 +252,10 @@ class Search:
             directories[:] = sorted(directories) if self.args["recurse"] else []
 
     def is_too_deep(self, base):
-        """Whether a directory is deeper than `depth`. As in Ansible, its entries only count as examined."""
+        """Whether the directory `base` is deeper than `depth`.
+
+        As in Ansible, the entries of a directory that is too deep are counted as examined, but never match.
+        """
         depth = self.args["depth"]
         level = base.rstrip("/").count("/") - self.top.rstrip("/").count("/") + 1
         return self.args["recurse"] and depth and level > depth
@@ -260,19 +266,19 @@ class Search:
             return
         path = os.path.normpath(os.path.join(base, name))
         try:
-            status = os.lstat(path)
+            file_stat = os.lstat(path)
         except FileNotFoundError:
             return
         except OSError as error:
             self.skipped[path] = os.strerror(error.errno)
             return
         try:
-            is_match = self.file_filter.matches_status(status) and self.file_filter.matches_content(path)
+            is_match = self.file_filter.matches_stat(file_stat) and self.file_filter.matches_content(path)
         except (LookupError, UnicodeError) as error:
             self.skipped[self.top] = decoding_error_message(path, self.args["encoding"], error)
             return
         if is_match:
-            self.matched_files.append(file_facts(path, status, self.args))
+            self.matched_files.append(file_facts(path, file_stat, self.args))
 
 
 def run(module):

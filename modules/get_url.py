@@ -98,7 +98,10 @@ def expected_checksum(module, result):
 
 
 def listed_checksum(module, url):
-    """Find the download's digest in a checksum file in the format of sha256sum."""
+    """Download the checksum file at `url`, and return the digest that it lists for the task's file.
+
+    The checksum file may be in the format of sha256sum, in BSD format, or hold a single digest.
+    """
     try:
         text = urls.content(build_request(module.args, url)).decode("utf-8", "replace")
     except (urls.RequestFailed, OSError) as error:
@@ -230,7 +233,7 @@ class ChecksumSink:
         """Return itself."""
         return self
 
-    def __exit__(self, *raised):
+    def __exit__(self, *exc_info):
         """There is nothing to clean up."""
 
     @property
@@ -245,7 +248,7 @@ class ChecksumSink:
 
 
 def store(module, result, response, dest, expected):
-    """Write a response next to its destination, and move it into place if it differs."""
+    """Write the response to a temporary file, and move that file to `dest` if the content differs."""
     import hashlib  # noqa: PLC0415  # not needed if nothing is downloaded
 
     args = module.args

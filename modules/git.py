@@ -1,8 +1,8 @@
 """Check out a git repository at a version."""
 
 # When root runs git in a place that another user can write to, that user could swap a directory for a link while git
-# works. A *pin* (see `module_utils.pinning`) is a directory that has been resolved once and is kept open. A *view* is a
-# mount namespace for git in which the pinned paths cannot be redirected.
+# works. Two tools from `module_utils.pinning` prevent this. A *pin* is a directory that has been resolved once and is
+# kept open. A *view* is a mount namespace for git in which the pinned paths cannot be redirected.
 
 import contextlib
 import os
@@ -90,15 +90,15 @@ class Repository:
         self.environment = {"GIT_TERMINAL_PROMPT": "0", "GIT_SSH_COMMAND": ssh_command(args)}
         self.environment["GIT_OPTIONAL_LOCKS"] = "0"  # inspecting a work tree writes nothing and takes no locks
         self.bare = args["bare"]
-        self.remote_has_moved = False  # whether `version` now points to another commit than the plan approved
+        self.remote_has_moved = False  # whether `version` now points to a different commit than in the plan
         self.pin, self.view = None, None
         if self.dest:
             self.pin_paths()
 
     def pin_paths(self):
-        """Pin `dest` and `separate_git_dir` as they are now.
+        """Pin the directories that `dest` and `separate_git_dir` lead to now.
 
-        Fails if an existing checkout's `separate_git_dir` is missing and another user could put a link in its place.
+        Fails if the checkout exists, but `separate_git_dir` is missing and another user could create a link there.
         """
         git_dir = self.args["separate_git_dir"]
         work_tree, *others = [pinning.Pin(path) for path in (self.dest, git_dir) if path]
@@ -111,7 +111,8 @@ class Repository:
         """Make later git commands run in a view that keeps other users from redirecting these pins."""
         pins = [pin for pin in (work_tree,) + others if pin.complete]
         for pin in pins:
-            # If git accepts another user's repository, it runs that user's hooks, so blocking links would not help.
+            # Block links only if other users can write to a subdirectory, but not to the top directory. If they control
+            # the whole repository, git runs their hooks anyway, so blocking links would not help.
             pin.blocks_links = not pin.shared and pin.is_shared_below()
         self.pin, self.view = work_tree, pinning.enforcer(pins)
 
@@ -123,18 +124,20 @@ class Repository:
         """Whether a repository is at `dest`."""
         return self.is_directory() and os.path.exists(os.path.join(self.pin.name, "HEAD" if self.bare else ".git"))
 
-    def run_git(self, *words, **options):
-        """Run git in the repository; return (status, stdout, stderr)."""
+    def run_git(self, *arguments, **options):
+        """Run git in the repository; return (rc, stdout, stderr)."""
         options.update(cwd=options.get("cwd", self.dest), environment=self.environment, prepare=self.view)
-        return self.module.run_command([self.git] + list(words), **options)
+        return self.module.run_command([self.git] + list(arguments), **options)
 
-    def run_or_fail(self, *words, **options):
-        """Run git; fail with its message if it fails."""
-        rc, out, err = self.run_git(*words, **options)
+    def run_or_fail(self, *arguments, **options):
+        """Run git and return its stdout. If git fails, the module fails with git's message."""
+        rc, out, err = self.run_git(*arguments, **options)
         if rc != 0:
             text = (err or out).strip()
-            command_line = " ".join((self.git,) + tuple(words))
-            self.module.fail("git %s failed: %s" % (words[0], text), rc=rc, cmd=command_line, stdout=out, stderr=err)
+            command_line = " ".join((self.git,) + tuple(arguments))
+            self.module.fail(
+                "git %s failed: %s" % (arguments[0], text), rc=rc, cmd=command_line, stdout=out, stderr=err
+            )
         return out
 
     def head(self):
@@ -151,15 +154,15 @@ class Repository:
 
     def remote_heads(self):
         """Return {reference: commit} of the remote repository."""
-        words = ["ls-remote", self.args["repo"]]
-        out = self.run_or_fail(*words, cwd=self.dest if self.is_directory() else "/")
+        arguments = ["ls-remote", self.args["repo"]]
+        out = self.run_or_fail(*arguments, cwd=self.dest if self.is_directory() else "/")
         rows = (line.split("\t") for line in out.splitlines() if "\t" in line)
         return {name: commit for commit, name in rows}
 
     def choose_commit(self, heads):
-        """Return the commit to check out and the kind of `version`, as `_resolve` does.
+        """Return (commit to check out, kind of `version`); see `_resolve`.
 
-        During an apply, the commit that the plan approved is used, even if the remote has moved on since.
+        When a plan is applied, the commit in the plan is used, even if `version` now points to another commit.
         """
         commit, kind = self._resolve(heads)
         approved = self.module.notes.get("commit", commit)
@@ -167,7 +170,10 @@ class Repository:
         return approved, kind
 
     def _resolve(self, heads):
-        """Return (commit, kind) that the version resolves to on the remote; kind is branch, tag, commit or other."""
+        """Look `version` up in the remote's references `heads`, and return (commit, kind).
+
+        The kind is "branch", "tag", "commit" or "other". The commit is None if the remote has no such reference.
+        """
         version = self.args["version"]
         if version == "HEAD":
             return heads.get("HEAD"), "branch"
@@ -189,42 +195,42 @@ class Repository:
 
 def ssh_command(args):
     """Return the ssh command for git."""
-    words = shlex.split(os.environ.get("GIT_SSH_COMMAND", "")) or ["ssh"]
-    words += ["-o", "BatchMode=yes"]
+    arguments = shlex.split(os.environ.get("GIT_SSH_COMMAND", "")) or ["ssh"]
+    arguments += ["-o", "BatchMode=yes"]
     if args["accept_hostkey"]:
-        words += ["-o", "StrictHostKeyChecking=no"]
+        arguments += ["-o", "StrictHostKeyChecking=no"]
     elif args["accept_newhostkey"]:
-        words += ["-o", "StrictHostKeyChecking=accept-new"]
+        arguments += ["-o", "StrictHostKeyChecking=accept-new"]
     if args["key_file"]:
-        words += ["-i", args["key_file"], "-o", "IdentitiesOnly=yes"]
-    return " ".join([shlex.quote(word) for word in words] + ([args["ssh_opts"]] if args["ssh_opts"] else []))
+        arguments += ["-i", args["key_file"], "-o", "IdentitiesOnly=yes"]
+    return " ".join([shlex.quote(word) for word in arguments] + ([args["ssh_opts"]] if args["ssh_opts"] else []))
 
 
 def clone(repository, kind):
     """Clone the repository."""
     args = repository.args
-    words = ["clone", "--origin", args["remote"]]
+    arguments = ["clone", "--origin", args["remote"]]
     if args["bare"]:
-        words.append("--bare")
+        arguments.append("--bare")
     if args["depth"] and kind in ("branch", "tag"):
-        words += ["--depth", str(args["depth"])]
+        arguments += ["--depth", str(args["depth"])]
     if kind in ("branch", "tag") and args["version"] != "HEAD":
-        words += ["--branch", args["version"]]
+        arguments += ["--branch", args["version"]]
     if repository.remote_has_moved:
-        words.append("--no-checkout")
+        arguments.append("--no-checkout")
     if args["single_branch"]:
-        words.append("--single-branch")
+        arguments.append("--single-branch")
     if args["reference"]:
-        words += ["--reference", args["reference"]]
+        arguments += ["--reference", args["reference"]]
     try:
         with contextlib.ExitStack() as cleanup:
             path, pin = prepare_work_tree(repository, cleanup)
             others = []
             if args["separate_git_dir"]:
                 git_dir, others = prepare_git_dir(os.path.abspath(args["separate_git_dir"]), pin, cleanup)
-                words.append("--separate-git-dir=" + git_dir)
+                arguments.append("--separate-git-dir=" + git_dir)
             repository.enforce_pins(pin, *others)
-            repository.run_or_fail(*words + ["--", args["repo"], path], cwd=os.path.dirname(repository.dest))
+            repository.run_or_fail(*arguments + ["--", args["repo"], path], cwd=os.path.dirname(repository.dest))
     except OSError as error:
         repository.module.fail("cannot clone into %s: %s" % (repository.dest, error))
     repository.pin_paths()
@@ -251,8 +257,8 @@ def prepare_work_tree(repository, cleanup):
 def prepare_git_dir(path, work_tree, cleanup):
     """Return the path to pass to `--separate-git-dir`, and a list of the pins that protect it.
 
-    If another user can write to or redirect the parent of `path`, git creates the directory in a private place. The
-    ExitStack `cleanup` then moves it to `path`, and corrects the work tree's `.git` file.
+    If another user can write to the parent of `path` or redirect it, git creates its directory in a private place
+    instead. The ExitStack `cleanup` later moves that directory to `path`, and corrects the work tree's `.git` file.
     """
     parent = pinning.pin_or_create(os.path.dirname(path))
     if not (parent.complete and (parent.shared or parent.swappable)) or os.path.lexists(path):
@@ -273,9 +279,9 @@ def prepare_git_dir(path, work_tree, cleanup):
 def fetch(repository, kind):
     """Fetch the remote's commits."""
     args = repository.args
-    words = ["fetch", "--force", "--tags"] if kind != "tag" or not args["depth"] else ["fetch", "--force"]
+    arguments = ["fetch", "--force", "--tags"] if kind != "tag" or not args["depth"] else ["fetch", "--force"]
     if args["depth"]:
-        words += ["--depth", str(args["depth"])]
+        arguments += ["--depth", str(args["depth"])]
     refspecs = [args["refspec"]] if args["refspec"] else []
     if args["bare"]:
         refspecs += ["+refs/heads/*:refs/heads/*", "+refs/tags/*:refs/tags/*"]
@@ -285,7 +291,7 @@ def fetch(repository, kind):
         refspecs.append("+refs/tags/%s:refs/tags/%s" % (args["version"], args["version"]))
     if refspecs and not args["bare"]:
         refspecs.append("+refs/heads/*:refs/remotes/%s/*" % args["remote"])
-    repository.run_or_fail(*words + [args["remote"]] + refspecs)
+    repository.run_or_fail(*arguments + [args["remote"]] + refspecs)
 
 
 def ensure_commit(repository, commit):
@@ -322,8 +328,8 @@ def update_submodules(repository):
         return False
     before = repository.run_or_fail("submodule", "status", "--recursive")
     repository.run_or_fail("submodule", "sync", "--recursive")
-    words = ["submodule", "update", "--init", "--recursive"] + (["--force"] if args["force"] else [])
-    repository.run_or_fail(*words + (["--remote"] if args["track_submodules"] else []))
+    arguments = ["submodule", "update", "--init", "--recursive"] + (["--force"] if args["force"] else [])
+    repository.run_or_fail(*arguments + (["--remote"] if args["track_submodules"] else []))
     return repository.run_or_fail("submodule", "status", "--recursive") != before
 
 
@@ -331,8 +337,8 @@ def verify_signature(repository):
     """Check the signature of the version; fail if it is missing or its key is not allowed."""
     args = repository.args
     tag = repository.run_git("rev-parse", "--verify", "--quiet", "refs/tags/%s" % args["version"])[0] == 0
-    words = ["verify-tag", "--raw", args["version"]] if tag else ["verify-commit", "--raw", "HEAD"]
-    rc, out, err = repository.run_git(*words)
+    arguments = ["verify-tag", "--raw", args["version"]] if tag else ["verify-commit", "--raw", "HEAD"]
+    rc, out, err = repository.run_git(*arguments)
     if rc != 0:
         repository.module.fail("the signature of %s is not valid: %s" % (args["version"], (err or out).strip()), rc=rc)
     fingerprints = re.findall(r"VALIDSIG (\S+)(?:.* (\S+))?$", err, re.MULTILINE)
@@ -354,9 +360,9 @@ def write_archive(repository, result):
     scratch = tempfile.mkdtemp()
     try:
         scratch_file = os.path.join(scratch, "archive" + ending)
-        words = ["archive", "--format=" + ending[1:], "--output=" + scratch_file]
-        words += ["--prefix=" + args["archive_prefix"]] if args["archive_prefix"] else []
-        repository.run_or_fail(*words + ["HEAD"])
+        arguments = ["archive", "--format=" + ending[1:], "--output=" + scratch_file]
+        arguments += ["--prefix=" + args["archive_prefix"]] if args["archive_prefix"] else []
+        repository.run_or_fail(*arguments + ["HEAD"])
         if os.path.exists(path) and files.checksum(path) == files.checksum(scratch_file):
             return
         result["changed"] = True

@@ -96,7 +96,7 @@ class SettingInFile(HostnameFile):
     """Stores the persistent name as NAME=value in a file that also holds other settings."""
 
     def __init__(self, module, path, key, quote=""):
-        """Initialize with the file and the name of the setting."""
+        """Initialize with the file, the setting's name, and the quote character to put around its value."""
         HostnameFile.__init__(self, module)
         self.path = path
         self.key = key

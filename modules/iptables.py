@@ -137,26 +137,26 @@ class Rule:
 
     def __init__(self):
         """Start empty."""
-        self.words = []
+        self.arguments = []
 
     def add(self, flag, value):
         """Add `flag value` unless the value is empty. A value such as `!eth0` becomes `! flag eth0`."""
         if value is None or value == "":
             return
         if value.startswith("!"):
-            self.words += ["!", flag, value[1:].lstrip()]
+            self.arguments += ["!", flag, value[1:].lstrip()]
         else:
-            self.words += [flag, value]
+            self.arguments += [flag, value]
 
     def add_verbatim(self, flag, value):
         """Add `flag value` verbatim, if there is a value."""
         if value is not None:
-            self.words += [flag, value]
+            self.arguments += [flag, value]
 
     def load_extension(self, name, is_needed):
         """Add `-m name` if `is_needed` is true."""
         if is_needed:
-            self.words += ["-m", name]
+            self.arguments += ["-m", name]
 
 
 def add_basic_conditions(rule, args):
@@ -171,7 +171,7 @@ def add_basic_conditions(rule, args):
     if flags:
         if not flags.get("flags") or not flags.get("flags_set"):
             raise ValueError("tcp_flags needs both flags and flags_set")
-        rule.words += ["--tcp-flags", ",".join(flags["flags"]), ",".join(flags["flags_set"])]
+        rule.arguments += ["--tcp-flags", ",".join(flags["flags"]), ",".join(flags["flags_set"])]
 
 
 def add_target(rule, args):
@@ -189,7 +189,7 @@ def add_target(rule, args):
     rule.add_verbatim("--to-destination", args["to_destination"])
     if args["destination_ports"]:
         rule.load_extension("multiport", "multiport" not in args["match"])
-        rule.words += ["--dports", ",".join(args["destination_ports"])]
+        rule.arguments += ["--dports", ",".join(args["destination_ports"])]
     rule.add_verbatim("--to-source", args["to_source"])
     rule.add_verbatim("-g", args["goto"])
 
@@ -199,25 +199,25 @@ def add_packet_conditions(rule, args):
     rule.add("-i", args["in_interface"])
     rule.add("-o", args["out_interface"])
     if args["fragment"] is not None:
-        rule.words += ["!", "-f"] if args["fragment"].startswith("!") else ["-f"]
+        rule.arguments += ["!", "-f"] if args["fragment"].startswith("!") else ["-f"]
     if args["set_counters"] is not None:
-        rule.words += ["-c"] + args["set_counters"].replace(",", " ").split()
+        rule.arguments += ["-c"] + args["set_counters"].replace(",", " ").split()
     rule.add("--source-port", args["source_port"])
     rule.add("--destination-port", args["destination_port"])
     rule.add_verbatim("--to-ports", args["to_ports"])
     rule.add_verbatim("--set-dscp", args["set_dscp_mark"])
     rule.add_verbatim("--set-dscp-class", args["set_dscp_mark_class"])
     if args["syn"] != "ignore":
-        rule.words += ["--syn"] if args["syn"] == "match" else ["!", "--syn"]
+        rule.arguments += ["--syn"] if args["syn"] == "match" else ["!", "--syn"]
 
 
 def add_extension_conditions(rule, args):
-    """Add the conditions that need an extension. Load each extension that `match` does not name."""
+    """Add the conditions that need an extension. Load each such extension, unless `match` already does."""
     requested = args["match"]
     if args["ctstate"]:
         states = ",".join(args["ctstate"])
         rule.load_extension("conntrack", "conntrack" not in requested and "state" not in requested)
-        rule.words += ["--state" if "state" in requested and "conntrack" not in requested else "--ctstate", states]
+        rule.arguments += ["--state" if "state" in requested and "conntrack" not in requested else "--ctstate", states]
     if args["src_range"] or args["dst_range"]:
         rule.load_extension("iprange", "iprange" not in requested)
         rule.add("--src-range", args["src_range"])
@@ -225,7 +225,7 @@ def add_extension_conditions(rule, args):
     if args["match_set"]:
         rule.load_extension("set", "set" not in requested)
         rule.add("--match-set", args["match_set"])
-        rule.words.append(args["match_set_flags"])
+        rule.arguments.append(args["match_set_flags"])
     rule.load_extension("limit", (args["limit"] or args["limit_burst"]) and "limit" not in requested)
     rule.add_verbatim("--limit", args["limit"])
     rule.add_verbatim("--limit-burst", args["limit_burst"])
@@ -245,8 +245,8 @@ def rule_arguments(args, version):
     rule.add_verbatim("--icmpv6-type" if version == "ipv6" else "--icmp-type", args["icmp_type"])
     if args["comment"] is not None:
         rule.load_extension("comment", "comment" not in args["match"])
-        rule.words += ["--comment", args["comment"]]
-    return rule.words
+        rule.arguments += ["--comment", args["comment"]]
+    return rule.arguments
 
 
 class Tables:
@@ -259,7 +259,7 @@ class Tables:
         self.program = module.find_program(program, required=True)
 
     def call(self, action, rest=(), check=True, chain=True):
-        """Run the program; return (rc, stdout)."""
+        """Run the program with `action`, such as `-A`, and the arguments `rest`. Return (rc, stdout)."""
         argv = [self.program, "-t", self.args["table"], action]
         if chain and self.args["chain"]:
             argv.append(self.args["chain"])
@@ -282,9 +282,9 @@ class Tables:
         """Whether the chain exists."""
         return self.list_chain(check=False)[0] == 0
 
-    def has_rule(self, words):
+    def has_rule(self, arguments):
         """Whether the rule exists."""
-        return self.call("-C", words, check=False)[0] == 0
+        return self.call("-C", arguments, check=False)[0] == 0
 
 
 def set_policy(tables, policy):
@@ -307,7 +307,7 @@ def manage_chain(tables):
     return True
 
 
-def manage_rule(tables, words):
+def manage_rule(tables, arguments):
     """Add or remove the rule; return whether that changes anything."""
     args = tables.args
     present = args["state"] == "present"
@@ -317,16 +317,16 @@ def manage_rule(tables, words):
         if tables.module.check_mode:
             return True
         tables.call("-N")
-    if tables.has_rule(words) == present:
+    if tables.has_rule(arguments) == present:
         return chain_created
     if tables.module.check_mode:
         return True
     if not present:
-        tables.call("-D", words)
+        tables.call("-D", arguments)
     elif args["action"] == "insert":
-        tables.call("-I", ([args["rule_num"]] if args["rule_num"] else []) + words)
+        tables.call("-I", ([args["rule_num"]] if args["rule_num"] else []) + arguments)
     else:
-        tables.call("-A", words)
+        tables.call("-A", arguments)
     return True
 
 
@@ -340,11 +340,11 @@ def run(module):
     }
     result["changed"] = False
     try:
-        words = rule_arguments(args, args["ip_version"])
+        arguments = rule_arguments(args, args["ip_version"])
     except ValueError as error:
         module.fail(str(error))
-    rule_words = words[2:] if args["wait"] is not None else words
-    result["rule"] = " ".join(rule_words)
+    rule_without_wait = arguments[2:] if args["wait"] is not None else arguments
+    result["rule"] = " ".join(rule_without_wait)
     for program in PROGRAMS[args["ip_version"]]:
         tables = Tables(module, program)
         if args["flush"]:
@@ -353,7 +353,7 @@ def run(module):
                 tables.call("-F")
         elif args["policy"]:
             result["changed"] = set_policy(tables, args["policy"]) or result["changed"]
-        elif not rule_words:
+        elif not rule_without_wait:
             if args["chain_management"]:
                 result["changed"] = manage_chain(tables) or result["changed"]
             elif not tables.has_chain() and args["state"] == "present":

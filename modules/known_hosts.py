@@ -39,9 +39,10 @@ _KEY_TYPE = re.compile(r"(ssh-|ecdsa-|sk-)[\w@.-]+$")
 
 
 def matches_host(pattern, name):
-    """Whether a line's first field, a list of names or a hashed name, matches the server.
+    """Whether `pattern`, the first field of a line, matches the server `name`.
 
-    Source: sshd(8), SSH_KNOWN_HOSTS FILE FORMAT: |1|salt|HMAC-SHA1 of the name|.
+    The field is either a comma-separated list of names, or a hashed name: `|1|salt|HMAC-SHA1 of the name`.
+    Source: sshd(8), SSH_KNOWN_HOSTS FILE FORMAT.
     """
     if pattern.startswith("|1|"):
         try:
@@ -60,7 +61,10 @@ def hash_name(name):
 
 
 def parse(line):
-    """Split a line into marker, names, kind, key; None for comments and other lines."""
+    """Split a line into (marker, names, key type, key). Return None for comments and other lines without a key.
+
+    The marker is "", "@revoked" or "@cert-authority".
+    """
     words = line.split()
     if not words or words[0].startswith("#"):
         return None
@@ -71,7 +75,10 @@ def parse(line):
 
 
 def requested_line(module):
-    """Return the line in the `key` option and its parts (see `parse`); fail if it is for another server."""
+    """Return the line to write for the `key` option, and its parts (see `parse`).
+
+    Fails if the line is for a server other than `name`.
+    """
     name, text = module.args["name"], module.args["key"].strip()
     parsed = parse(text)
     if parsed is None:
@@ -101,7 +108,7 @@ def edit(module, lines):
             if parts[1].startswith("|1|") == args["hash_host"]:
                 return lines
         elif parts[0]:
-            result.append(line)  # revocations are kept, and a server may have several authorities
+            result.append(line)  # keep @revoked lines, and other @cert-authority lines for the server
     return result + [text]
 
 

@@ -70,7 +70,7 @@ class PatternError(ValueError):
 
 def compile_pattern(pattern):
     """Compile a regular expression. Raises PatternError."""
-    import re  # noqa: PLC0415  # it takes a host 4 ms to load
+    import re  # noqa: PLC0415  # the import takes 4 ms, and many calls use no pattern
 
     try:
         return re.compile(pattern)
@@ -82,7 +82,7 @@ class Matcher:
     """Selects the task's lines: by pattern, by contained text, or by the whole line."""
 
     def __init__(self, args):
-        """Compile the pattern. A newline at the end of `line` (from YAML's `|`) counts as its line ending."""
+        """Compile the pattern. Drop one trailing newline from `line`, because YAML's `|` adds one."""
         self.pattern = None if args["regexp"] is None else compile_pattern(args["regexp"])
         self.text = args["search_string"]
         self.line = args["line"][:-1] if args["line"] and args["line"].endswith("\n") else args["line"]
@@ -126,7 +126,7 @@ def find_all(lines, text):
 
 
 def insert(lines, line, before, after, first):
-    """Insert `line` where `insertbefore` or `insertafter` asks for it, and return the result's message."""
+    """Insert `line` according to `insertbefore` or `insertafter`, and return the result's message."""
     if before == "BOF":
         lines.insert(0, with_newline(line))
         return "line added"

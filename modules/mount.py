@@ -154,39 +154,39 @@ def has_same_source(args, mounted):
     return os.path.realpath(src) == os.path.realpath(mounted["src"]) or src.rstrip("/") == mounted["src"].rstrip("/")
 
 
-def run_or_fail(module, words):
-    """Run mount or umount, and fail if it does."""
-    program = module.find_program(words[0], required=True)
-    rc, out, err = module.run_command([program] + words[1:])
+def run_or_fail(module, argv):
+    """Run mount or umount, and fail the module if the program fails."""
+    program = module.find_program(argv[0], required=True)
+    rc, out, err = module.run_command([program] + argv[1:])
     if rc != 0:
-        module.fail("%s failed for %s: %s" % (words[0], module.args["path"], (err or out).strip()), rc=rc)
+        module.fail("%s failed for %s: %s" % (argv[0], module.args["path"], (err or out).strip()), rc=rc)
 
 
 def mount(module, without_fstab):
-    """Mount using the fstab entry, or using the task's options."""
+    """Mount the file system from its fstab entry. If `without_fstab` is true, use the task's options instead."""
     args = module.args
     if without_fstab:
-        words = ["mount", "-t", args["fstype"], args["src"], args["path"]]
+        argv = ["mount", "-t", args["fstype"], args["src"], args["path"]]
         if args["opts"]:
-            words[1:1] = ["-o", args["opts"]]
+            argv[1:1] = ["-o", args["opts"]]
         if is_bind(args):
-            words = ["mount", "-o", args["opts"], args["src"], args["path"]]
+            argv = ["mount", "-o", args["opts"], args["src"], args["path"]]
     else:
-        words = ["mount", args["path"]]
+        argv = ["mount", args["path"]]
         if args["fstab"] not in (None, "/etc/fstab"):
-            words[1:1] = ["-T", args["fstab"]]
-    run_or_fail(module, words)
+            argv[1:1] = ["-T", args["fstab"]]
+    run_or_fail(module, argv)
 
 
 def remount(module):
     """Mount again with new options, or unmount and mount if that is not possible."""
     args = module.args
     opts = "remount" + ("," + args["opts"] if args["opts"] else "")
-    words = ["mount", "-o", opts, args["path"]]
+    argv = ["mount", "-o", opts, args["path"]]
     if args["fstab"] not in (None, "/etc/fstab") and not args["opts"]:
-        words[1:1] = ["-T", args["fstab"]]
+        argv[1:1] = ["-T", args["fstab"]]
     program = module.find_program("mount", required=True)
-    if module.run_command([program] + words[1:])[0] != 0:
+    if module.run_command([program] + argv[1:])[0] != 0:
         run_or_fail(module, ["umount", args["path"]])
         mount(module, args["src"] is not None and args["fstype"] is not None)
 
@@ -203,7 +203,7 @@ class MountTask:
         self.line_changed = False
 
     def write_fstab(self, present):
-        """Set or remove the line; return whether that changes the file."""
+        """Set the fstab line, or remove it if `present` is false. Return whether that changes the file."""
         args, path = self.args, self.fstab
         original = files.Original(path)
         before = original.text()
@@ -237,7 +237,7 @@ class MountTask:
         return True
 
     def ensure_mounted(self, without_fstab):
-        """Mount if not yet mounted; remount if the fstab options changed."""
+        """Mount the file system if it is not mounted. Remount it if its source or options have changed."""
         created = self.make_mount_point()
         source_matches = self.mounted is not None and (created or has_same_source(self.args, self.mounted))
         if source_matches and not (without_fstab and self.options_differ()) and not self.line_changed:

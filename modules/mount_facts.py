@@ -79,7 +79,10 @@ def parse_fstab(text):
 
 
 def parse_vfstab(text):
-    """Read the lines of Solaris's vfstab: device, device to check, mount point, type, pass, at boot, options."""
+    """Yield (line, mount) for each entry of Solaris's vfstab.
+
+    The fields are: device, device to check, mount point, type, fsck pass, mount at boot, options.
+    """
     for line in text.splitlines():
         words = line.split()
         if len(words) < 7 or line.lstrip().startswith("#"):
@@ -90,7 +93,7 @@ def parse_vfstab(text):
 
 
 def parse_mnttab(text):
-    """Read the lines of Solaris's mnttab: device, mount point, type, options, time."""
+    """Yield (line, mount) for each entry of Solaris's mnttab (device, mount point, type, options, time)."""
     for line in text.splitlines():
         words = line.split()
         if len(words) == 5:
@@ -120,7 +123,7 @@ def parse_aix_filesystems(text):
 
 
 def parse_mount_output(text):
-    """Read the output of the program mount, as Linux, the BSDs and AIX print it."""
+    """Yield (line, mount) for each line that the mount program prints on Linux, the BSDs or AIX."""
     for line in text.splitlines():
         match = _LINUX_LINE.match(line) or _BSD_LINE.match(line) or _AIX_LINE.match(line)
         if match is None:
@@ -138,8 +141,10 @@ PARSERS = {"/etc/vfstab": parse_vfstab, "/etc/mnttab": parse_mnttab, "/etc/files
 def wanted_sources(module):
     """Return the files to read in order, with `all`, `dynamic` and `static` expanded.
 
-    Two special entries stand for the mount program. None means that it always runs. False means that it runs only if
-    none of the dynamic files had entries.
+    The list can also contain two special entries:
+
+    - None: run the mount program.
+    - False: run the mount program only if none of the `DYNAMIC_SOURCES` had entries.
     """
     program = module.args["mount_binary"]
     names = module.args["sources"]
@@ -148,7 +153,7 @@ def wanted_sources(module):
         if name in ("all", "dynamic"):
             chosen += DYNAMIC_SOURCES
             if program is not None:
-                chosen.append(False)  # use the program if none of the files exists
+                chosen.append(False)  # run the program only if these files have no entries
         if name in ("all", "static"):
             chosen += STATIC_SOURCES
         elif name in ("mount", program) and program is not None:
@@ -227,7 +232,7 @@ def uuid_of(device, uuids_by_device):
 
 
 def run(module):
-    """Return the first mount of each mount point and, with `include_aggregate_mounts`, a list of all mounts."""
+    """Return the first mount of each mount point. If `include_aggregate_mounts` is set, also list all mounts."""
     args = module.args
     if args["timeout"] is not None and args["timeout"] <= 0:
         module.fail("timeout must be a positive number of seconds or null, not %s" % args["timeout"])

@@ -49,14 +49,14 @@ class Patch:
 
     def _run(self, directory, reverse, *more, **options):
         args = self.module.args
-        words = [self.program, "--reject-file=-", "--strip=%d" % args["strip"], "--input=" + self.source, *more]
-        words += ["--force", "--reverse"] if reverse else ["--forward", "--batch"]  # --batch may reverse a patch
-        words += ["--" + name.replace("_", "-") for name in ("binary", "ignore_whitespace") if args[name]]
-        words += [] if self.name is None else ["--", self.name]
-        return self.module.run_command(words, cwd=directory, **options)
+        argv = [self.program, "--reject-file=-", "--strip=%d" % args["strip"], "--input=" + self.source, *more]
+        argv += ["--force", "--reverse"] if reverse else ["--forward", "--batch"]  # --batch may reverse a patch
+        argv += ["--" + name.replace("_", "-") for name in ("binary", "ignore_whitespace") if args[name]]
+        argv += [] if self.name is None else ["--", self.name]
+        return self.module.run_command(argv, cwd=directory, **options)
 
     def is_applied(self, directory):
-        """Whether the patch is already applied, judging by whether it can be reversed."""
+        """Whether there is nothing to do, which is the case if a dry run in the opposite direction succeeds."""
         return self._run(directory, not self.reverse, "--quiet", "--dry-run")[0] == 0
 
     def affected_files(self, directory):
@@ -82,7 +82,7 @@ class Patch:
 
 
 def locate(args):
-    """Return the directory to work in, and `dest` relative to it (None without one)."""
+    """Return the directory to work in, and `dest` relative to it. The second value is None if `dest` is unset."""
     if args["dest"] is None:
         return args["basedir"], None
     directory, name = os.path.split(os.path.join(args["basedir"] or "", args["dest"]))
@@ -93,10 +93,10 @@ def locate(args):
 
 
 def apply_staged(patch, tree, names):
-    """Patch copies of the files in a private directory, and move them into place. Raises OSError, ModuleFailed.
+    """Patch copies of the files in a private staging directory, and move them into place.
 
     Patching in place would be unsafe. GNU patch sets the owner and mode of its temporary file by name, and the owner of
-    the directory could swap that file for a link.
+    the directory could swap that file for a link. Raises OSError, ModuleFailed.
     """
     staging.remove_abandoned(tree.descriptor)
     with staging.Stage(tree) as stage:
@@ -123,7 +123,7 @@ def numbered_backups(tree, parent):
 
 
 def delete(tree, path):
-    """Remove a file and, as patch does, the directories that this leaves empty."""
+    """Remove a file. Like GNU patch, also remove the parent directories that become empty."""
     parent, name = os.path.split(path)
     with trees.Subdirectory(tree, parent) as directory_fd:
         os.unlink(name, dir_fd=directory_fd)
@@ -168,7 +168,7 @@ def apply(module, source):
 
 
 def run(module):
-    """Apply the patch where it is not applied yet."""
+    """Apply or revert the patch, unless that has already been done."""
     args = module.args
     if args["_content"] is not None:
         source = receive_patch(module)

@@ -88,7 +88,11 @@ def normalize_name(name):
 
 
 def version_key(version):
-    """Return a sort key for a version. Pre-releases sort before their release."""
+    """Return a sort key for a version. Pre-releases sort before their release, and post-releases after it.
+
+    Each part becomes a pair: (0, first letter) for a tag such as `rc`, (1, number) for a number, and (2, 0) for `post`.
+    The final (1, -1) sorts after any tag and before any number, so that 1.2rc1 < 1.2 < 1.2.1.
+    """
 
     def part(word):
         return (1, int(word)) if word.isdigit() else (2, 0) if word == "post" else (0, ord(word[0]))
@@ -142,7 +146,7 @@ class Pip:
         self.listing_result = {}  # the command that listed the installed packages, and its output
 
     def find(self):
-        """Find pip, making the virtual environment if it is missing; returns whether one was (or would be) made."""
+        """Find pip, and create the virtual environment if it is missing. Return whether it was missing."""
         args = self.args
         if args["virtualenv"]:
             created = not os.path.exists(os.path.join(args["virtualenv"], "bin", "activate"))
@@ -168,20 +172,20 @@ class Pip:
     def make_environment(self):
         """Make the virtual environment."""
         args = self.args
-        words = shlex.split(args["virtualenv_command"])
-        program = self.module.find_program(words[0], required=True)
-        venv = "venv" in words or os.path.basename(words[0]).startswith("pyvenv")
+        argv = shlex.split(args["virtualenv_command"])
+        program = self.module.find_program(argv[0], required=True)
+        venv = "venv" in argv or os.path.basename(argv[0]).startswith("pyvenv")
         if venv and args["virtualenv_python"]:
             self.module.fail(
                 "virtualenv_python works only with virtualenv: for venv, name the Python in virtualenv_command"
             )
-        words = [program] + words[1:]
-        words += ["--system-site-packages"] if args["virtualenv_site_packages"] else []
-        words += ["-p" + args["virtualenv_python"]] if args["virtualenv_python"] and not venv else []
-        self.run(words + [args["virtualenv"]])
+        argv = [program] + argv[1:]
+        argv += ["--system-site-packages"] if args["virtualenv_site_packages"] else []
+        argv += ["-p" + args["virtualenv_python"]] if args["virtualenv_python"] and not venv else []
+        self.run(argv + [args["virtualenv"]])
 
     def run(self, argv):
-        """Run a program that makes a change, and return its stdout. Fails if the program does."""
+        """Run a program that makes a change, and return its stdout. Fails if the program fails."""
         rc, out, err = self.module.run_command(argv, cwd=self.cwd, environment={"PIP_DISABLE_PIP_VERSION_CHECK": "1"})
         self.output.append((out, err))
         if rc != 0:
@@ -217,19 +221,19 @@ class Pip:
 
 def pip_arguments(args, names):
     """Return pip's arguments for the requested action."""
-    words = ["uninstall", "-y"] if args["state"] == "absent" else ["install"]
+    arguments = ["uninstall", "-y"] if args["state"] == "absent" else ["install"]
     if args["state"] == "latest":
-        words.append("-U")
+        arguments.append("-U")
     elif args["state"] == "forcereinstall":
-        words += ["-U", "--force-reinstall"]
+        arguments += ["-U", "--force-reinstall"]
     if args["break_system_packages"]:
-        words.append("--break-system-packages")
-    words += shlex.split(args["extra_args"] or "")
+        arguments.append("--break-system-packages")
+    arguments += shlex.split(args["extra_args"] or "")
     if args["requirements"]:
-        return words + ["-r", args["requirements"]]
+        return arguments + ["-r", args["requirements"]]
     for name in names:
-        words += ["-e", name] if args["editable"] and args["state"] != "absent" else [name]
-    return words
+        arguments += ["-e", name] if args["editable"] and args["state"] != "absent" else [name]
+    return arguments
 
 
 def is_met(name, installed):
@@ -245,7 +249,7 @@ def is_met(name, installed):
 
 
 def is_change_needed(args, names, installed):
-    """Whether pip has anything to do, judging by the installed versions. None if only pip can find out."""
+    """Whether pip has anything to do, judging by the installed versions. None if that is not enough to decide."""
     if args["requirements"] or args["state"] == "latest":
         return None
     if args["state"] == "forcereinstall":

@@ -39,7 +39,10 @@ _FLAGS = re.compile(r"(?:\(\?[aiLmsux]+\))*")
 
 
 def split_flags(pattern):
-    """Split a pattern into its body and its leading flags, which Python requires at the very start."""
+    """Split a pattern into its body and its leading flags, such as `(?i)`.
+
+    Python accepts flags only at the start of a pattern, so `find_section` has to move them when it joins two patterns.
+    """
     flags = _FLAGS.match(pattern or "").group()
     return pattern and pattern[len(flags) :], flags
 

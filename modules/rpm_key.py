@@ -28,7 +28,7 @@ OPTIONS = {
 
 
 def load_key(module):
-    """Return the key's file as bytes, or None if the option names a key by its id."""
+    """Return the content of the URL or file in the `key` option, or None if the option is a key id."""
     key = module.args["key"]
     if "://" in key:
         from pyplay.remote.module_utils import urls  # noqa: PLC0415  # needed only for URLs

@@ -54,7 +54,7 @@ def running_mode():
 
 
 def read_setting(text, name):
-    """Return a setting of the configuration file, or None if it has none."""
+    """Return the value of `name` in the configuration file's `text`, or None if it is not set."""
     match = re.search(r"^\s*%s=\s*(\S*)" % name, text, re.MULTILINE)
     return match.group(1) if match else None
 
@@ -69,7 +69,7 @@ def with_setting(text, name, value):
 
 
 def read_kernel_arguments(module):
-    """Return (grubby, whether every kernel has the argument selinux=0)."""
+    """Return (path of grubby, whether every kernel has the argument selinux=0)."""
     grubby = module.find_program("grubby", required=True)
     _, out, _ = module.run_command([grubby, "--info=ALL"], check=True)
     lines = [line for line in out.splitlines() if line.startswith("args=")]

@@ -37,7 +37,7 @@ OPTIONS = {
 def trim_result(module, result):
     """Return the systemd module's result without the unit's properties.
 
-    If something would change in check mode, the result reports only that.
+    In check mode, a result that reports a change is reduced to `changed` and, unless `enabled` is set, a message.
     """
     if result["changed"] and module.check_mode:
         message = {"msg": "service state changed"} if module.args["enabled"] is None else {}

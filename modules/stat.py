@@ -40,22 +40,22 @@ OPTIONS = {
 }
 
 
-def basic_facts(path, status):
-    """Return the facts from a file's status."""
+def basic_facts(path, file_stat):
+    """Return the facts that follow from a file's stat result and access rights."""
     facts = dict(
-        status_facts(path, status),
+        status_facts(path, file_stat),
         exists=True,
-        blocks=status.st_blocks,
-        block_size=status.st_blksize,
-        device_type=status.st_rdev,
-        disk_usage_bytes=status.st_blocks * 512,
+        blocks=file_stat.st_blocks,
+        block_size=file_stat.st_blksize,
+        device_type=file_stat.st_rdev,
+        disk_usage_bytes=file_stat.st_blocks * 512,
         readable=os.access(path, os.R_OK),
         writeable=os.access(path, os.W_OK),
         executable=os.access(path, os.X_OK),
     )
     for name, find, number in (
-        ("pw_name", files.user_name, status.st_uid),
-        ("gr_name", files.group_name, status.st_gid),
+        ("pw_name", files.user_name, file_stat.st_uid),
+        ("gr_name", files.group_name, file_stat.st_gid),
     ):
         entry = find(number)
         if entry != str(number):
@@ -76,8 +76,8 @@ _SPECIAL_MIME_TYPES = (
 def mime_facts(path, follow, stat_facts):
     """Return the MIME type and charset. Both are `unknown` if the `file` program is missing or fails.
 
-    `stat_facts` is the result of `basic_facts`. For directories, links and special files, the program's answer depends
-    only on the file type, so it is not run, which saves 6 ms. It is still run for a dangling link.
+    `stat_facts` is the result of `basic_facts`. For directories, links and special files, the answer depends only on
+    the file type. The program is then not run, which saves 6 ms. Dangling links are the exception.
     """
     from pyplay.remote.module_utils import process  # noqa: PLC0415  # needed only with get_mime
 

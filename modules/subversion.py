@@ -59,9 +59,10 @@ class Svn:
             self.enforce_pin(pinning.Pin(self.dest))
 
     def enforce_pin(self, pin):
-        """Make later svn commands run so that other users cannot redirect the directory that `pin` keeps open.
+        """Protect later svn commands from other users who could swap a directory on the way to `dest` for a link.
 
-        This matters when root works in a place that another user can write to; see `module_utils.pinning`.
+        `pin` is that directory, resolved once and kept open. If protection is needed, svn runs in a mount namespace
+        (`self.view`) in which the path cannot be redirected. See `module_utils.pinning`.
         """
         pin.blocks_links = pin.shared or (pin.complete and pin.is_shared_below())
         self.pin, self.view = pin, pinning.enforcer([pin])
@@ -74,8 +75,8 @@ class Svn:
             self.is_old_version = numbers < [1, 10]
         return not self.is_old_version
 
-    def call(self, words, check=True):
-        """Run svn and return (rc, stdout); a failure ends the module unless `check` is off."""
+    def call(self, arguments, check=True):
+        """Run svn and return (rc, stdout). If svn fails and `check` is true, the module fails."""
         args = self.module.args
         argv = [self.program, "--non-interactive", "--no-auth-cache"]
         if not args["validate_certs"]:
@@ -90,9 +91,9 @@ class Svn:
             else:
                 self.module.warn("this svn is older than 1.10: the password is visible in the process list")
                 argv += ["--password", args["password"]]
-        rc, out, err = self.module.run_command(argv + words, stdin=stdin, prepare=self.view)
+        rc, out, err = self.module.run_command(argv + arguments, stdin=stdin, prepare=self.view)
         if check and rc != 0:
-            self.module.fail(err.strip(), rc=rc, stdout=out, stderr=err, cmd=" ".join(argv + words))
+            self.module.fail(err.strip(), rc=rc, stdout=out, stderr=err, cmd=" ".join(argv + arguments))
         return rc, out
 
     def is_working_copy(self):
@@ -100,11 +101,11 @@ class Svn:
         return self.pin.complete and self.call(["info", self.dest], check=False)[0] == 0
 
     def checkout(self, force):
-        """Check out the revision. With `force`, the directory may already contain files."""
+        """Check out the revision. If `force` is true, the directory may already contain files."""
         self.call(["checkout"] + (["--force"] if force else []) + ["-r", self.revision, self.repo, self.dest])
 
     def export(self, force):
-        """Export the revision. With `force`, the directory may already exist."""
+        """Export the revision. If `force` is true, the directory may already exist."""
         self.call(["export"] + (["--force"] if force else []) + ["-r", self.revision, self.repo, self.dest])
 
     def switch(self):
@@ -130,7 +131,7 @@ class Svn:
         return any(line and not line.startswith(("?", "X")) for line in out.splitlines())
 
     def compare_revisions(self):
-        """Return the current revision line, the wanted one, and whether their numbers differ."""
+        """Return (current revision, wanted revision, whether they differ). Revisions are lines like `Revision: 42`."""
         _, local_info = self.call(["info", self.dest])
         _, remote_info = self.call(["info", "-r", self.revision, self.repo])
         current, wanted = parse_info(local_info)[0], parse_info(remote_info)[0]
@@ -171,7 +172,7 @@ def create(svn, module):
         svn.export(args["force"])
         return {"changed": True}
     if svn.view is not None:
-        svn.remote_revision()  # a wrong address must not leave an empty directory behind
+        svn.remote_revision()  # fail on a wrong URL now, before an empty directory is created
         svn.enforce_pin(pinning.pin_or_create(svn.dest))
     svn.checkout(False)
     return {"changed": True, "before": None, "after": svn.revision_and_url()}

@@ -71,8 +71,8 @@ OPTIONS = {
 CHANGE_MARKER = "<<CHANGED>>"
 # With these options, rsync may have to follow links inside `dest`.
 _OPTION_NEEDING_LINKS = re.compile(r"--(keep-dirlinks|(link|copy|compare)-dest|backup-dir)|-[A-Za-z]*K")
-# rsync prints whatever the other side sends. This module may run on the controller, so a host must not be able to fill
-# its memory.
+# The limit on rsync's output, which includes whatever the other side sends. This module may run on the controller, and
+# a host must not be able to fill the controller's memory.
 MAX_OUTPUT_BYTES = 1 << 27
 
 
@@ -87,30 +87,30 @@ def is_remote(path):
     return ":" in head and not path.startswith("rsync://") and "::" not in re.sub(r"\[.*\]", "", head)
 
 
-def ssh_words(args):
-    """Return the command line of SSH."""
-    words = ["ssh"]
+def ssh_command(args):
+    """Return the SSH command line for rsync's --rsh."""
+    arguments = ["ssh"]
     if not args["ssh_connection_multiplexing"]:
-        words += ["-S", "none"]
+        arguments += ["-S", "none"]
     if args["private_key"] is not None:
-        words += ["-i", args["private_key"]]
+        arguments += ["-i", args["private_key"]]
     if args["dest_port"] is not None:
-        words += ["-o", "Port=%d" % args["dest_port"]]
+        arguments += ["-o", "Port=%d" % args["dest_port"]]
     if not args["verify_host"]:
-        words += ["-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=ERROR"]
-    line = " ".join(shlex.quote(word) for word in words)
+        arguments += ["-o", "StrictHostKeyChecking=no", "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=ERROR"]
+    line = " ".join(shlex.quote(argument) for argument in arguments)
     return line + (" " + args["ssh_args"] if args["ssh_args"] else "")
 
 
 def attribute_arguments(args):
     """Return the arguments that select which file attributes are preserved."""
-    words = ["--archive"] if args["archive"] else []
+    arguments = ["--archive"] if args["archive"] else []
     for name in ("recursive", "links", "perms", "times", "owner", "group"):
         if args["archive"] and args[name] is False:
-            words.append("--no-" + name)
+            arguments.append("--no-" + name)
         elif not args["archive"] and args[name]:
-            words.append("--" + name)
-    return words
+            arguments.append("--" + name)
+    return arguments
 
 
 def precautions(args):
@@ -122,12 +122,12 @@ def precautions(args):
 
 def build_argv(args, program, check):
     """Return the arguments for rsync."""
-    words = [program]
+    arguments = [program]
     if args["delay_updates"]:
-        words.append("--delay-updates")
-    words.append("-F")
-    words += ["--compress"] if args["compress"] else []
-    words += ["--dry-run"] if check else []
+        arguments.append("--delay-updates")
+    arguments.append("-F")
+    arguments += ["--compress"] if args["compress"] else []
+    arguments += ["--dry-run"] if check else []
     flags = (
         ("delete", "--delete-after"),
         ("existing_only", "--existing"),
@@ -136,31 +136,31 @@ def build_argv(args, program, check):
         ("dirs", "--dirs"),
         ("partial", "--partial"),
     )
-    words += [word for name, word in flags if args[name]]
+    arguments += [argument for name, argument in flags if args[name]]
     if args["rsync_timeout"]:
-        words.append("--timeout=%d" % args["rsync_timeout"])
-    words += attribute_arguments(args) + precautions(args)
+        arguments.append("--timeout=%d" % args["rsync_timeout"])
+    arguments += attribute_arguments(args) + precautions(args)
     if is_remote(args["src"]) or is_remote(args["dest"]):
-        words.append("--rsh=" + ssh_words(args))
+        arguments.append("--rsh=" + ssh_command(args))
     if args["rsync_path"]:
-        words.append("--rsync-path=" + args["rsync_path"])
-    words += ["--link-dest=" + path for path in args["link_dest"] or ()]
-    words += args["rsync_opts"]
+        arguments.append("--rsync-path=" + args["rsync_path"])
+    arguments += ["--link-dest=" + path for path in args["link_dest"] or ()]
+    arguments += args["rsync_opts"]
     if args["quiet"]:
-        words.append("--quiet")
+        arguments.append("--quiet")
     # A path that starts with "-" must not be read as an option.
     paths = ["./" + path if path.startswith("-") else path for path in (args["src"], args["dest"])]
-    return words + ["--out-format=" + CHANGE_MARKER + "%i %n%L"] + paths
+    return arguments + ["--out-format=" + CHANGE_MARKER + "%i %n%L"] + paths
 
 
-def quote_argument(word):
+def quote_argument(argument):
     """Quote an argument for a shell line; an option's value is quoted separately."""
-    name, equals, value = word.partition("=")
-    return name + equals + shlex.quote(value) if word.startswith("--") and equals else shlex.quote(word)
+    name, equals, value = argument.partition("=")
+    return name + equals + shlex.quote(value) if argument.startswith("--") and equals else shlex.quote(argument)
 
 
 def protect_destination(args):
-    """Return the `prepare` hook for running rsync so that other users cannot redirect a local `dest`.
+    """Return a `prepare` hook for `run_command` that keeps other users from redirecting `dest` while rsync runs.
 
     Returns None if `dest` is remote or needs no protection. See `module_utils.pinning`.
     """
@@ -185,9 +185,9 @@ def run(module):
     if any(map(is_remote, args["link_dest"] or ())):
         module.fail("link_dest must name directories on the receiving side, without a host")
     program = module.find_program(args["_local_rsync_path"], required=True)
-    words = build_argv(args, program, module.check_mode)
-    command_line = " ".join(quote_argument(word) for word in words)
-    rc, out, err = module.run_command(words, max_output=MAX_OUTPUT_BYTES, prepare=protect_destination(args))
+    arguments = build_argv(args, program, module.check_mode)
+    command_line = " ".join(quote_argument(argument) for argument in arguments)
+    rc, out, err = module.run_command(arguments, max_output=MAX_OUTPUT_BYTES, prepare=protect_destination(args))
     if rc != 0:
         module.fail((err or out).strip(), rc=rc, cmd=command_line, stdout=out, stderr=err)
     output = out.replace(CHANGE_MARKER, "")

@@ -104,9 +104,8 @@ def run(module):
         current = read_kernel_value(name)
         if current is None and not args["ignoreerrors"]:
             module.fail("the kernel has no parameter %s" % name)
-        kernel_changed = (
-            current is not None and current.split() != value.split()
-        )  # the kernel writes tabs between numbers
+        # Ignore white space, because the kernel writes tabs between numbers.
+        kernel_changed = current is not None and current.split() != value.split()
     if not module.check_mode:
         if file_changed:
             files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)

@@ -57,7 +57,7 @@ class Script(initscripts.InitScript):
         self.module.run_command([tool, "--level", "".join(levels), self.name, word], check=True)
 
     def enabled(self):
-        """Whether the service starts in all requested runlevels, or in any runlevel if none are requested."""
+        """Whether the service starts in all of `runlevels`. If that option is unset, any runlevel is enough."""
         levels = set(self.module.args["runlevels"] or ())
         return levels <= self.runlevels() if levels else bool(self.runlevels())
 

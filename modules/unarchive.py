@@ -3,8 +3,8 @@
 The archive comes from the controller unless `remote_src` is set.
 """
 
-# Unless `remote_src` is set, the unarchive action offers the archive as a blob named `src`, and passes its file name as
-# `_name`.
+# Unless `remote_src` is set, the unarchive action offers the archive as a *blob* named `src`. A blob stays on the
+# controller until the module requests it. A *member* is one entry of the archive, such as a file or directory.
 
 import bisect
 import errno
@@ -137,7 +137,11 @@ class Tar:
         return member
 
     def select_members(self, names, excluded):
-        """Return the members to unpack, renamed as options such as --strip-components will rename them."""
+        """Return the members to unpack, under the names that they will have in the destination.
+
+        Options such as --strip-components change the names. To learn the new names, tar lists the archive with those
+        options. Each listed entry is matched to its member by its offset in the archive.
+        """
         members = self.members()
         offsets = [member.offset for member in members]
         chosen = {member.offset: member for member in members if is_selected(member.name, names, excluded)}
@@ -160,12 +164,12 @@ class Tar:
 
     def unpack(self, names, excluded, args, top):
         """Unpack into the directory `top`; return tar's result."""
-        words = ["--keep-newer-files"] if args["keep_newer"] else []
-        words += self.options + ["--exclude=" + pattern for pattern in excluded]
-        words += ["--"] + names if names else []
+        arguments = ["--keep-newer-files"] if args["keep_newer"] else []
+        arguments += self.options + ["--exclude=" + pattern for pattern in excluded]
+        arguments += ["--"] + names if names else []
         argv = self._argv("-x")
-        rc, out, err = self.module.run_command(argv + words, cwd=top)
-        shown_argv = argv + ["-C", args["dest"]] + (["-C", self.directory] if self.directory else []) + words
+        rc, out, err = self.module.run_command(argv + arguments, cwd=top)
+        shown_argv = argv + ["-C", args["dest"]] + (["-C", self.directory] if self.directory else []) + arguments
         if rc != 0:
             lines = (err or out).strip().splitlines() or ["tar exited with status %d" % rc]
             reason = next((line for line in lines if "annot" in line), lines[0])  # the last line is only a summary
@@ -225,7 +229,7 @@ class Zip:
             for info, member in zip(archive.infolist(), self.members()):
                 if is_selected(member.name, names, excluded):
                     directories += self._put(archive, info, member, args, top)
-        for path, member in reversed(directories):  # last, because their modes may forbid writing
+        for path, member in reversed(directories):  # done last, because a directory's mode may forbid writing
             self._apply_attributes(path, member)
         return {"cmd": [], "rc": 0, "out": "", "err": ""}
 
@@ -277,7 +281,7 @@ def fail_outside(module, name):
 class Destination:
     """The directory to unpack into; a context manager.
 
-    Members are checked and changed through descriptors, so that another user cannot redirect a change with a link.
+    Members are checked and changed through file descriptors, so that another user cannot redirect a change with a link.
     """
 
     def __init__(self, module, directory):
@@ -298,7 +302,7 @@ class Destination:
     def __enter__(self):
         return self
 
-    def __exit__(self, *about):
+    def __exit__(self, *exc_info):
         self.close_parent()
         self.tree.close()
 
@@ -309,7 +313,7 @@ class Destination:
         self.parent_path, self.parent_fd = None, -1
 
     def find(self, name):
-        """Return a descriptor of a member's directory (-1 if that is missing), and the member's base name."""
+        """Return a file descriptor for a member's directory (-1 if that is missing), and the member's base name."""
         normalized = os.path.normpath(name)
         if os.path.isabs(name) or normalized == ".." or normalized.startswith("../"):
             fail_outside(self.module, name)
@@ -327,8 +331,8 @@ class Destination:
             self.parent_path = parent_path
         return self.parent_fd, base
 
-    def status(self, name):
-        """Return the status of a member's destination, or None if it does not exist."""
+    def lstat(self, name):
+        """Return the stat result of the existing file for the member `name`, or None if it does not exist."""
         parent_fd, base = self.find(name)
         return None if parent_fd < 0 else files.lstat(base, parent_fd)
 
@@ -377,61 +381,63 @@ def is_selected(name, names, excluded):
 
 def differs(member, destination, args):
     """Whether the file in `destination` differs from the archive's member."""
-    status = destination.status(member.name)
-    if status is None:
+    file_stat = destination.lstat(member.name)
+    if file_stat is None:
         return True
     if member.kind == "directory":
-        return not stat.S_ISDIR(status.st_mode)
+        return not stat.S_ISDIR(file_stat.st_mode)
     if member.kind == "link":
-        return not stat.S_ISLNK(status.st_mode) or destination.link(member.name) != member.link
+        return not stat.S_ISLNK(file_stat.st_mode) or destination.link(member.name) != member.link
     if member.kind != "file":
         return False
-    if not stat.S_ISREG(status.st_mode):
+    if not stat.S_ISREG(file_stat.st_mode):
         return True
-    if args["keep_newer"] and status.st_mtime > member.mtime:
+    if args["keep_newer"] and file_stat.st_mtime > member.mtime:
         return False
-    if status.st_size != member.size:
+    if file_stat.st_size != member.size:
         return True
     if member.checksum is not None:
         if destination.crc(member.name) != member.checksum:
             return True
-    elif int(status.st_mtime) != int(member.mtime):
+    elif int(file_stat.st_mtime) != int(member.mtime):
         return True
-    if args["mode"] is None and member.mode is not None and stat.S_IMODE(status.st_mode) != apply_umask(member.mode):
+    if args["mode"] is None and member.mode is not None and stat.S_IMODE(file_stat.st_mode) != apply_umask(member.mode):
         return True
-    return os.geteuid() == 0 and _has_other_owner(member, status, args)
+    return os.geteuid() == 0 and _has_other_owner(member, file_stat, args)
 
 
 def diff_line(member, destination):
     """Return the diff line for a member that differs, in the format of rsync's --itemize-changes."""
-    status = destination.status(member.name)
+    file_stat = destination.lstat(member.name)
     kind = {"directory": "d", "link": "L"}.get(member.kind, "f")
-    if status is None:
+    if file_stat is None:
         return ">%s++++++.?? %s\n" % (kind, member.name)
-    regular = stat.S_ISREG(status.st_mode)
+    regular = stat.S_ISREG(file_stat.st_mode)
     marks = (
         ("c", member.checksum is not None and regular and destination.crc(member.name) != member.checksum),
-        ("s", member.kind == "file" and status.st_size != member.size),
-        ("t", int(status.st_mtime) != int(member.mtime)),
-        ("p", member.mode is not None and stat.S_IMODE(status.st_mode) != member.mode),
+        ("s", member.kind == "file" and file_stat.st_size != member.size),
+        ("t", int(file_stat.st_mtime) != int(member.mtime)),
+        ("p", member.mode is not None and stat.S_IMODE(file_stat.st_mode) != member.mode),
     )
     return ">%s%s...?? %s\n" % (kind, "".join(mark if differs else "." for mark, differs in marks), member.name)
 
 
 def apply_umask(mode):
-    """Return the mode that an unpacked file gets: tar honours the umask except for root."""
+    """Return the mode that an unpacked file gets: tar applies the umask unless it runs as root."""
     return mode if os.geteuid() == 0 else mode & ~current_umask()
 
 
-def _has_other_owner(member, status, args):
+def _has_other_owner(member, file_stat, args):
+    """Whether the file's user or group differs from the archive's. One that the task sets is not compared."""
     if member.uid is None:
         return False
-    if args["owner"] is None and status.st_uid != _resolve_id(pwd.getpwnam, member.owner, member.uid, "pw_uid"):
+    if args["owner"] is None and file_stat.st_uid != _resolve_id(pwd.getpwnam, member.owner, member.uid, "pw_uid"):
         return True
-    return args["group"] is None and status.st_gid != _resolve_id(grp.getgrnam, member.group, member.gid, "gr_gid")
+    return args["group"] is None and file_stat.st_gid != _resolve_id(grp.getgrnam, member.group, member.gid, "gr_gid")
 
 
 def _resolve_id(find_entry, name, number, field):
+    """Return this host's id for the user or group `name`. If the name is unknown, return the archive's `number`."""
     try:
         return getattr(find_entry(name), field) if name else number
     except KeyError:
@@ -485,7 +491,7 @@ class LocalArchive:
     def __enter__(self):
         return self
 
-    def __exit__(self, *about):
+    def __exit__(self, *exc_info):
         if self.temporary is not None:
             self.temporary.close()
 
@@ -530,16 +536,16 @@ def set_staged_attributes(module, members, top):
     attributes = files.WantedAttributes.from_args(module.args)
     for member in members:
         path = os.path.join(top, member.name)
-        status = files.lstat(path)
-        if status is not None and stat.S_ISREG(status.st_mode) and (status.st_size or not member.size):
+        file_stat = files.lstat(path)
+        if file_stat is not None and stat.S_ISREG(file_stat.st_mode) and (file_stat.st_size or not member.size):
             files.apply(path, attributes, False, os.path.join(module.args["dest"], member.name))
 
 
 def names_for_attributes(members):
     """Return the names that get the task's owner and mode.
 
-    As in Ansible, these are the members and their top-level directories. If tar stripped a member's whole name, the
-    list also contains "", which stands for `dest` itself.
+    As in Ansible, these are the members and their top-level directories. The list contains "" if --strip-components
+    removed a member's whole name. That entry stands for `dest` itself.
     """
     names = [member.name.rstrip("/") for member in members]
     return [name for name in dict.fromkeys(names + [name.split("/")[0] for name in names]) if name != "."]
@@ -549,11 +555,11 @@ def update_destination(module, archive, members, destination):
     """Unpack the members that differ and set attributes; return whether anything changed, and a partial result."""
     real_members = [member for member in members if member.name not in ("", ".", "./")]
     different = [member for member in real_members if differs(member, destination, module.args)]
-    if module.terms is not None:
+    if module.terms is not None:  # a plan or apply examines this call, and needs to know which members differ
         module.notes.update(
             directory=destination.tree.path,
             members={os.path.normpath(member.name) for member in real_members},
-            different={os.path.normpath(member.name): destination.status(member.name) for member in different},
+            different={os.path.normpath(member.name): destination.lstat(member.name) for member in different},
         )
     result = {}
     if module.diff and different:

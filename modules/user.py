@@ -153,23 +153,24 @@ class Account:
         self.entry = accounts.find_user(self.name, self.args["local"])
         self.shadow = accounts.find_shadow(self.name) if self.entry is not None else None
 
-    def apply_change(self, change, *words, **options):
+    def apply_change(self, change, *arguments, **options):
         """Record a change. Outside check mode, make it by calling `change`, a method of `self.programs`."""
         self.changed = True
         if not self.module.check_mode:
             self.programs.view = pinning.enforcer(self.pins())
-            change(*words, **options)
+            change(*arguments, **options)
 
     def pins(self):
         """Open and return the parent directories of the current and the wanted home. Raises ModuleFailed.
 
-        The account programs run so that other users cannot redirect these directories; see `module_utils.pinning`.
+        `apply_change` keeps other users from swapping these directories for links while an account program runs. See
+        `module_utils.pinning`.
         """
         homes = (self.args["home"], self.entry and self.entry.pw_dir)
         return [pinning.Pin(path) for path in sorted({os.path.dirname(home.rstrip("/")) for home in homes if home})]
 
     def wanted_groups(self):
-        """Return the names of the supplementary groups; fails for one that is missing."""
+        """Return the names of the requested supplementary groups. Fails if a group does not exist."""
         names = set()
         for name in self.args["groups"] or ():
             if not name.strip():
@@ -214,14 +215,14 @@ def set_password(account, hashed):
 
 def set_ages(account):
     """Set the password aging fields (see chage(1)) that differ."""
-    words = []
+    arguments = []
     for option, letter, field in _PASSWORD_AGE_OPTIONS:
         value = account.args[option]
         current = getattr(account.shadow, field, None)
         if value is not None and value != (-1 if current is None else current):
-            words += [letter, str(value)]
-    if words:
-        account.apply_change(account.programs.set_ages, account.name, words)
+            arguments += [letter, str(value)]
+    if arguments:
+        account.apply_change(account.programs.set_ages, account.name, arguments)
 
 
 def modify(account):
@@ -348,7 +349,7 @@ def login_umask():
 
 
 def copy_skeleton(home, skeleton):
-    """Copy a skeleton's contents into a home that other users cannot enter yet."""
+    """Copy the contents of `skeleton` into `home`. Other users must not be able to enter `home` yet."""
     for name in sorted(os.listdir(skeleton)):
         source, target = os.path.join(skeleton, name), os.path.join(home, name)
         if os.path.isdir(source) and not os.path.islink(source):
@@ -358,7 +359,10 @@ def copy_skeleton(home, skeleton):
 
 
 def chown_tree(directory, uid, gid):
-    """Recursively change the owner of the contents of the open `directory`, and then of the directory itself."""
+    """Change the owner of a directory's contents recursively, and then of the directory itself.
+
+    `directory` is a file descriptor.
+    """
     for _, subdirectories, names, directory_fd in os.fwalk(".", topdown=False, dir_fd=directory):
         for name in subdirectories + names:
             os.chown(name, uid, gid, dir_fd=directory_fd, follow_symlinks=False)
@@ -386,7 +390,10 @@ def ensure_ssh_key(account, result):
 
 
 def public_key(account, path):
-    """Return the text of the user's public key. Raises ModuleFailed if it links to a file that the user cannot read."""
+    """Return the text of the user's public key.
+
+    Raises ModuleFailed if `path` is a link to a file that the user cannot read.
+    """
     try:
         with directories.UserDirectory(os.path.dirname(path)) as directory_fd:
             data = None if directory_fd is None else directories.read_for(account.entry, path, directory_fd)[1]
@@ -423,14 +430,14 @@ def run_ssh_keygen(account, path):
     """Run ssh-keygen."""
     args = account.args
     comment = args["ssh_key_comment"].replace("$HOSTNAME", os.uname().nodename)
-    words = ["-q", "-t", args["ssh_key_type"], "-C", comment, "-f", path]
+    arguments = ["-q", "-t", args["ssh_key_type"], "-C", comment, "-f", path]
     if args["ssh_key_bits"]:
-        words += ["-b", str(args["ssh_key_bits"])]
+        arguments += ["-b", str(args["ssh_key_bits"])]
     if args["ssh_key_passphrase"]:
         secret = args["ssh_key_passphrase"] + "\n"
-        account.apply_change(account.programs.run, "ssh-keygen", *words, stdin=secret + secret)
+        account.apply_change(account.programs.run, "ssh-keygen", *arguments, stdin=secret + secret)
     else:
-        account.apply_change(account.programs.run, "ssh-keygen", *words + ["-N", ""])
+        account.apply_change(account.programs.run, "ssh-keygen", *arguments + ["-N", ""])
 
 
 def ensure_absent(account):

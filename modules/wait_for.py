@@ -119,7 +119,7 @@ class Wait:
             return self.receives_pattern(connection)
 
     def receives_pattern(self, connection):
-        """Read until the pattern matches, the connection closes or time is up. Return whether it matched."""
+        """Read until the pattern matches, the connection closes or time is up. Return whether the pattern matched."""
         data = b""
         while self.seconds_left() > 0:
             ready, _, _ = select.select(
@@ -155,6 +155,7 @@ class Wait:
             with open(path, "rb") as stream:
                 try:
                     with mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as view:
+                        # A match is unusable once the map is closed, so search again in a copy of the matched bytes.
                         match = self.pattern.search(view)
                         self.match = self.pattern.search(bytes(view[match.start() : match.end()])) if match else None
                         if match and not self.match:  # the pattern uses lookaround
@@ -197,6 +198,7 @@ def _parse_address(text):
 
 
 def _resolve(names):
+    """Return the IP addresses of the hosts `names`, as bytes. Names that cannot be resolved are skipped."""
     addresses = set()
     for name in names:
         try:

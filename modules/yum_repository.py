@@ -173,7 +173,7 @@ def edit(parser, args):
         parser.remove_section(name)
     if args["state"] == "absent":
         return
-    if parser.has_section(name):  # emptied in place, so that the order of sections stays
+    if parser.has_section(name):  # empty the section in place, to keep the order of sections
         for key in parser.options(name):
             parser.remove_option(name, key)
     else:
