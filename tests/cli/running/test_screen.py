@@ -37,5 +37,5 @@ def test_reporter_output_is_flushed_after_a_batch_of_events() -> None:
 
 def test_other_messages_are_flushed_at_once() -> None:
     with redirect_stdout(Stream()) as stream:
-        Screen(Settings(), RunOptions(), SecretTexts()).say("listed\n")
+        Screen(Settings(), RunOptions(), SecretTexts()).write("listed\n")
         assert stream.seen == "listed\n"
