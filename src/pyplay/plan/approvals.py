@@ -1,4 +1,8 @@
-"""During an apply, find the planned step for each task or loop item that is about to run."""
+"""During an apply, find the planned step for each task or loop item that is about to run.
+
+A *step* is a plan's entry for one task or loop item on one host. A task's *address* is a name for it that stays the
+same between runs (see `playbook/addresses.py`).
+"""
 
 from __future__ import annotations
 
@@ -31,11 +35,14 @@ class Approvals:
         self._run_once_index: Mapping[tuple[str, int], Sequence[Step]] | None = None
 
     def host(self, name: str) -> HostPlan:
-        """Return the plan of a host; an empty one for a host that the plan does not know."""
+        """Return the plan of a host. A host that is not in the plan gets an empty one."""
         return self._plan.hosts.get(name, HostPlan())
 
     def candidates(self, host: str, address: str, item: int) -> Sequence[Step]:
-        """Return the steps that may match loop item number `item` of a task. Exact address matches come first."""
+        """Return the steps that may belong to a task's loop item. Steps with exactly this `address` come first.
+
+        `item` is the position of the item in the loop.
+        """
         if host not in self._indexes:
             self._indexes[host] = _index(self.host(host).steps)
         steps = _find(self._indexes[host], address, item)
@@ -48,9 +55,9 @@ class Approvals:
         return sorted(steps, key=lambda step: step.address != address)
 
     def allows_unplanned(self, host: str, play: str) -> bool:
-        """Whether `host` may run the play with the address `play`, although it has no steps for it.
+        """Whether `host` may run a play although it has no steps in that play. `play` is the play's address.
 
-        That is allowed if the plan could not determine the play's hosts, and `host` was not among those that it knew.
+        This is allowed if the plan could not determine all hosts of the play, and `host` is not one that it found.
         """
         return play in self._plan.undecided_plays and play not in self.host(host).plays
 

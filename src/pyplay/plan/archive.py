@@ -1,4 +1,7 @@
-"""The container of a plan file: a zip with a signed manifest and encrypted entries. See `docs/plan-format.md`."""
+"""The container of a plan file: a zip with a signed manifest and encrypted entries. See `docs/plan-format.md`.
+
+To *seal* data is to encrypt and authenticate it. BrokenSealError means that the data was tampered with.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,10 @@ _ZIP_ERRORS = (zipfile.BadZipFile, ValueError, KeyError, EOFError, RuntimeError,
 
 
 def is_plan_file(path: str) -> bool:
-    """Whether the file at `path` starts like a plan file, which no playbook does. Pipes are not read."""
+    """Whether the file at `path` starts like a zip file, and so is a plan and not a playbook.
+
+    A pipe is not read, and gives False.
+    """
     if not is_file(path) or not os.access(path, os.R_OK):
         return False
     with Path(path).open("rb") as file:
@@ -82,9 +88,10 @@ def _write_zip(target: Path, entries: Mapping[str, bytes]) -> None:
 
 
 def read_archive(path: str, key: Key | None, version: str, names: Sequence[str]) -> list[bytes]:
-    """Verify the whole file, and return the decrypted entries `names`.
+    """Verify the whole file, and return the decrypted contents of the entries that are listed in `names`.
 
-    Raises AuthorError if the file is damaged, was altered, or was made with another `key` or `version` of pyplay.
+    Raises AuthorError if the file is damaged or was altered, or if it was made with a different key or a different
+    version of pyplay.
     """
     if not is_plan_file(path):
         problem = "is not a plan file" if os.access(path, os.R_OK) else "does not exist or cannot be read"
@@ -120,7 +127,7 @@ def _key_for(path: str, fields: Any, key: Key | None, version: str) -> Key:
 
 
 def _listed_entries(archive: zipfile.ZipFile, digests: Mapping[str, str]) -> dict[str, bytes]:
-    """Return the entries. Raises BrokenSealError unless they are exactly those of `digests`."""
+    """Return the entries of the zip. Raises BrokenSealError unless their names and hashes match `digests` exactly."""
     if sorted(archive.namelist()) != sorted([MANIFEST, SIGNATURE, *digests]):
         raise BrokenSealError
     entries = {name: _entry(archive, name, _MAX_ENTRY) for name in digests}

@@ -1,8 +1,10 @@
 """Compare a plan with the ledger, the database of applied resources.
 
-When a plan is made, this finds the cause of each change and notes the versions of the ledger entries involved. Before
-an apply, those versions show whether the plan has become stale. A *scope* is the machine or endpoint that a resource
-belongs to.
+When a plan is made, this module finds the cause of each change, and notes the versions of the ledger entries involved.
+Before an apply, those versions show whether the plan has become stale.
+
+A *step* is a plan's entry for one task or loop item. A *scope* is the machine or remote service (*endpoint*) that a
+resource belongs to.
 """
 
 from __future__ import annotations
@@ -29,7 +31,7 @@ if TYPE_CHECKING:
 
 _verdict = attrgetter("verdict")
 
-Causes = dict[tuple[str, int], dict[int, str]]  # by host and position of the step, then by the resource's `id()`
+Causes = dict[tuple[str, int], dict[int, str]]  # keyed by (host, step index), then by the resource's `id()`
 
 
 def planned_hosts(plan: Plan) -> Iterator[tuple[str, HostPlan]]:
@@ -50,7 +52,7 @@ def hosts_by_scope(plan: Plan) -> dict[str, list[str]]:
 
 
 def _uses(plan: Plan, scope: str, hosts: Collection[str]) -> Iterator[tuple[Key, str, int, Call, Resource]]:
-    """Yield each resource in `scope` with its key, its host, and the position and call of its step."""
+    """Yield `(key, host, step index, call, resource)` for each resource that the plan manages in `scope`."""
     for host in hosts:
         for position, step in enumerate(plan.hosts[host].steps):
             for call, resource in ((sent, reported) for sent in step.calls for reported in sent.resources):
@@ -61,10 +63,10 @@ def _uses(plan: Plan, scope: str, hosts: Collection[str]) -> Iterator[tuple[Key,
 def compare_with_ledger(
     plan: Plan, ledger: Ledger, replaced: Collection[str], *, only_causes: bool = False
 ) -> tuple[Plan, dict[str, Versions]]:
-    """Return `plan` with the cause of each change filled in, and the ledger versions that it depends on.
+    """Return `plan` with the cause of each change filled in, and the ledger versions that the plan depends on.
 
-    The entries of the `replaced` scopes describe another machine, and give no causes. With `only_causes`, scopes
-    without changes are skipped, so the versions are incomplete.
+    `replaced` names the scopes that now refer to a different machine. Their entries are obsolete, so their changes get
+    no cause. If `only_causes` is true, scopes without changes are skipped, and the returned versions are incomplete.
     """
     versions: dict[str, Versions] = {}
     causes: Causes = defaultdict(dict)
@@ -106,10 +108,10 @@ def _call_with_causes(call: Call, causes: Mapping[int, str]) -> Call:
 
 
 def stale_reasons(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iterator[str]:
-    """Yield the ways in which the ledger has changed since `plan` was made.
+    """Yield a message for each way in which the ledger has changed since `plan` was made.
 
-    Resources that the plan leaves unchanged are normally ignored, because the apply checks them again. They do count if
-    `trusts_unchanged` is set (`--no-refresh`).
+    Resources that the plan leaves unchanged are normally ignored, because the apply checks them again. With
+    `--no-refresh`, the apply does not check them. `trusts_unchanged` is then true, and they are compared here.
     """
     if plan.ledger is None:
         return

@@ -1,4 +1,7 @@
-"""Assemble a plan from the steps that the workers report for each host."""
+"""Assemble a plan from the steps that the workers report.
+
+A *step* is one task or loop item on one host. `model.py` explains the other terms.
+"""
 
 from __future__ import annotations
 
@@ -33,7 +36,10 @@ class PlanBuilder:
             self._plays[host].append(address)
 
     def add_undecided_play(self, address: str, reason: str, *, for_all: bool = False) -> None:
-        """Record that the hosts of a play are not fully known. `for_all` means that no host could be planned."""
+        """Record that the hosts of a play are not fully known.
+
+        If `for_all` is true, the play could not be planned for any host.
+        """
         self._undecided[address] = reason
         for plays in self._plays.values() if for_all else ():
             if address in plays:
@@ -93,4 +99,5 @@ class PlanBuilder:
 
 
 def _mark_unsettled(step: Step) -> Step:
+    """Mark `step` as one whose prediction may not hold, because another host may change its resources first."""
     return replace(step, settled=False, reason="the order in which the hosts reach this task") if step.calls else step

@@ -1,11 +1,11 @@
 """Serialize plans as JSON, with tags for the types that JSON lacks. `docs/plan-format.md` lists the tags.
 
 Any dataclass, named tuple or enum of pyplay is written field by field, so a new field needs no change here. The output
-has one JSON value, called a row, per line. Equal frozen dataclasses are written once, as a row that later rows refer
-to. The last row is the value itself.
+has one JSON value, called a row, per line. Equal frozen dataclasses are written only once, in a row to which later rows
+refer. The last row holds the top-level value.
 
-Decoding recreates `Trusted` strings, whose templates may be rendered. Only decode text whose signature has been
-verified.
+Decoding recreates `Trusted` strings, whose templates may be rendered. Therefore decode text only after its signature has
+been verified.
 """
 
 from __future__ import annotations
@@ -80,7 +80,7 @@ _MAKERS = {codec.tag: codec.make for codec in _TYPE_CODECS.values()}
 
 
 def encode(value: Any, *, share_maps: bool = False) -> str:
-    """Encode `value` as text. With `share_maps`, equal mappings are also written only once.
+    """Encode `value` as text. If `share_maps` is true, equal mappings are also written only once.
 
     Raises TypeError for an unsupported type.
     """
@@ -163,7 +163,11 @@ def _as_builtin(value: Any) -> Any:
 
 @cache
 def _is_record(kind: Any) -> bool:
-    if not kind.__module__.startswith("pyplay.") or kind.__module__ == VaultSecrets.__module__:  # never passwords
+    """Whether `kind` is one of pyplay's own dataclasses, named tuples or enums, which are encoded field by field.
+
+    Decoding instantiates only these classes. The vault's classes are excluded, so that no password is ever stored.
+    """
+    if not kind.__module__.startswith("pyplay.") or kind.__module__ == VaultSecrets.__module__:
         return False
     return Enum in kind.__mro__ or hasattr(kind, "_fields") or dataclasses.is_dataclass(kind)
 

@@ -13,11 +13,14 @@ if TYPE_CHECKING:
     from pyplay.plan.model import Call
     from pyplay.resources.model import Resource
 
-_MAX_COMPARED, _MAX_SHOWN, _WIDTH = 2_000, 20, 200  # lines, lines, characters
+_MAX_COMPARED, _MAX_SHOWN, _WIDTH = 2_000, 20, 200  # lines compared, lines shown, characters per line
 
 
 def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: bool) -> list[str]:
-    """Return a line for each way in which the resources that a host `observed` differ from the `approved` ones."""
+    """Return a line for each difference between the planned call and the resources that the host found.
+
+    `settled` is true if no earlier task could affect the prediction. Only then is the state before the change compared.
+    """
     planned, actual = ({resource.id: resource for resource in side} for side in (approved.resources, observed))
     lines: list[str] = []
     for key in planned | actual:

@@ -1,6 +1,7 @@
 """Convert a plan to the JSON document that users see. It contains no secrets.
 
 `pyplay plan --json` prints the document, and the text output is made from it. See `docs/plan-format.md`.
+A *step* is one task or loop item on one host; `model.py` explains the other terms.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "u
 HIDDEN = "(hidden by no_log)"
 
 _SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
-"""The options that say what a task acts on, such as a path. Others may be secret, and are not shown."""
+"""The options that say what a task acts on, such as a path. Other options may be secret, so are not shown."""
 
 
 def document_of(
@@ -32,7 +33,7 @@ def document_of(
 ) -> dict[str, Any]:
     """Return the document of `plan`. Hosts with the same steps are listed together as one group.
 
-    `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. In a `brief` document,
+    `hide` masks the secrets in a value. `diff_text` turns a result's `diff` into a unified diff. If `brief` is true,
     the steps that are certain to change nothing are counted but not listed.
     """
     numbers: dict[str, int] = {}
@@ -134,13 +135,14 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str
 
 
 def _subject(arguments: Mapping[str, Any]) -> str:
+    """Return a short description of what a task acts on, such as `nginx (present)`."""
     value: Any = next((arguments[name] for name in _SUBJECTS if arguments.get(name)), "")
-    words: list[Any] = value if value.__class__ is list else [value]
-    if words == [""]:  # such as apt with update_cache
+    values: list[Any] = value if value.__class__ is list else [value]
+    if values == [""]:  # such as apt with update_cache
         return ", ".join(name for name, flag in arguments.items() if flag is True)
     if isinstance(arguments.get("state"), str):
-        words = [*words, f"({arguments['state']})"]
-    return " ".join(word.text if isinstance(word, Pending) else str(word) for word in words).strip()
+        values = [*values, f"({arguments['state']})"]
+    return " ".join(item.text if isinstance(item, Pending) else str(item) for item in values).strip()
 
 
 def _totals(host: HostPlan) -> dict[str, int]:
@@ -159,6 +161,7 @@ def _totals(host: HostPlan) -> dict[str, int]:
 
 
 def _total(change: Change, *, settled: bool) -> str:
+    """Return the name of the counter in `TOTALS` to which a change adds."""
     if change is Change.NONE:
         return "unchanged" if settled else "may_change"
     if not settled and change in (Change.CREATE, Change.UPDATE):

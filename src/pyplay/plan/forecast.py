@@ -1,4 +1,4 @@
-"""The forecast: the predicted effects on one machine of the steps that have been planned so far.
+"""The forecast: the predicted effects on one machine of the tasks that have been planned so far.
 
 A plan examines each task with a *probe*, a check-mode call. The probe sees the machine as it is now, without the
 changes of earlier tasks. Workers therefore ask the forecast whether an earlier task affects what the probe saw.
@@ -18,10 +18,13 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Effect:
-    """What the task named `task` does or may do to a machine.
+    """What one task does or may do to a machine.
 
-    `resources` are its known changes. `paths` may be changed in unknown ways. `marks` are broader consequences, and are
-    taken from the constants in this module.
+    Attributes:
+        task: The name of the task.
+        resources: The changes that are known.
+        paths: The paths that may be changed in unknown ways.
+        marks: Broader consequences, such as `OPAQUE`. The constants below list them.
     """
 
     task: str
@@ -47,7 +50,10 @@ _MAX_LINKS, _PATH_MAX = 40, 4096  # Linux's limits; link targets come from hosts
 
 
 class Forecast:
-    """The accumulated effects on one machine. Most queries return the name of the responsible task, or ""."""
+    """The accumulated effects on one machine.
+
+    Most queries return the name of the task that is responsible, or "" if no task is.
+    """
 
     def __init__(self) -> None:
         self.first = ""  # the first task that may alter the machine
@@ -85,7 +91,7 @@ class Forecast:
         return first_cause(self._kinds.get(kind, "") for kind in kinds)
 
     def writes(self, path: str) -> str:
-        """Return a task that alters `path`, or anything below it if it ends with a slash."""
+        """Return a task that alters `path`. If `path` ends with a slash, changes below it count, too."""
         if not self._written:
             return ""
         bare = path.rstrip("/")
@@ -93,7 +99,7 @@ class Forecast:
         return cause or self._written_below.get(path, "")
 
     def disturbs(self, resource: Resource) -> str:
-        """Return a task that may change `resource` from the state that a probe sees now."""
+        """Return a task that may change `resource`, so that what a probe sees now is out of date."""
         earlier = self._changed.get((resource.endpoint, resource.id))
         return earlier[0] if earlier else first_cause(map(self.writes, resource.reads))
 
@@ -120,10 +126,13 @@ class Forecast:
         return self._written_below.get(needed.identity + "/", earlier[0]) == earlier[0]
 
     def homes(self, values: Iterable[Any]) -> dict[str, Mapping[str, Any] | None]:
-        """Return the predicted attributes of the users that `values` refer to as `~NAME/…`, keyed by `~NAME`."""
-        words = (value.partition("/")[0] for value in values if isinstance(value, str) and value.startswith("~"))
-        users = {word: self._changed.get(("", ResourceId("user", word[1:]))) for word in words}
-        return {word: earlier[1].after for word, earlier in users.items() if earlier}
+        """Return the predicted attributes of each user whose home appears in `values` as `~NAME/…`.
+
+        The result is keyed by `~NAME`.
+        """
+        prefixes = (value.partition("/")[0] for value in values if isinstance(value, str) and value.startswith("~"))
+        users = {prefix: self._changed.get(("", ResourceId("user", prefix[1:]))) for prefix in prefixes}
+        return {prefix: earlier[1].after for prefix, earlier in users.items() if earlier}
 
     def along(self, paths: Iterable[str]) -> dict[str, Mapping[str, Any] | None]:
         """Return the predicted attributes of `paths`, their parent directories and their link targets."""
@@ -153,5 +162,5 @@ def _directories_above(path: str) -> Iterator[str]:
 
 
 def first_cause(causes: Iterable[str]) -> str:
-    """Return the first of `causes` that names a task; empty if none does."""
+    """Return the first non-empty task name in `causes`, or ""."""
     return next(filter(None, causes), "")

@@ -17,14 +17,14 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
 FORMER = "(former secret)"
-_MAX_COMPARED = 50  # new lines that begin with the same word
+_MAX_COMPARED = 50  # the most new lines with which one old line is compared
 
 
 def without_former_secrets(diff: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Return the already masked `diff`, with old lines truncated if they are replaced by lines with a secret.
+    """Return `diff` with each old line truncated if a new line that contains a secret replaces it.
 
-    A new line is taken to replace the old lines that start with the same word. If it starts with the secret itself, it
-    may replace any old line.
+    The known secrets in `diff` must already be masked. A new line is assumed to replace the old lines that start with
+    the same word. If the new line starts with the secret, it may replace any old line.
     """
     before, after = diff.get("before"), diff.get("after")
     if not isinstance(before, str) or not isinstance(after, str) or MASK not in after:
@@ -43,13 +43,13 @@ def without_former_secrets(diff: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 def _first_word(line: str) -> str:
-    """Return the first word of `line`; empty if a secret comes first."""
+    """Return the first word of `line`, or "" if a masked secret comes first."""
     match = re.search(r"\w+", line.partition(MASK)[0])
     return match[0] if match else ""
 
 
 def _truncate(line: str, successors: Sequence[str]) -> str:
-    """Cut `line` off where it starts to differ from its most similar successor.
+    """Cut `line` off where it starts to differ from the most similar of the new lines in `successors`.
 
     The line is left whole if its own secret is already masked in the same position.
     """

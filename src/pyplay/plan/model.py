@@ -3,6 +3,8 @@
 A *step* is one task or loop item on one host. To predict it, the plan runs a *probe*, which is the module call in check
 mode. A step is *settled* if no earlier step can affect what its probe saw. It is *undecided* if it cannot be predicted
 at all, for example because it depends on the output of a command.
+
+The *ledger* is the database of applied resources. `ledger/model.py` explains its terms: entry, claim, scope and stack.
 """
 
 from __future__ import annotations
@@ -11,7 +13,7 @@ from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.model import CONTROLLER as CONTROLLER  # noqa: PLC0414  # steps have the same scopes
+from pyplay.ledger.model import CONTROLLER as CONTROLLER  # noqa: PLC0414  # re-exported for `Step.scope`
 from pyplay.plan.removals.model import Orphans
 from pyplay.resources.model import Change
 from pyplay.startup.dataclass import dataclass
@@ -54,7 +56,8 @@ class Call:
 class Step:
     """One task, or one item of its loop, on one host.
 
-    A step does not name its host, so that hosts with equal steps can share them.
+    A step does not name its host, so that hosts with equal steps can share them. For a boolean attribute, the
+    description says what is the case if the attribute is true.
 
     Attributes:
         address: The task's address, which is a name that stays the same between runs.
@@ -82,8 +85,8 @@ class Step:
         tainted: The step changed its resources and then failed, so they may be broken.
         cut_off: One of the calls got no response, so it is unknown how far it got.
         detached: The step leaves a job running in the background.
-        route: The variables that determine the user that the step runs as, for the ledger.
-        secret: The route, address or name contains a secret.
+        route: The variables that decide which user runs the step, such as `ansible_become_user`. The ledger stores them.
+        secret: `route`, `address` or `name` contains a secret.
         result: The step's result, if it changes nothing and a later task uses the result. `apply --no-refresh`
             reuses it.
     """
@@ -124,7 +127,10 @@ class Step:
 
     @property
     def managed(self) -> list[Resource]:
-        """The resources that the task names and manages. Reads and implied resources are excluded."""
+        """The resources that the task names and manages.
+
+        Resources that it only reads, or affects without naming them, are left out.
+        """
         return [resource for resource in self.resources if resource.change is not Change.READ and not resource.implied]
 
     def change_of(self, resource: Resource) -> Change:
@@ -161,8 +167,8 @@ class HostPlan:
 class Versions:
     """The versions that the ledger's entries in one scope had when the plan was made.
 
-    `changing` has the version of each resource that the plan changes. `digest` covers the versions of all resources
-    that the plan manages there, changed or not.
+    `changing` holds the version of each resource that the plan changes. `digest` is a hash of the versions of all
+    resources that the plan manages in the scope, whether or not it changes them.
     """
 
     changing: Mapping[ResourceId, int]
@@ -174,11 +180,11 @@ class Basis:
     """The state of the ledger when a plan was made.
 
     Attributes:
-        lineage: The id of the ledger's workspace.
+        lineage: The random id of the ledger's workspace. It tells apart workspaces that have the same name.
         stack: The stack (the playbook's share of the ledger) that was planned.
         versions: The versions of the relevant entries, by machine or endpoint.
         machines: The id and host key of each machine that the plan connected to.
-        void: The scopes whose entries may describe another machine. Nothing in them is removed as an orphan.
+        void: The scopes whose entries may describe a different machine. `--prune` removes nothing from them.
         project: The project that the apply records as a user of `stack`; see `pyplay.ledger.projects`.
     """
 
@@ -211,19 +217,19 @@ class Plan:
 
     @property
     def is_complete(self) -> bool:
-        """Whether every host was planned to its end."""
+        """Whether planning finished without a failure or an unreachable host."""
         return not self.orphans.has_failures and all(host.status is HostStatus.PLANNED for host in self.hosts.values())
 
     @property
     def replacements(self) -> Iterator[tuple[str, Step, Replacement]]:
-        """The replacements of the hosts that apply works on, each with its host and step."""
+        """Yield `(host, step, replacement)` for each replacement on the hosts that were planned successfully."""
         for name, host in self.hosts.items():
             if host.status is HostStatus.PLANNED:
                 yield from ((name, step, step.replacement) for step in host.steps if step.replacement)
 
     @property
     def has_work(self) -> bool:
-        """Whether apply would change something, or may."""
+        """Whether an apply would or might change something."""
         planned = (host for host in self.hosts.values() if host.status is HostStatus.PLANNED)
         return (
             bool(self.undecided_plays)

@@ -39,7 +39,7 @@ class Proposal:
 
 
 def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> None:
-    """Save `proposal`, which this `version` of pyplay made. Raises AuthorError."""
+    """Save `proposal` as a plan file. `version` is the version of pyplay. Raises AuthorError."""
     created = dt.datetime.now(dt.UTC).isoformat(timespec="seconds")
     stripped = replace(proposal, document={}, snapshot=proposal.snapshot.without_passwords())
     entries = {
@@ -50,14 +50,20 @@ def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> Non
 
 
 def _without_own_secrets(text: str) -> str:
-    """Mask pyplay's own key and passwords in an encoded plan. The facts of localhost include its environment."""
+    """Mask pyplay's own key and passwords in an encoded plan.
+
+    They can get into a plan through the facts of localhost, which include the environment.
+    """
     for name in secret_variables() & os.environ.keys():
         text = text.replace(encode({name: os.environ[name]})[1:-1], encode({name: MASK})[1:-1])
     return text
 
 
 def read_proposal(path: str, key: Key | None, version: str) -> Proposal:
-    """Return the proposal saved at `path`, without its document: an apply does not show it. Raises AuthorError."""
+    """Return the proposal saved at `path`. Raises AuthorError.
+
+    Its `document` is empty, because an apply does not display the plan.
+    """
     return _decode_entry(path, read_archive(path, key, version, ("plan",))[0])
 
 

@@ -1,6 +1,7 @@
-"""Convert the steps of a plan or run into reports for the ledger.
+"""Convert the steps of a plan or run into reports for the ledger, the database of applied resources.
 
-A report pairs a resource with a *claim*, the record of the task that manages it.
+A *step* is one task or loop item on one host. A *report* pairs a resource with a *claim*, the record of the task that
+manages it. A *stack* is the set of claims of one playbook.
 """
 
 from __future__ import annotations
@@ -40,7 +41,7 @@ def key_of(host: str, step: Step, resource: Resource) -> Key:
 
 
 def claimant_of(stack: str, host: str, step: Step) -> tuple[str, str, str, str]:
-    """Return the `Claim.claimant` of a step of `host`."""
+    """Return the tuple that identifies the claims of a step (see `Claim.claimant`)."""
     return stack, host, step.address, step.key
 
 
@@ -78,7 +79,7 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
 
 
 def _receipt(host: str, step: Step, call: Call, codec: Codec, count: int) -> str:
-    """Return the receipt of a call, which lets later runs skip reporting it (see `ledger/receipts.py`).
+    """Return the *receipt* of a call: a digest that lets later runs skip reporting it (see `ledger/receipts.py`).
 
     Calls with lifecycle rules, or with values that change over time such as `state: latest`, get no receipt.
     """

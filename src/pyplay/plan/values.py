@@ -21,7 +21,7 @@ class Pending:
 
 
 def to_stored(value: Any) -> Any:
-    """Return `value` as a plan keeps it: JSON data, with `Pending` for unknowns."""
+    """Return `value` in the form that a plan stores: JSON data, with `Pending` in place of unknown values."""
     if isinstance(value, str):
         return str.__str__(value)
     if isinstance(value, Unknown):
@@ -41,7 +41,7 @@ def to_stored(value: Any) -> Any:
 
 
 def is_known(value: Any) -> bool:
-    """Whether nothing in `value` is pending."""
+    """Whether `value` contains no `Pending` at any depth."""
     if isinstance(value, (str, int)):
         return True
     if is_map(value):

@@ -42,7 +42,7 @@ class DesiredResources(NamedTuple):
         endpoint: The server that they are on. Empty for the host itself.
         present: Whether they should exist.
         attributes: The attribute values that the arguments specify.
-        created: A regular expression for each of some result keys. A match shows that the call created the resource.
+        created: Maps keys of the module's result to regular expressions. A match means that the resource is new.
         file: The file that contains the resources, if any.
         paths: The absolute paths among the arguments.
     """

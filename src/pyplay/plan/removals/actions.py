@@ -1,4 +1,7 @@
-"""Attach the `before_destroy` and `after_destroy` lifecycle actions, as the ledger recorded them, to removals."""
+"""Attach the lifecycle actions `before_destroy` and `after_destroy` to the removals of resources.
+
+The actions come from the ledger. They are stored in a *claim*, the record that a task manages a resource.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Handle a machine that has several names: a resource that is managed under one is not removed under another."""
+"""Protect the resources of a machine that has several inventory names.
+
+The ledger keeps separate entries for each name. A resource must not be removed under one name while a task still
+manages it under another.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,10 @@ def keep_shared(
     entries: Callable[[str], Mapping[Key, Entry]],
     plan: Plan | None,
 ) -> Sequence[Removal]:
-    """Return `removals`, sparing resources that the ledger or `plan` wants under another of the machine's `names`."""
+    """Return `removals`, changed so that resources which are still managed under another name are kept.
+
+    `names` are the names of one machine. `entries(name)` returns the ledger's entries for a name.
+    """
     changing = [item for item in removals if item.changes and item.key.scope in names]
     if not changing:
         return removals
@@ -34,7 +41,7 @@ def keep_shared(
     managers: defaultdict[ResourceId, dict[str, str]] = defaultdict(dict)
     recorded = (entry for name in sorted(names) for entry in entries(name).values())
     for key, needs, manager in (*_planned_demands(plan, names), *_recorded_demands(recorded, by_key)):
-        # The host itself refuses to remove a directory that is not empty.
+        # Parent directories need no protection, because the host refuses to remove a directory that is not empty.
         for resource in (key.id, *(item for item in needs if not key.identity.startswith(item.identity + "/"))):
             managers[resource][key.scope] = manager
     spared: list[Entry] = []

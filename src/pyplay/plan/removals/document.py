@@ -1,4 +1,7 @@
-"""Convert removals to the JSON that users see, without secrets. See `docs/plan-format.md`."""
+"""Convert the removals of resources to the JSON that users see, without secrets. See `docs/plan-format.md`.
+
+An *orphan* is a recorded resource that no task manages any more.
+"""
 
 from __future__ import annotations
 
@@ -34,6 +37,10 @@ def orphans_document(orphans: Orphans, hide: Callable[[Any], Any]) -> dict[str, 
 
 
 def _is_shown(removal: Removal) -> bool:
+    """Whether users see the removal.
+
+    It is hidden if it only changes which task the ledger credits with the resource.
+    """
     return removal.fate in _SHOWN and not (removal.heir is not None and removal.claim.along)
 
 

@@ -1,8 +1,10 @@
-"""Decide the fate of each resource on one machine or endpoint when claims on it end.
+"""Decide what happens to the resources of one machine or remote service (a *scope*) when claims on them end.
 
-A claim is the ledger's record that a task manages a resource. A resource is removed only if no other claim remains, and
-nothing that stays depends on it. An *implied* resource, such as a package's dependency, stays for as long as a resource
-that it came `along` with.
+A *claim* is the ledger's record that a task manages a resource, and a *stack* is the set of claims of one playbook. A
+resource is removed only if no other claim on it remains, and no remaining resource depends on it.
+
+An *implied* resource is one that a task brought in without naming it, such as a package's dependency. `Claim.along`
+lists the named resources that it came with. It stays for as long as one of them stays.
 """
 
 from __future__ import annotations
@@ -52,7 +54,8 @@ def decide(
 ) -> list[Removal]:
     """Return the removals for `entries`, in execution order. `ends` returns whether a claim has ended.
 
-    `with_data` allows removing resources that hold data (`--with-data`).
+    `wanted` is what the plan still needs. If `with_data` is true (`--with-data`), resources that hold data may be
+    removed, too.
     """
     by_id = {entry.key.id: entry for entry in entries}
     ending = {name: tuple(item for item in entry.claims if ends(entry, item)) for name, entry in by_id.items()}
@@ -71,19 +74,19 @@ def decide(
 
 
 def own_fate(
-    entry: Entry, claims: Iterable[Claim], rules: Rules, *, with_data: bool, versions: bool = False
+    entry: Entry, claims: Iterable[Claim], rules: Rules, *, with_data: bool, may_roll_back: bool = False
 ) -> Removal:
     """Return the removal for a resource, assuming that nothing else needs it.
 
-    `versions` is for `pyplay undo`, and allows rolling the resource back to an earlier version.
+    If `may_roll_back` is true, as for `pyplay undo`, the resource may be rolled back to an earlier version.
     """
     ordered = tuple(sorted(claims, key=lambda claim: (not claim.present, claim.order)))
     rule = rules(entry, ordered[0])
-    rule = rule if versions else replace(rule, roll_back={})
+    rule = rule if may_roll_back else replace(rule, roll_back={})
     removal = Removal(entry=entry, claims=ordered, fate=Fate.FORGET, rule=rule, with_data=with_data)
     if not entry.is_readable:
         return replace(removal, fate=Fate.KEEP, reason="it is encrypted with another key")
-    if not versions and (not removal.claim.present or entry.attributes is None):
+    if not may_roll_back and (not removal.claim.present or entry.attributes is None):
         return replace(removal, fate=Fate.RELEASE)
     if reason := _reason_to_forget(removal):
         return replace(removal, reason=reason)
@@ -94,6 +97,7 @@ def own_fate(
 
 
 def _reason_to_forget(removal: Removal) -> str:
+    """Return why the resource must be left on the host and only dropped from the ledger, or ""."""
     entry, rule, claim = removal.entry, removal.rule, removal.claim
     owned = entry.ownership is Ownership.OWNED
     restores = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
@@ -114,10 +118,10 @@ def _has_destroy_false(removal: Removal) -> bool:
 
 
 def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:
-    """Return `removals`, adjusted for the resources that are forgotten and so stay on the host.
+    """Return `removals`, adjusted for the resources that are forgotten (dropped from the ledger but left on the host).
 
-    The dependencies of a resource with `destroy: false` are forgotten too. So are the implied resources that came with
-    a forgotten one.
+    The dependencies of a resource with `destroy: false` are forgotten, too. So are the implied resources that came with
+    any forgotten resource.
     """
     result = dict(removals)
     pending = [item for item in removals.values() if _has_destroy_false(item)]
@@ -141,9 +145,9 @@ def describe(entry: Entry) -> str:
 
 
 def hand_over(removal: Removal, user: ResourceId, stack: str, reason: str) -> Removal:
-    """Return a removal that keeps the resource, because the resource `user` needs it.
+    """Return `removal` changed so that its resource is kept, because the resource `user` needs it.
 
-    The claim passes to `stack` as a claim that `user` implies, so it ends when `user` is removed.
+    The claim passes to `stack`, and is tied to `user` through `Claim.along`. It therefore ends when `user` is removed.
     """
     heir = replace(removal.claim, stack=stack or removal.claim.stack, along=(user,))
     return replace(removal, fate=Fate.KEEP, reason=reason, heir=heir)
@@ -193,9 +197,9 @@ class _ScopeDecider:
         return any(self.holders.get(name) in ("", claim.stack) for name in claim.along)
 
     def keep_needed(self, orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
-        """Keep the `orphans` that a remaining resource needs or implies, or that a task uses.
+        """Return a `KEEP` removal for each orphan that must stay, and add those orphans to `holders`.
 
-        They are added to `holders`. Returns their `KEEP` removals.
+        An orphan must stay if a remaining resource needs or implies it, or if a task uses it.
         """
         needed = self._keep_dependencies(list(self.holders) if orphans else [], orphans)
         used = {
@@ -207,6 +211,7 @@ class _ScopeDecider:
         return [*needed, *used.values(), *self._keep_dependencies(list(used), orphans)]
 
     def _keep_dependencies(self, pending: list[ResourceId], orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
+        """Keep the orphans that the resources in `pending` need or imply, directly or indirectly."""
         implied_by: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
         for name, removal in orphans.items():
             for source in (item for claim in removal.claims for item in claim.along):
@@ -250,7 +255,7 @@ class _ScopeDecider:
         )
 
     def protect_neighbours(self, removal: Removal) -> Removal:
-        """Return `removal`, restricted so that it preserves the lines and services that other tasks want."""
+        """Return `removal`, restricted so that it preserves the lines and services that other tasks still manage."""
         kind, identity = removal.key.id
         if removal.fate is Fate.REMOVE and (kind == "package" or identity.rpartition("/")[0].endswith(_UNIT_FOLDERS)):
             removal = replace(removal, neighbours=self._services)
@@ -279,4 +284,5 @@ class _ScopeDecider:
 
 
 def _file_of(part: ResourceId) -> str:
+    """Return the path of the file that contains `part`. In an identity, a `#` in the path is escaped as `//23`."""
     return part.identity.partition("#")[0].replace("//23", "#")

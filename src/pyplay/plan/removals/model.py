@@ -1,4 +1,8 @@
-"""A removal describes what happens to one recorded resource when tasks stop managing it (their claims end)."""
+"""A *removal* describes what happens to one recorded resource when tasks stop managing it.
+
+The ledger holds an *entry* for each resource, and in it a *claim* for each task that manages the resource. When a task
+stops managing the resource, its claim *ends*.
+"""
 
 from __future__ import annotations
 
@@ -29,14 +33,14 @@ class Fate(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Removal:
-    """The end of `claims` on the resource of `entry`.
+    """What happens to the resource of `entry`, now that `claims` have ended.
 
     Attributes:
         fate: What becomes of the resource.
         reason: Why the resource has this fate, or what remains of it.
         rule: How the module of the first claim reverts its changes.
         former: The attributes to restore.
-        kept: The digests of the undo data, oldest first.
+        kept: The digests under which the ledger stores the undo data, oldest first.
         heir: A new claim that keeps the resource for as long as another resource needs it.
         neighbours: The resources that must be preserved: other parts of the same file, or services that this
             resource may provide.
@@ -72,12 +76,12 @@ class Removal:
 
     @property
     def machine(self) -> str:
-        """The machine on which its calls run."""
+        """The machine on which the removal's module calls run."""
         return self.claim.machine or self.claim.host
 
     @property
     def changes(self) -> bool:
-        """Whether the host is changed."""
+        """Whether the removal changes the host, and not only the ledger."""
         return self.fate in (Fate.REMOVE, Fate.RESTORE)
 
 
@@ -85,8 +89,8 @@ class Removal:
 class Orphans:
     """The part of a plan that covers resources whose claims have ended.
 
-    Unless `prunes` is set (`--prune`), an apply carries out only the `RELEASE` removals. `notes` explain what could not
-    be decided.
+    `prunes` is true with `--prune`. Otherwise an apply carries out only the `RELEASE` removals, which do not touch any
+    host. `notes` explain what could not be decided.
     """
 
     removals: tuple[Removal, ...] = ()
@@ -100,7 +104,7 @@ class Orphans:
 
     @property
     def has_failures(self) -> bool:
-        """Whether the probe of any removal failed."""
+        """Whether any removal failed when it was tried in check mode."""
         return any(removal.fate is Fate.FAIL for removal in self.removals)
 
 
@@ -120,7 +124,7 @@ class Outcome:
     Attributes:
         needed_by: The identities of the resources that still need this one. Each is one of the removal's
             `neighbours`, or has the same kind as the removed resource.
-        edited: If a file was edited: its path, and its digests before and after.
+        edited: `(path, digest before, digest after)` if a file was edited, and otherwise empty.
         complaints: The errors of the destroy actions that failed.
         halts: Whether the last of these errors stops all further work on the host.
     """

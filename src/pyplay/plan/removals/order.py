@@ -16,14 +16,15 @@ if TYPE_CHECKING:
 _RANKS = {"service": -2, "cron": -1, "mount": 1, "package": 2, "user": 3, "group": 4}
 """The order in which kinds are removed, lowest first. Other kinds have rank 0.
 
-It reflects implicit dependencies: a service runs from files and packages, and those belong to users.
+The order reflects implicit dependencies. A service needs its files and packages, and files belong to users.
 """
 
 
 def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[ResourceId]:
-    """Return the `stated` dependencies of `resource`, plus every directory and checkout that contains any of them.
+    """Return all dependencies of `resource`.
 
-    The directories and checkouts that contain `resource` itself are included too.
+    These are the `stated` dependencies, plus each directory and repository checkout that contains one of them or
+    contains `resource` itself.
     """
     needs = set(stated)
     paths = [item.identity for item in (resource, *needs) if item.kind in ("path", "checkout")]
@@ -45,7 +46,7 @@ def users_of(route: Mapping[str, Any]) -> list[ResourceId]:
 
 
 def in_order(removals: Sequence[Removal]) -> list[Removal]:
-    """Return the removals of one scope in execution order; unrelated ones are removed newest first."""
+    """Return the removals of one machine in execution order. Unrelated resources are removed newest first."""
     ranked = sorted(removals, key=lambda item: (_RANKS.get(item.key.kind, 0), -item.claim.order, item.key))
     numbers = {item.key.id: number for number, item in enumerate(ranked)}
     needs = [[numbers[need] for need in needs_of(item.key.id, item.entry.needs) if need in numbers] for item in ranked]

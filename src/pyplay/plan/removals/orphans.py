@@ -1,7 +1,10 @@
 """Find the claims in the ledger that have ended, because no task of the plan manages their resource any more.
 
-Ending a claim can delete data, so this errs on the side of caution. If a skipped or unpredictable task might still
-manage the resource, the claim is kept.
+A *claim* is the ledger's record that a task manages a resource, and a *stack* is the set of claims of one playbook. A
+*step* is a plan's entry for one task or loop item. An *address* identifies a task across runs.
+
+Ending a claim can delete data, so this module errs on the side of caution. If a skipped or unpredictable task might
+still manage the resource, the claim is kept.
 """
 
 from __future__ import annotations
@@ -31,7 +34,7 @@ if TYPE_CHECKING:
 UNREAD_INCLUDE = "(include)"
 """The pseudo-action of a skipped include whose tasks cannot be determined without running it."""
 _FILE_WRITERS = frozenset({"get_url", *(row.name for row in TABLE if row.whole_file)})
-# Tells apart tasks of the same name in an address. It changes when an earlier one is deleted.
+# The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
 _DUPLICATE_SUFFIX = re.compile(r"#\d+")
 
 
@@ -46,8 +49,8 @@ class PlanCoverage:
         addresses: The addresses of all loaded tasks.
         dormant: The addresses of tasks that a plan does not normally reach: handlers and tasks tagged `never`.
         handler_actions: The modules that the playbook's handlers use.
-        replacing: The addresses of tasks that replace their resources. Another task's use of such a resource does
-            not keep it, because that task runs before the removal.
+        replacing: The addresses of tasks that replace their resources. The old resource is removed even if another
+            task uses it, because that task runs before the removal.
     """
 
     plan: Plan
@@ -62,9 +65,9 @@ class PlanCoverage:
 
 
 class ScopeView:
-    """Compares the steps of `hosts` with the ledger's `entries` in `scope`, a machine or endpoint.
+    """Compares the planned steps of some hosts with the ledger's entries for one machine or remote service.
 
-    `undecided` collects the names of the tasks that made it impossible to tell whether some claim has ended.
+    The attribute `undecided` collects the names of the tasks that made it impossible to tell whether a claim has ended.
     """
 
     def __init__(self, coverage: PlanCoverage, scope: str, hosts: Iterable[str], entries: Collection[Entry]) -> None:
@@ -109,7 +112,8 @@ class ScopeView:
     def ends(self, entry: Entry, claim: Claim) -> bool:
         """Whether `claim` has ended, because no task makes it any more.
 
-        This is true for a claim that came along with other resources. `fates.py` keeps it if one of those stays.
+        A claim on a resource that only came along with others, such as a package's dependency, is reported as ended.
+        `fates.py` then keeps the resource if one of the others stays.
         """
         coverage, name = self._coverage, entry.key.id
         if claim.stack != coverage.stack or (name, claim.host, claim.address, claim.item) in self._planned_claims:
@@ -125,7 +129,7 @@ class ScopeView:
         if claim.along:
             return True
         address = stable_address(claim.address)
-        if claim.implied:  # reported only once, so it lasts as long as its task exists
+        if claim.implied:  # hosts report it only once, so it lasts as long as its task exists
             return all(stable_address(step.address) != address for step in self._steps(claim.host))
         if (claim.handler and claim.action in coverage.handler_actions) or any(
             _is_in(address, other) for other in coverage.dormant
@@ -158,7 +162,7 @@ class ScopeView:
         return addresses
 
     def _has_lost_its_include(self, claim: Claim) -> bool:
-        """Whether the task of `claim` was in an include that the playbook no longer has under that address."""
+        """Whether the task of `claim` was loaded by an include whose address no longer exists in the playbook."""
         steps = stable_address(claim.address).split(SEPARATOR)
         includes = [end for end, step in enumerate(steps[:-1], 1) if "@" in step or step.startswith("id:")]
         return bool(includes) and all(
@@ -166,7 +170,10 @@ class ScopeView:
         )
 
     def _may_be_claimant(self, step: Step, entry: Entry, claim: Claim) -> bool:
-        """Whether `step`, whose resources are unknown, may be the task that made `claim`, possibly renamed."""
+        """Whether `step` may belong to the task that made `claim`, even if that task has been renamed since.
+
+        This is a heuristic for steps whose resources the plan does not know.
+        """
         if step.open_ended or _is_in(stable_address(claim.address), stable_address(step.address)):
             return True
         if step.action == UNREAD_INCLUDE:
@@ -196,7 +203,10 @@ def _has_unknown_resources(step: Step) -> bool:
 
 
 def _is_in(address: str, outer: str) -> bool:
-    """Whether `address` is `outer` or was included by it, even if its play or role has been renamed."""
+    """Whether the task at `address` is the task at `outer`, or was included by it.
+
+    An include is recognized even if its play or role has been renamed.
+    """
     last = outer.rpartition(SEPARATOR)[2]
     moved = "@" in last and last in address.split(SEPARATOR)[:-1]  # an include's step has a digest of its arguments
     return moved or address == outer or address.startswith(outer + SEPARATOR)

@@ -1,4 +1,7 @@
-"""Apply the hosts' removal outcomes to a plan and to the ledger."""
+"""Update a plan and the ledger with the outcomes that hosts report for removals.
+
+The ledger holds an *entry* for each resource, and in it a *claim* for each task that manages the resource.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ def users_named(removal: Removal, outcome: Outcome) -> list[Key]:
 def apply_probe(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> Removal:
     """Return `removal` updated with the `outcome` of trying it in check mode.
 
-    `entries` are the entries that remain in the same scope.
+    `entries` are the entries that remain on the same machine.
     """
     if outcome.status is Status.DONE:
         return replace(removal, reason=outcome.reason)
@@ -58,9 +61,12 @@ def without_claims(entry: Entry, removal: Removal) -> Entry:
 def batch_of(
     entries: Mapping[Key, Entry],
     completed: Sequence[tuple[Removal, Outcome]],
-    settle: Callable[[Entry, Removal], Entry] = without_claims,
+    update_entry: Callable[[Entry, Removal], Entry] = without_claims,
 ) -> Batch:
-    """Return the ledger batch that records the `completed` removals. `entries` are the scope's current entries."""
+    """Return the ledger writes that record the `completed` removals.
+
+    `entries` are the current entries of the machine. `update_entry` returns an entry as it is after a removal.
+    """
     after: dict[Key, Entry] = {}
     for removal, outcome in completed:
         if outcome.edited:
@@ -70,6 +76,6 @@ def batch_of(
             if file is not None and file.attributes is not None and file.attributes.get("content") == old:
                 after[key] = replace(file, attributes={**file.attributes, "content": new})
         if removal.key in entries:
-            after[removal.key] = settle(after.get(removal.key, entries[removal.key]), removal)
+            after[removal.key] = update_entry(after.get(removal.key, entries[removal.key]), removal)
     altered = [entry for key, entry in after.items() if entry != entries[key]]
     return Batch(put=[item for item in altered if item.claims], remove=[item for item in altered if not item.claims])

@@ -1,6 +1,7 @@
 """Enforce the lifecycle rule `prevent_destroy`.
 
-The rule is stored in the ledger, so it still applies after its task has been deleted from the playbook.
+The rule is stored in the ledger, the database of applied resources. It therefore still applies after its task has been
+deleted from the playbook. A *stack* is one playbook's share of the ledger.
 """
 
 from __future__ import annotations
@@ -27,25 +28,26 @@ _MAX_SHOWN = 10
 
 
 class ProtectedError(AuthorError):
-    """Something would destroy a resource under `prevent_destroy`."""
+    """An operation would destroy a resource that `prevent_destroy` protects."""
 
     exit_code = 1  # the same as for a failed plan
 
 
 class Protections:
-    """The protected resources of one scope.
+    """The protected resources of one machine or remote service.
 
-    `written` holds the rules that the tasks of `stack` have now. They override that stack's rules in `entries`.
+    `planned_rules` holds the lifecycle rules that the tasks of `stack` have now. They override the rules that `entries`
+    record for that stack.
     """
 
     def __init__(
-        self, entries: Mapping[Key, Entry], written: Mapping[Key, Sequence[Mapping[str, Any]]], stack: str
+        self, entries: Mapping[Key, Entry], planned_rules: Mapping[Key, Sequence[Mapping[str, Any]]], stack: str
     ) -> None:
         self._rules: dict[Key, tuple[Key, str]] = {}
-        for key in (*entries, *written):
+        for key in (*entries, *planned_rules):
             entry = entries.get(key) or Entry(key=key)
-            recorded = [item.lifecycle for item in entry.claims if key not in written or item.stack != stack]
-            rule = next((item for item in (*written.get(key, ()), *recorded) if item.get(RULE)), None)
+            recorded = [item.lifecycle for item in entry.claims if key not in planned_rules or item.stack != stack]
+            rule = next((item for item in (*planned_rules.get(key, ()), *recorded) if item.get(RULE)), None)
             if rule is not None:
                 self._rules[key] = entry.shown, str(rule.get("place") or "an unknown place")
 
@@ -55,8 +57,8 @@ class Protections:
     def against(self, key: Key, attempt: str, *, whole: bool = True) -> Iterator[Diagnostic]:
         """Yield an error for each protected resource that destroying `key` would destroy.
 
-        `attempt` describes the operation for the message, such as "prune would remove". With `whole`, the resources
-        inside a directory count too.
+        `attempt` describes the operation for the message, such as "prune would remove". If `whole` is true, the
+        resources inside a directory count, too.
         """
         inside = (key.identity + "/", key.identity + "#") if whole and key.kind in ("path", "checkout") else ()
         for protected, (shown, place) in self._rules.items():
@@ -85,18 +87,18 @@ def _becomes_link(resource: Resource) -> bool:
 def check_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, Entry]], stack: str) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that a task of `plan` removes or replaces."""
     attempts: defaultdict[str, list[tuple[Key, str]]] = defaultdict(list)
-    written: defaultdict[str, defaultdict[Key, list[Mapping[str, Any]]]] = defaultdict(lambda: defaultdict(list))
+    planned_rules: defaultdict[str, defaultdict[Key, list[Mapping[str, Any]]]] = defaultdict(lambda: defaultdict(list))
     for host, step in ((name, step) for name, planned in planned_hosts(plan) for step in planned.steps):
         for resource in step.resources:
             protects_new = step.lifecycle.get(RULE) and _becomes_link(resource)  # the rule is meant for the new link
             if RULE in step.lifecycle and resource.change is not Change.READ and not protects_new:
                 key = key_of(host, step, resource)
-                written[key.scope][key].append(step.lifecycle)
+                planned_rules[key.scope][key].append(step.lifecycle)
             if verb := destruction_of(resource):
                 key = key_of(host, step, resource)
                 attempts[key.scope].append((key, f"'{step.name}' at {step.place} would {verb}"))
     for scope, destroyed in attempts.items():
-        protections = Protections(entries(scope), written[scope], stack)
+        protections = Protections(entries(scope), planned_rules[scope], stack)
         yield from (error for key, attempt in destroyed for error in protections.against(key, attempt))
 
 

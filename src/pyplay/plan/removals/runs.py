@@ -1,4 +1,7 @@
-"""Work out the removals that undo the changes of one run, for `pyplay undo`."""
+"""Work out the removals that undo the changes of one run, for `pyplay undo`.
+
+A *scope* is a machine or remote service. `ledger/model.py` explains the other terms: entry, claim and stack.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,10 @@ if TYPE_CHECKING:
 
 
 class RunUndo:
-    """Undoes the `changes` of `run`. `scopes` holds the changes by machine or endpoint, and then by resource."""
+    """Plans how to undo the changes of one run.
+
+    The attribute `scopes` holds the changes by scope, and then by resource.
+    """
 
     def __init__(self, run: str, changes: Iterable[ChangeRecord]) -> None:
         self._run = run
@@ -25,7 +31,7 @@ class RunUndo:
             self.scopes[record.entry.key.scope][record.entry.key].append(record)
 
     def decide(self, scope: str, entries: Mapping[Key, Entry], rules: Rules, *, with_data: bool) -> list[Removal]:
-        """Return the removals of a scope in order; changes that were already undone have none."""
+        """Return the removals of a scope, in order. Changes that were already undone are skipped."""
         removals = {
             key: self._removal(entries[key], records, rules, with_data=with_data)
             for key, records in self.scopes[scope].items()
@@ -42,10 +48,13 @@ class RunUndo:
         return later and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
 
     def _removal(self, current: Entry, records: list[ChangeRecord], rules: Rules, *, with_data: bool) -> Removal:
+        """Return the removal that restores one resource to its state before the first change in `records`."""
         first, last = records[0], records[-1]
         ownership = Ownership.OWNED if first.before is None else Ownership.ADOPTED
         entry = replace(current, ownership=ownership, original=first.before, attributes=last.entry.attributes)
-        removal = own_fate(entry, (*first.entry.claims, *current.claims), rules, with_data=with_data, versions=True)
+        removal = own_fate(
+            entry, (*first.entry.claims, *current.claims), rules, with_data=with_data, may_roll_back=True
+        )
         removal = replace(removal, kept=tuple(record.kept for record in records if record.kept))
         stacks = {claim.stack for claim in current.claims if claim.present} - {first.entry.claims[0].stack}
         if current.run != self._run:
@@ -72,7 +81,7 @@ class RunUndo:
 
 
 def keep_needed(removals: dict[Key, Removal], staying: list[Entry]) -> None:
-    """Cancel the removals of resources that the `staying` ones need or imply."""
+    """Change `removals` in place, so that the resources which the entries in `staying` need or imply are kept."""
     implied_by: defaultdict[object, list[Key]] = defaultdict(list)
     for key, removal in removals.items():
         for source in removal.claim.along:

@@ -1,6 +1,8 @@
 """Decide which resources a plan replaces, and what it must remove to do so. See `docs/lifecycle.md`.
 
-There are two cases. `renewals.py` recreates a resource under the same name, because it is tainted (a change to it
-failed) or `replace_triggered_by` fired. This is a *forced* replacement. `successors.py` handles a task that now names a
-different resource, such as another path.
+There are two cases:
+
+- A *forced* replacement (`renewals.py`) recreates a resource under the same name. It happens if the resource is
+  *tainted*, which means that a change to it failed, or if `replace_triggered_by` fires.
+- A task now names a different resource, such as another path (`successors.py`).
 """

@@ -1,4 +1,7 @@
-"""Choose the replacement, if any, for each step of one host."""
+"""Choose the replacement, if any, for each step (planned task or loop item) of one host.
+
+The package docstring explains the two kinds of replacement.
+"""
 
 from __future__ import annotations
 
@@ -20,13 +23,16 @@ if TYPE_CHECKING:
 
 
 def choose_replacements(
-    inputs: ReplacementInputs, host: str, steps: Sequence[Step], taken: dict[Key, Change]
+    inputs: ReplacementInputs, host: str, steps: Sequence[Step], chosen_removals: dict[Key, Change]
 ) -> Iterator[Step]:
     """Yield `steps` with their `replacement` filled in. The removals have not been checked on the host yet.
 
-    `taken` collects the resources to be removed, so that no two steps remove the same one.
+    `chosen_removals` collects the resources to be removed, so that no two steps remove the same one.
     """
-    successors, renewals = Successors(inputs, host, steps, taken), Renewals(inputs, host, steps, taken)
+    successors, renewals = (
+        Successors(inputs, host, steps, chosen_removals),
+        Renewals(inputs, host, steps, chosen_removals),
+    )
     for number, step in enumerate(steps):
         chosen = step.replacement
         if step.verdict in (Verdict.NONE, Verdict.CHANGE) and step.managed:
@@ -35,7 +41,7 @@ def choose_replacements(
             if chosen is None or not chosen.removes_first:
                 chosen = _combine(chosen, successors.replacement(number, scope))
         if chosen is not None:
-            taken.update(dict.fromkeys((removal.key for removal in chosen.removals), chosen.change))
+            chosen_removals.update(dict.fromkeys((removal.key for removal in chosen.removals), chosen.change))
         yield step if chosen is None else replace(step, replacement=chosen)
 
 

@@ -25,7 +25,8 @@ if TYPE_CHECKING:
 def confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal], *, runs_actions: bool) -> Replacement:
     """Return `replacement` updated with `probed`, the results of trying its removals in check mode.
 
-    If a forced replacement cannot remove everything, it removes nothing and the step is simply applied again.
+    A *forced* replacement recreates a resource under the same name. If it cannot remove everything, it removes nothing,
+    and the task is simply applied again.
     """
     removals = [probed[removal.key] for removal in replacement.removals]
     removals = with_actions(removals) if runs_actions else removals
@@ -50,7 +51,7 @@ def check_replacement(
 ) -> Iterator[Diagnostic]:
     """Yield an error for each protected resource that `step` would remove.
 
-    `rules` holds the lifecycle rules of the plan's steps, by `Claim.claimant`.
+    `rules` holds the lifecycle rules of all planned tasks, keyed like `Claim.claimant`.
     """
     for removal in replacement.removals:
         claims = tuple(
@@ -58,6 +59,6 @@ def check_replacement(
             for claim in removal.entry.claims
         )
         if removal.changes or not any(claim.lifecycle.get("destroy") is False for claim in claims):
-            written = {removal.key: [step.lifecycle]} if step.lifecycle.get(RULE) else {}
-            protections = Protections({removal.key: replace(removal.entry, claims=claims)}, written, "")
+            planned_rules = {removal.key: [step.lifecycle]} if step.lifecycle.get(RULE) else {}
+            protections = Protections({removal.key: replace(removal.entry, claims=claims)}, planned_rules, "")
             yield from protections.against(removal.key, f"'{step.name}' at {step.place} would replace")

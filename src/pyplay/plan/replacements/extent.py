@@ -14,24 +14,24 @@ if TYPE_CHECKING:
     from pyplay.resources.model import ResourceId
 
 _IN_FILES = frozenset({"path", "checkout", "archive", *PARTS}) - {"cron", "mount", "sysctl"}
-"""The kinds whose removal affects only the path at the start of their identity."""
+"""The kinds of resource whose removal affects only one path, the one with which their identity starts."""
 
 
-def outermost(resources: Iterable[ResourceId], around: Iterable[ResourceId]) -> set[ResourceId]:
-    """Return the `resources` that are not inside any directory of `around`.
+def outermost(resources: Iterable[ResourceId], containers: Iterable[ResourceId]) -> set[ResourceId]:
+    """Return the `resources` that are not inside any of the directories among `containers`.
 
     This takes linear time, since a host may report thousands of resources.
     """
-    paths = {item.identity for item in around if item.kind in ("path", "checkout")}
+    paths = {item.identity for item in containers if item.kind in ("path", "checkout")}
     return {item for item in resources if not _is_inside(item.identity, paths)}
 
 
 def extent_of(
     roots: Collection[ResourceId], entries: Iterable[Entry], *, with_implied: bool = False
 ) -> set[ResourceId]:
-    """Return `roots`, plus the `entries` that are inside them or were unpacked from them.
+    """Return the resources `roots`, plus the recorded resources that are inside them or were unpacked from them.
 
-    With `with_implied`, also add the resources that came along with them, such as a package's dependencies.
+    If `with_implied` is true, also add the resources that came along with them, such as a package's dependencies.
     """
     extent, added, others = set(roots), set(roots), list(entries)
     ancestors = {part for root in roots for part in _prefixes(root.identity)}
@@ -58,7 +58,7 @@ def _prefixes(identity: str) -> Iterable[str]:
 
 
 def effect_of_removing(task: str, roots: Collection[ResourceId], entries: Collection[Entry]) -> Effect:
-    """Return the worst-case effect of removing `roots` from a machine with these `entries`."""
+    """Return the worst-case effect of removing `roots`. `entries` are the ledger's entries for the machine."""
     extent = extent_of(roots, entries, with_implied=True)
     has_actions = any(
         ON_DESTROY in claim.lifecycle for item in entries if item.key.id in extent for claim in item.claims

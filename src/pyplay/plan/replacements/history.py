@@ -1,4 +1,7 @@
-"""Remember which resources each task has changed, to decide whether a `replace_triggered_by` fires."""
+"""Remember which resources each task has changed, to decide whether a `replace_triggered_by` fires.
+
+A *watch* is one entry of `replace_triggered_by`. A *step* is one task or loop item on one host.
+"""
 
 from __future__ import annotations
 
@@ -16,9 +19,12 @@ if TYPE_CHECKING:
 
 
 class ChangeEvent(NamedTuple):
-    """A change that one step makes, or may make if `sure` is false.
+    """A change that one step makes or may make.
 
-    `key` is the loop item and `attributes` are the changed attributes. None means that it could be any.
+    Attributes:
+        key: The loop item, or None if it could be any item.
+        attributes: The attributes that change, or None if any could.
+        sure: Whether the change is certain.
     """
 
     key: str | None
@@ -53,7 +59,7 @@ class History:
     def has_fired(self, host: str, watches: Iterable[Watch], *, exact: bool = True) -> bool:
         """Whether an event of `host` matches one of `watches`.
 
-        Unless `exact` is set, the loop keys of includes are ignored, since they may differ from those in the plan.
+        If `exact` is false, addresses are compared without the loop keys of includes, which may differ from the plan's.
         """
         if not exact:
             pairs = ((watch, address) for watch in watches for address in self._events[host])

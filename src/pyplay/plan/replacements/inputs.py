@@ -19,12 +19,12 @@ class ReplacementInputs:
     """The parts of the ledger and the playbook that replacements depend on.
 
     Attributes:
-        stack: The stack that is being planned.
+        stack: The stack (one playbook's share of the ledger) that is being planned.
         entries: Returns the ledger's entries for a scope (a machine or endpoint).
         orphans: By scope, the removals of the resources that no task manages any more.
         rules: Returns the undo rule of a resource.
-        asks: Returns whether the task at an address has an `id` or lifecycle rules. Only such a task replaces its
-            old resource when it names a new one.
+        asks: Returns whether the task at an address has an `id` or lifecycle rules. Only tasks that have one replace
+            their old resource when they name a new one.
         is_named: Returns whether an address ends with an id or a unique name, so that editing the playbook cannot
             make it refer to a different task.
         loops: Returns whether the task at an address has a loop.

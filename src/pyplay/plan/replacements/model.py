@@ -1,4 +1,4 @@
-"""A replacement: a step creates a resource in place of one that the ledger has recorded."""
+"""In a *replacement*, a step (a planned task or loop item) creates a resource in place of a recorded one."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 CREATE_FIRST = "create_before_destroy"
 SPREAD_FROM = "spread_from"
-"""The key, in a step's lifecycle rules, that names the task from which it inherits `create_before_destroy`."""
+"""A key in a step's lifecycle rules. It names the task from which the step inherits `create_before_destroy`."""
 
 
 class Watch(NamedTuple):
@@ -34,8 +34,8 @@ class Replacement:
         resources: The step's resources that take the place of old ones.
         change: The change to display. It is `UPDATE` if the old resources cannot be removed, and the step is only
             applied again.
-        forced: Whether the old resources have the same identities as the new ones. This is so when they are
-            tainted, or when `watches` trigger the replacement.
+        forced: Whether the old resources have the same identities as the new ones. This is the case if an
+            earlier change to them failed, or if `watches` trigger the replacement.
         sure: Whether the replacement is certain. Otherwise it happens only if one of `watches` fires in the apply.
         watches: The changes that trigger the replacement.
         removals: Everything that is removed, in order. An apply removes nothing else for this step.
@@ -52,7 +52,7 @@ class Replacement:
 
     @property
     def actions(self) -> int:
-        """How many actions run around its removals."""
+        """The number of lifecycle actions that run before and after the removals."""
         return sum(len(removal.before) + len(removal.after) for removal in self.removals)
 
     @property
@@ -62,7 +62,10 @@ class Replacement:
 
 
 def change_for(*, exists: bool, replaces: bool, create_first: bool, differs: bool) -> Change:
-    """Return the change for a resource that a task manages. This is never `REMOVE`, which is only for orphans."""
+    """Return the change for a resource that a task manages.
+
+    This is never `REMOVE`, which is only for resources that no task manages any more.
+    """
     if not exists:
         return Change.CREATE
     if replaces:

@@ -1,6 +1,7 @@
-"""Forced replacements: remove a tainted or triggered resource, and create it again under the same name.
+"""Forced replacements: remove a resource, and create it again under the same name.
 
-This is allowed only if later steps of the plan recreate everything that is removed along with it.
+This happens if an earlier change to the resource failed, or if `replace_triggered_by` fires. It is allowed only if
+later steps (planned tasks or loop items) recreate everything that is removed along with the resource.
 """
 
 from __future__ import annotations
@@ -34,19 +35,26 @@ def downgrade_to_reapply(replacement: Replacement, why: str) -> Replacement:
 
 
 class Renewals:
-    """Decides the forced replacements among the `steps` of `host`. `taken` holds the removals already chosen."""
+    """Decides the forced replacements among the steps of one host.
+
+    `chosen_removals` holds the resources that other replacements already remove. Steps are identified by their index,
+    `number`.
+    """
 
     def __init__(
-        self, inputs: ReplacementInputs, host: str, steps: Sequence[Step], taken: Mapping[Key, Change]
+        self, inputs: ReplacementInputs, host: str, steps: Sequence[Step], chosen_removals: Mapping[Key, Change]
     ) -> None:
-        self._inputs, self._host, self._steps, self._taken = inputs, host, steps, taken
+        self._inputs, self._host, self._steps, self._chosen_removals = inputs, host, steps, chosen_removals
         self._claimants = [claimant_of(inputs.stack, host, step) for step in steps]
 
     def replacement(self, number: int, scope: str, requested: Replacement) -> Replacement:
-        """Return the `requested` replacement of step `number` with its removals, or with a note on why it has none."""
+        """Return the `requested` replacement with its removals filled in.
+
+        If the resource cannot be removed, the result has a note that says why.
+        """
         step, entries = self._steps[number], self._inputs.entries(scope)
         keys = [Key(scope, *item) for item in requested.resources]
-        if all(key in self._taken for key in keys):
+        if all(key in self._chosen_removals for key in keys):
             return replace(requested, change=Change.REPLACE)
         if step.lifecycle.get(CREATE_FIRST):
             source = f" (from '{step.lifecycle[SPREAD_FROM]}')" if SPREAD_FROM in step.lifecycle else ""
@@ -56,7 +64,9 @@ class Renewals:
         roots = [key.id for key in keys if key in entries and self._can_recreate(number, entries[key])]
         if not roots:
             return downgrade_to_reapply(requested, "this task did not create it")
-        present = [item for item in entries.values() if item.attributes is not None and item.key not in self._taken]
+        present = [
+            item for item in entries.values() if item.attributes is not None and item.key not in self._chosen_removals
+        ]
         extent = extent_of(roots, present)
         removals = [
             own_fate(item, item.claims, self._inputs.rules, with_data=False)
@@ -72,7 +82,10 @@ class Renewals:
         return replace(requested, resources=tuple(roots), change=change, removals=tuple(in_order(removals)))
 
     def _can_recreate(self, number: int, entry: Entry) -> bool:
-        """Whether step `number` can create the resource again: its module created it, and it is the first to use it."""
+        """Whether a step can create the resource again.
+
+        The step's module must have created the resource, and no earlier step may manage it.
+        """
         step, first = self._steps[number], min(entry.claims, key=lambda claim: (claim.implied, claim.order))
         only_adjusts = short_name(step.action) == "file" and (step.arguments or {}).get("state") in (None, "file")
         is_first = self._first_steps.get(entry.key) == number
@@ -85,7 +98,7 @@ class Renewals:
         return {key_of(self._host, step, item): number for number, step in steps for item in step.managed}
 
     def _obstacle(self, number: int, removal: Removal, extent: Collection[ResourceId]) -> str:
-        """Return why a forced replacement must not remove this resource; empty if it may."""
+        """Return why a forced replacement must not remove this resource, or "" if it may."""
         name, key = describe(removal.entry), removal.key
         if removal.fate is not Fate.REMOVE and not (removal.changes and key.kind in PARTS):
             return f"{name} is kept: {removal.reason or 'pyplay did not create it'}"

@@ -1,7 +1,7 @@
 """Propagate `create_before_destroy` from a task to the tasks that it depends on.
 
-With this rule, the old resource is removed last. It needs its dependencies until then, so they must be removed last
-too.
+With this rule, the old resource is removed last. It needs its dependencies until then, so they must be removed last,
+too. A *step* is a planned task or loop item.
 """
 
 from __future__ import annotations
@@ -62,6 +62,10 @@ def _needs(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) 
 
 
 def _check_chain(chain: Sequence[Step]) -> None:
+    """Raise ReplacementError if the last step in `chain` cannot follow `create_before_destroy`.
+
+    The first step has the rule, and each step depends on the next.
+    """
     first, last = chain[0], chain[-1]
     needs = ", which needs ".join(f"'{step.name}' ({step.place})" for step in chain[1:])
     start = f"'{first.name}' ({first.place}) has {CREATE_FIRST}{needs and ' and needs '}{needs}"

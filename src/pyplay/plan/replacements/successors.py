@@ -1,6 +1,7 @@
 """Replace a task's old resource when the task now names a different one, for example after `dest` was edited.
 
-The old resource is removed only if it is an orphan, which means that no task manages it any more.
+The old resource is removed only if it is an orphan, which means that no task manages it any more. A *step* is a
+planned task or loop item, and a *scope* is a machine or remote service.
 """
 
 from __future__ import annotations
@@ -27,12 +28,16 @@ _NAMING_OPTIONS = frozenset({"all", "dest", "path", "name"})
 
 
 class Successors:
-    """Finds the `steps` of `host` whose resource has a new identity. `taken` holds the removals already chosen."""
+    """Finds the steps of one host whose resource has a new identity.
+
+    `chosen_removals` holds the resources that other replacements already remove. Steps are identified by their index,
+    `number`.
+    """
 
     def __init__(
-        self, inputs: ReplacementInputs, host: str, steps: Sequence[Step], taken: Mapping[Key, Change]
+        self, inputs: ReplacementInputs, host: str, steps: Sequence[Step], chosen_removals: Mapping[Key, Change]
     ) -> None:
-        self._inputs, self._steps, self._taken = inputs, steps, taken
+        self._inputs, self._steps, self._chosen_removals = inputs, steps, chosen_removals
         self._claimants = [claimant_of(inputs.stack, host, step) for step in steps]
         self._entries_cache: dict[str, Mapping[tuple[str, ...], list[Entry]]] = {}
 
@@ -72,16 +77,19 @@ class Successors:
         change = change_for(
             exists=True, replaces=True, create_first=bool(create_first or why or not removed), differs=True
         )
-        own = tuple(item for item in removals if item.key not in self._taken)
+        own = tuple(item for item in removals if item.key not in self._chosen_removals)
         return Replacement(
             resources=tuple(item.id for item in new if removed),
-            change=self._taken[removed[0].key] if removed and not own else change,
+            change=self._chosen_removals[removed[0].key] if removed and not own else change,
             removals=own,
             notes=tuple(notes),
         )
 
     def _reason_to_remove_last(self, number: int, removals: Sequence[Removal], users: Sequence[Removal]) -> str:
-        """Return why `removals` must wait until after all tasks, although the task did not ask for that, or ""."""
+        """Return why `removals` must wait until all tasks have run, or "".
+
+        If the task itself has `create_before_destroy`, no reason is needed, and the result is "".
+        """
         step = self._steps[number]
         if SPREAD_FROM in step.lifecycle and removals:
             return f"it inherits {CREATE_FIRST} from '{step.lifecycle[SPREAD_FROM]}'"
@@ -101,8 +109,8 @@ class Successors:
     def _new_and_old(self, number: int, scope: str) -> tuple[list[Resource], list[Entry]]:
         """Return the resources that a step manages now, and those that it managed before.
 
-        Kinds of which the step has several resources are left out. In a list of packages, for example, no new package
-        replaces a particular old one.
+        If the step has several resources of one kind, they are left out. In a list of packages, for example, no new
+        package replaces a particular old one.
         """
         step = self._steps[number]
         wanted = {item.id: item for item in step.managed if item.after is not None}

@@ -22,7 +22,7 @@ _ACCESS_SETTINGS = (
 
 @cache
 def secret_variables() -> frozenset[str]:
-    """Return the names of the variables that hold passwords and keys of pyplay."""
+    """Return the names of the environment variables that hold pyplay's passwords and keys."""
     return frozenset({"PYPLAY_KEY", *(name for row in SETTINGS if row.secret for name in (row.own_env, *row.env))})
 
 
@@ -32,10 +32,10 @@ def _variables(prefixes: tuple[str, ...]) -> frozenset[str]:
 
 
 class Environment(Mapping[str, str]):
-    """A mapping of environment variables that looks each name up with `recall`, which records or replays it.
+    """The environment variables. Each is looked up with `recall`, which records or replays its value.
 
-    pyplay's own secrets and output settings always come from the real environment. For the settings that give access to
-    hosts and vaults, a real value overrides the recorded one.
+    There are two exceptions. pyplay's own secrets and output settings always come from the real environment. For the
+    settings that give access to hosts and vaults, the real value overrides the recorded one if it is set.
     """
 
     def __init__(self, recall: Callable[[str], str | None]) -> None:

@@ -1,4 +1,7 @@
-"""The data of a snapshot. Each *record* holds the result of one read, such as a file's content or status."""
+"""A *snapshot* holds everything that a plan read on the controller, so that its apply can see the same inputs.
+
+Each *record* holds the result of one read, such as a file's content or a `stat` result.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ if TYPE_CHECKING:
 
 STAT, LISTING, CONTENT, IS_LINK = "stat", "listdir", "content", "islink"
 OF_PATHS = (STAT, LISTING, CONTENT, IS_LINK, "readlink", "realpath", "ismount")
-"""The kinds of record whose subject is a path."""
+"""The kinds of record that describe a path."""
 VARIABLE = "variable"
 """The kind of record for the environment."""
 
@@ -30,9 +33,11 @@ class Status(NamedTuple):
     st_mtime_ns: int
 
     @classmethod
-    def of(cls, status: Any) -> Status:
-        """Return that part of `status`."""
-        return cls(status.st_mode, status.st_size, status.st_uid, status.st_mtime, status.st_mtime_ns)
+    def of(cls, stat_result: Any) -> Status:
+        """Return the relevant fields of an `os.stat_result`."""
+        return cls(
+            stat_result.st_mode, stat_result.st_size, stat_result.st_uid, stat_result.st_mtime, stat_result.st_mtime_ns
+        )
 
 
 class Failure(NamedTuple):
@@ -42,7 +47,7 @@ class Failure(NamedTuple):
 
 
 class LargeFile(NamedTuple):
-    """A file whose content is not kept, with its SHA-256 once that is known."""
+    """A file that is too large to store. `digest` is its SHA-256, or "" if that has not been computed yet."""
 
     status: Status
     digest: str = ""

@@ -1,11 +1,15 @@
 """Give each varying read a key, so that an apply gets the same value that the plan got at the same point.
 
 A *question* is a read whose result can differ each time, such as a random number or a lookup. An *occasion* is one
-attempt at a task or loop item on a host. A question's key combines the question, the occasion, the templates being
-rendered, and a count of how often the question has been asked there.
+attempt at a task or loop item on a host. The key of an answer combines four things:
 
-Each new occasion restarts the count, so an attempt that is discarded (as look-ahead may do) does not use up recorded
-answers. A retry with `until` continues the count, and so gets a new answer.
+- the question
+- the occasion
+- the templates that are being rendered
+- the number of times that the question has been asked in this place
+
+Each new occasion restarts the count. A worker may start a task early and then discard the attempt, and this must not
+use up recorded answers. A retry with `until` continues the count, and so gets a new answer.
 """
 
 from __future__ import annotations
@@ -61,7 +65,7 @@ class Occasion:
 NESTED = Occasion()
 """The occasion in effect while an answer is being computed. Questions asked meanwhile are not recorded."""
 LIVE = Occasion()
-"""The occasion in effect while credentials are read. No values are recorded."""
+"""The occasion in effect while credentials are read. Reads go to the real system, and no values are recorded."""
 CURRENT: ContextVar[Occasion | None] = ContextVar("occasion", default=None)
 
 

@@ -1,4 +1,8 @@
-"""The input view that a plan installs. It performs each read once, and records the result for the apply."""
+"""Record what a plan reads on the controller, such as files and environment variables, for its apply.
+
+`Recorder` is installed in `source/outside.py`, through which all these reads go. It performs each read only once.
+`occasions.py` explains `LIVE` and `NESTED`.
+"""
 
 # ruff: noqa: PTH109  # paths stay as users wrote them
 
@@ -35,7 +39,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping
 
 MAX_FILE, MAX_TOTAL = 16 << 20, 256 << 20
-"""The size limits in bytes, per file and in total, above which only a digest is kept."""
+"""The size limits in bytes, per file and in total. For a file beyond them, only a digest is kept."""
 CREDENTIAL = "credential"
 """The kind of record that names a file or variable from which a password was read."""
 
@@ -60,6 +64,7 @@ class Recorder(SnapshotView):
         key = f"{kind} {path}"
         if key not in self.records:
             if CURRENT.get() is LIVE:
+                # Note only the name of a credential file. Returning None makes the caller read it from disk.
                 return self._add(f"{CREDENTIAL} {path}", None)
             try:
                 value = self._read(path) if kind == CONTENT else function(path)
@@ -70,10 +75,10 @@ class Recorder(SnapshotView):
 
     def _read(self, path: str) -> bytes | LargeFile:
         with outside.open_on_disk(path) as file:
-            status = Status.of(Path(path).stat())
-            if status.st_size > min(_MAX_EAGER_BYTES, MAX_TOTAL - self._size):
-                return LargeFile(status)
-            self._size += status.st_size
+            stat_result = Status.of(Path(path).stat())
+            if stat_result.st_size > min(_MAX_EAGER_BYTES, MAX_TOTAL - self._size):
+                return LargeFile(stat_result)
+            self._size += stat_result.st_size
             return file.read()
 
     def _variable(self, name: str) -> str | None:

@@ -1,6 +1,7 @@
-"""The input view that an apply installs. It shows the controller's files as the plan saw them.
+"""During an apply, answer reads of the controller's files and environment with what the plan recorded.
 
-The exception is files that the apply itself writes, which are read from disk.
+`Replay` is installed in `source/outside.py`, through which all these reads go. Files that the apply itself writes are
+the exception, and are read from disk. `occasions.py` explains `LIVE` and `NESTED`.
 """
 
 # ruff: noqa: PTH110, PTH112, PTH116, PTH118, PTH208  # paths stay as users wrote them
@@ -38,8 +39,10 @@ _ABSENT = Failure(errno.ENOENT)
 class Replay(SnapshotView):
     """Answers reads from `snapshot`.
 
-    `writes_here` means that the plan has tasks that write files on the controller. Paths that change during the apply
-    are then read from disk. Raises AuthorError if a large file, of which only a digest was stored, has changed.
+    `writes_here` is true if the plan has tasks that write files on the controller. Paths that change during the apply
+    are then read from disk.
+
+    For a large file, the snapshot holds only a digest. Raises AuthorError if such a file has changed.
     """
 
     def __init__(self, snapshot: Snapshot, *, writes_here: bool) -> None:
@@ -48,11 +51,11 @@ class Replay(SnapshotView):
         self._planned_ns, self._started_ns = int(snapshot.began.timestamp() * 1e9), time.time_ns()
         self._writes_here = writes_here
         watched = self.records if writes_here else {}
-        self._stamps = {path: _stamp(path) for path in dict(records_of(watched, *OF_PATHS))}
+        self._fingerprints = {path: _fingerprint(path) for path in dict(records_of(watched, *OF_PATHS))}
         self._names = {path: _names(path) for path, _ in records_of(watched, LISTING)}
         for path, content in records_of(self.records, CONTENT):
             if isinstance(content, LargeFile):
-                self._stamps[path] = _stamp(path)
+                self._fingerprints[path] = _fingerprint(path)
                 _check_unchanged(path, content.digest)
 
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
@@ -62,14 +65,14 @@ class Replay(SnapshotView):
         record = self.records.get(f"{kind} {path}")
         if record is None:
             return self._unrecorded(kind, path)
-        if path not in self._stamps or _stamp(path) == self._stamps[path]:
+        if path not in self._fingerprints or _fingerprint(path) == self._fingerprints[path]:
             return record
         if not self._writes_here:
             raise _stale_error(path)
         if kind == LISTING and not isinstance(record, Failure) and os.path.isdir(path):
             before, now = self._names[path], _names(path)
-            written = {name for name in now if self._is_written(os.path.join(path, name))}
-            return sorted(set(record) - (before - now) | written)
+            changed_names = {name for name in now if self._is_changed_by_apply(os.path.join(path, name))}
+            return sorted(set(record) - (before - now) | changed_names)
         return None
 
     def _unrecorded(self, kind: str, path: str) -> Failure | None:
@@ -77,47 +80,50 @@ class Replay(SnapshotView):
 
         Raises OSError for a file of the project that has changed since the plan.
         """
-        if kind not in (STAT, LISTING, CONTENT) or CURRENT.get() is LIVE or self._is_written(path):
+        if kind not in (STAT, LISTING, CONTENT) or CURRENT.get() is LIVE or self._is_changed_by_apply(path):
             return None
         if absent := self._absent_part(path):
-            return None if self._is_written(absent) else _ABSENT
+            return None if self._is_changed_by_apply(absent) else _ABSENT
         is_source = path.startswith(self._projects) or f"{STAT} {path}" in self.records
         # Each CI job reinstalls collections, so their files are always newer than the plan.
         is_installed = "/ansible_collections/" in path
-        if kind == CONTENT and is_source and not is_installed and _stamp(path)[0] > self._planned_ns:
+        if kind == CONTENT and is_source and not is_installed and _fingerprint(path)[0] > self._planned_ns:
             raise _stale_error(path)
         return None
 
     def _absent_part(self, path: str) -> str:
-        """Return `path` or a parent directory of it that did not exist when the plan was made, or else ""."""
+        """If `path` or one of its parents did not exist when the plan was made, return that path.
+
+        Otherwise return "".
+        """
         while True:
             parent, name = os.path.split(path)
-            status, names = self.records.get(f"{STAT} {path}"), self.records.get(f"{LISTING} {parent}")
-            if status is not None or not name:
-                return path if status == _ABSENT else ""
+            stat_result, names = self.records.get(f"{STAT} {path}"), self.records.get(f"{LISTING} {parent}")
+            if stat_result is not None or not name:
+                return path if stat_result == _ABSENT else ""
             if isinstance(names, list):
                 return "" if name in names else path
             path = parent
 
-    def _is_written(self, path: str) -> bool:
-        return self._writes_here and _stamp(path)[0] >= self._started_ns
+    def _is_changed_by_apply(self, path: str) -> bool:
+        return self._writes_here and _fingerprint(path)[0] >= self._started_ns
 
     def _variable(self, name: str) -> str | None:
         value = os.environ.get(name)
         return value if CURRENT.get() in (LIVE, NESTED) else self.records.get(f"{VARIABLE} {name}", value)
 
     def _answered(self, key: str, value: Any) -> None:
-        """Record nothing: questions that the plan did not ask are answered live, as in a plain run."""
+        """Record nothing. A value that the plan did not record is computed afresh, as in a plain run."""
 
 
-def _stamp(path: str) -> tuple[int, ...]:
-    """Return values that change whenever `path` does; the first is the time of the last change, in nanoseconds."""
+def _fingerprint(path: str) -> tuple[int, ...]:
+    """Return values that change whenever `path` does. The first is the time of the last change, in nanoseconds."""
     try:
         link = os.lstat(path)
-        status = os.stat(path) if os.path.exists(path) else link
+        stat_result = os.stat(path) if os.path.exists(path) else link
     except (OSError, ValueError):
         return (0,)
-    return max(link.st_ctime_ns, status.st_ctime_ns), status.st_ino, status.st_size
+    return max(link.st_ctime_ns, stat_result.st_ctime_ns), stat_result.st_ino, stat_result.st_size
 
 
 def _names(path: str) -> set[str]:

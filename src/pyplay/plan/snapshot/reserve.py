@@ -1,7 +1,8 @@
-"""Add to a snapshot the files that the apply may need although the plan did not read them.
+"""Add files to a plan's snapshot that the apply may need although the plan did not read them.
 
-These are the sources of undecided tasks, which the plan could not evaluate. Only the usual source directories are
-included, and only up to a size limit, because a playbook may be located in a home directory.
+The *snapshot* stores the controller's files in the plan. The plan cannot evaluate some tasks, so it does not know which
+files they will read. This module adds the likely ones. A playbook may be located in a home directory, so only the usual
+source directories are included, and only up to a size limit.
 """
 
 # ruff: noqa: PTH111, PTH118, PTH120  # paths stay as users wrote them
@@ -34,7 +35,10 @@ _NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}(?:pass|private_key|token)")
 
 
 class Reserve:
-    """Adds files to `recorder`, which must be the installed view. `passwords` are files that must be left out."""
+    """Adds files to `recorder`, which must be installed in `source/outside.py`.
+
+    `passwords` holds the paths of password files, which are never added.
+    """
 
     def __init__(self, recorder: Recorder, passwords: Iterable[str]) -> None:
         self._records = recorder.records
@@ -58,7 +62,7 @@ class Reserve:
     def add_sources(self, task: Task, args: Mapping[str, Any], basedir: str) -> None:
         """Add the files that the arguments of `task` name.
 
-        For a templated name such as `conf/{{ x }}.j2`, add the whole directory before the template.
+        For a templated name such as `conf/{{ x }}.j2`, add the whole directory that is known (here, `conf/`).
         """
         traits = traits_of(task.resolved_action)
         places = [*([task.role.path] if task.role else []), os.path.dirname(task.origin.path)]
@@ -100,7 +104,7 @@ class Reserve:
             for match in _ENV_LOOKUP.finditer(content) if isinstance(content, bytes) else ():
                 line = content[content.rfind(b"\n", 0, match.start()) + 1 : match.start()]
                 if match[1].decode() not in self._credentials and not _NAMES_A_PASSWORD.search(line):
-                    environ.get(match[1].decode())
+                    environ.get(match[1].decode())  # reading the variable records it
 
 
 def _listed(directory: str) -> list[str]:

@@ -1,4 +1,8 @@
-"""The code that `Recorder` and `Replay` share: a read that has a record is answered from that record."""
+"""The base class of `Recorder` and `Replay`, which intercept the controller's reads during a plan and an apply.
+
+A *record* is the stored result of one read. If a read has a record, it is answered from that record. `occasions.py`
+explains questions, answers and occasions.
+"""
 
 # ruff: noqa: PTH118, PTH120  # paths stay as users wrote them
 
@@ -63,6 +67,10 @@ class SnapshotView(outside.InputView, ABC):
         """Handle a newly computed answer for which there was no record. A recorder stores it."""
 
     def _recall(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
+        """Return the recorded result of `function(path)`, or call the function if there is no record.
+
+        pyplay's own files are always read from disk.
+        """
         record = None if f"{path}/".startswith(self._installation) else self._of_path(kind, path, function)
         if isinstance(record, Failure):
             raise OSError(record.errno, os.strerror(record.errno), path)
@@ -106,7 +114,7 @@ class SnapshotView(outside.InputView, ABC):
         return Environment(self._variable)
 
     def answer(self, question: outside.Question, ask: Callable[[], T], *, varies: bool) -> T:
-        """See `InputView`. An answer that is an exception is not recorded."""
+        """See `InputView`. If `ask` raises an exception, nothing is recorded."""
         occasion = CURRENT.get() or self._occasion
         if occasion is LIVE or (varies and occasion is NESTED):
             return ask()
