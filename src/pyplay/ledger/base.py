@@ -1,4 +1,8 @@
-"""The ledger interface. See `model.py` for the terms entry, claim, scope, stack and sealed.
+"""The interface of the ledger, the database of applied resources.
+
+It holds an *entry* for each resource, and in it a *claim* for each task that manages the resource. A *scope* is a
+machine or remote service, and a *stack* is the set of claims of one playbook. A *document* is any other piece of JSON.
+`model.py` has the details.
 
 `tests/ledger/test_store.py` checks each implementation against this interface.
 """
@@ -24,7 +28,7 @@ class Batch:
     Attributes:
         put: The entries and documents to store. Each carries the version that was read, to detect conflicts.
         remove: The entries and documents to delete. They are deleted before `put` is stored.
-        changes: The records to append to the history of the run that each record's entry names.
+        changes: The records to append to the history. Each belongs to the run that `record.entry.run` names.
         blobs: The results of `Codec.arguments` and `Codec.content`, by digest.
         durable: Whether the write must survive a power cut. Otherwise it only survives a crash of the process.
     """
@@ -50,7 +54,10 @@ class Ledger(Protocol):
         ...
 
     def scopes(self, stack: str | None = None) -> list[str]:
-        """Return the scopes that have entries. With `stack`, return only those in which it has ever had a claim."""
+        """Return the scopes that have entries.
+
+        If `stack` is given, return only the scopes in which that stack has ever had a claim.
+        """
         ...
 
     def entries(self, scope: str) -> dict[Key, Entry]:
@@ -58,7 +65,10 @@ class Ledger(Protocol):
         ...
 
     def marked(self, scope: str) -> dict[Key, Entry]:
-        """Return the entries of a scope that are tainted or have `prevent_destroy`. Others may be included too."""
+        """Return the entries of a scope that have `prevent_destroy`, or are tainted because a change failed.
+
+        The result may include other entries, too.
+        """
         ...
 
     def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
@@ -66,7 +76,7 @@ class Ledger(Protocol):
         ...
 
     def recorded_calls(self, scope: str, stack: str) -> set[str]:
-        """Return the digests of the module calls of `stack` that are already recorded in `scope` (see `receipts`)."""
+        """Return the digests of the module calls of `stack` that are already recorded in `scope` (see receipts.py)."""
         ...
 
     def stacks(self) -> list[str]:
@@ -98,7 +108,7 @@ class Ledger(Protocol):
         ...
 
     def lock(self, names: Collection[str], holder: Holder, lease: float) -> Mapping[str, Holder]:
-        """Take all the locks `names` for `lease` seconds, or none. Return the conflicting locks, if any."""
+        """Take all the named locks for `lease` seconds, or none of them. Return the conflicting locks, if any."""
         ...
 
     def renew(self, holder_id: str, lease: float) -> bool:

@@ -1,4 +1,7 @@
-"""Pure functions that update a ledger entry when a task reports what it did to the resource."""
+"""Update a ledger entry when a task reports what it did to the resource. All functions here are pure.
+
+An *entry* describes one resource. It holds a *claim* for each task that manages the resource (see `model.py`).
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,10 @@ class Report:
 
 
 def own_attributes(attributes: Mapping[str, Any] | None) -> dict[str, Any] | None:
-    """Return `attributes` without the digest of the whole file, which a part of a file also reports."""
+    """Return `attributes` without `FILE_CONTENT`.
+
+    A resource that is part of a file, such as a line, reports the digest of the whole file under that name.
+    """
     return None if attributes is None else {name: value for name, value in attributes.items() if name != FILE_CONTENT}
 
 
@@ -65,12 +71,14 @@ def _only_reverts_drift(entry: Entry, resource: Resource) -> bool:
 
 
 def _after_first_change(entry: Entry, resource: Resource, run: str) -> Entry:
+    """Return `entry` with its ownership and original state set, now that pyplay has changed the resource."""
     if resource.change is not Change.CREATE:
         return replace(entry, ownership=Ownership.ADOPTED, original=own_attributes(resource.before))
-    # Of several hosts that share a delegate, one may report the resource as existing before its creator reports.
+    # If several hosts share a delegate, one host may report the resource as existing before the host that created it
+    # has reported. If all claims are from this run, pyplay therefore still counts as the creator.
     if entry.attributes is None or all(claim.run == run for claim in entry.claims):
         return replace(entry, ownership=Ownership.OWNED)
-    # it existed earlier, and was recreated
+    # The resource existed before this run, and was recreated.
     return replace(entry, ownership=Ownership.ADOPTED, original=entry.attributes)
 
 

@@ -2,6 +2,9 @@
 
 Secret values are *sealed*: encrypted and authenticated with the user's key. A value that was sealed with a different
 key is read as `Unreadable`, and is written back unchanged.
+
+An *entry* describes one resource, and a *claim* one task that manages it (see `model.py`). A *body* is the JSON in a
+row. A *blob* is data that is stored separately, under its digest.
 """
 
 from __future__ import annotations
@@ -69,12 +72,12 @@ class Codec:
         self._short_key = b""
 
     def digest(self, value: Any, *, secret: bool) -> str:
-        """Return the digest of a JSON value. For a `secret` value it is an HMAC, so that guesses cannot be tested."""
+        """Return the digest of a JSON value. If `secret` is true, it is an HMAC, so that guesses cannot be tested."""
         data = dumps(value).encode()
         return (self._key.digest(data) if secret else hashlib.sha256(data).hexdigest())[:32]
 
     def short_digest(self, data: bytes) -> str:
-        """Return a keyed digest that is cheap enough for every call of a run."""
+        """Return a keyed digest that is cheap enough to compute for every module call of a run."""
         self._short_key = self._short_key or bytes.fromhex(self._key.digest(b"short digests"))
         return hashlib.blake2b(data, digest_size=10, key=self._short_key).hexdigest()
 
@@ -84,7 +87,7 @@ class Codec:
         return self.arguments_digest(arguments, secret), blob
 
     def arguments_digest(self, arguments: Mapping[str, Any], secret: Collection[str]) -> str:
-        """Return the same digest as `arguments`, without building the blob."""
+        """Return the same digest as the method `arguments`, without building the blob."""
         return self.digest([arguments, sorted(secret)], secret=bool(secret))
 
     def read_arguments(self, blob: bytes) -> tuple[dict[str, Any], list[str]]:
@@ -101,7 +104,10 @@ class Codec:
         return self._key.digest(b"content\0" + head + data)[:32], head + self._key.seal(zlib.compress(data))
 
     def read_content(self, blob: bytes) -> bytes | None:
-        """Return a blob's content. If it was sealed under another key, return its unencrypted line, or None."""
+        """Return a blob's content.
+
+        If the blob was sealed with another key, return its unencrypted line instead, or None if it has no such line.
+        """
         in_clear = None
         if blob.startswith(_IN_CLEAR):
             in_clear, _, blob = blob.removeprefix(_IN_CLEAR).partition(b"\n")
@@ -109,7 +115,10 @@ class Codec:
         return in_clear if packed is None else zlib.decompress(packed)
 
     def entry(self, entry: Entry) -> tuple[str, dict[str, Any]]:
-        """Return the name under which `entry` is stored within its scope and kind, and its body."""
+        """Return the name under which `entry` is stored within its scope and kind, and its body.
+
+        If the resource's identity is secret, the name is a placeholder, and the real identity is sealed in the body.
+        """
         body = {name: value for name in _ENTRY_FIELDS if (value := getattr(entry, name))}
         body["ownership"] = entry.ownership
         body["attributes"] = self._seal_members(entry.attributes, entry.secret)
@@ -173,7 +182,7 @@ class Codec:
         )
 
     def change(self, record: ChangeRecord) -> dict[str, Any]:
-        """Return the body of a change."""
+        """Return the body in which a change record is stored."""
         name, entry = self.entry(record.entry)
         return {
             "key": record.entry.key._replace(identity=name),
@@ -185,7 +194,7 @@ class Codec:
         }
 
     def read_change(self, body: Mapping[str, Any]) -> ChangeRecord:
-        """Return the change that has this body."""
+        """Return the change record that `body` encodes."""
         key = Key(*body["key"])
         entry = self.read_entry(key, body["entry"])
         return ChangeRecord(

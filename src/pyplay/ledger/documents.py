@@ -1,6 +1,7 @@
 """The kinds of document in the ledger, and `update`, which retries a write after a conflict.
 
-A document is a small piece of JSON, identified by a kind and a name.
+A *document* is a small piece of JSON, identified by a kind and a name. A *scope* is a machine or remote service, and a
+*stack* is one playbook's share of the ledger.
 """
 
 from __future__ import annotations
@@ -28,11 +29,11 @@ When the run ends, it also gets `ended` and the counts `seen` and `changed`.
 MACHINE = "machine"
 """One document per scope, with the machine's `id` and `host_key`.
 
-Its `words` are the connection variables that reach the machine. They never include a password.
+The key `words` holds the connection variables with which the machine was reached. They never include a password.
 """
 
 VOID = "void"
-"""One document per scope and machine id, with the entries of a machine whose name now refers to another."""
+"""One document per scope and machine id, with the entries that were set aside when the machine was replaced."""
 
 INTENT = "intent"
 """One document per scope, with the changes that an apply was about to make and has not yet confirmed."""
@@ -59,7 +60,10 @@ def new_run(stack: str, operation: str) -> Document:
 
 
 def update(ledger: Ledger, read_and_change: Callable[[], Batch]) -> None:
-    """Write the batch that `read_and_change` returns. After a conflict, call it again. Raises LedgerError."""
+    """Call `read_and_change` and write the batch that it returns. After a conflict, retry both steps.
+
+    Raises LedgerError.
+    """
     for attempt in range(_ATTEMPTS):
         with suppress(ConflictError):
             ledger.write(read_and_change())

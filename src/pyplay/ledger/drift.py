@@ -23,7 +23,7 @@ ON_REQUEST = {
     "group": ("gid",),
     "service": ("state", "enabled"),
 }
-"""The attributes that a task manages only if it has the option of that name."""
+"""By kind of resource, the attributes that a task manages only if it sets the option of the same name."""
 
 _MEMBERSHIP = "groups:"  # `groups:adm` is watched instead of `groups` if a task only appends the group adm
 
@@ -31,7 +31,7 @@ _MEMBERSHIP = "groups:"  # `groups:adm` is watched instead of `groups` if a task
 def watched_attributes(resource: Resource, module: str, args: Mapping[str, Any], *, edits: bool) -> tuple[str, ...]:
     """Return the attributes of `resource` that a call of `module` manages. Only these can drift.
 
-    `edits` means that the call changes only part of a file, and so does not manage the file's content as a whole.
+    `edits` is true if the call changes only part of a file. It then does not manage the file's content as a whole.
     """
     if resource.implied or resource.after is None:
         return ()

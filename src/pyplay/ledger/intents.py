@@ -2,6 +2,8 @@
 
 If the apply crashes, its intents remain in the ledger. The next command then *settles* them: it looks at the hosts,
 records the changes that did happen, and drops the rest.
+
+The intents of one *scope* (a machine or remote service) are stored together, in one JSON *document*.
 """
 
 from __future__ import annotations
@@ -74,7 +76,10 @@ def add(ledger: Ledger, reports: Iterable[Report], run: str) -> None:
 
 
 def settle(ledger: Ledger, scope: str, observed: Mapping[Key, Mapping[str, Any] | None], runs: Iterable[str]) -> None:
-    """Record the intents of `runs` that were carried out, as `observed` shows, and drop those that were not."""
+    """Resolve the intents that `runs` left in `scope`. Record those that were carried out, and drop the others.
+
+    `observed` holds the attributes that each resource has on the host now.
+    """
     for run in sorted(runs):
         update(ledger, lambda run=run: _settle_run(ledger, scope, observed, run))
 
@@ -96,7 +101,10 @@ def _completed_changes(
     entries: Mapping[Key, Entry],
     observed: Mapping[Key, Mapping[str, Any] | None],
 ) -> Iterator[Report]:
-    """Yield a report for each resource that has changed since the run last saw it, in line with an intent."""
+    """Yield a report for each resource whose intended change was carried out.
+
+    That is the case if the resource has changed since the run last saw it, and its new state matches an intent.
+    """
     first = {key: position for position, key in enumerate(dict.fromkeys(record.entry.key for record in intents))}
     edited = {need for record in intents if observed[record.entry.key] != record.before for need in record.entry.needs}
     for key, group in groupby(
@@ -130,7 +138,7 @@ def _undo_data(
 ) -> dict[str, Any]:
     """Return the undo data of a recovered change.
 
-    If `file` only touched a new file, pyplay wrote it empty. Any content in it came from somewhere else.
+    If only the `file` module created a file, pyplay wrote it empty. Any content in it therefore came from elsewhere.
     """
     kept = json.loads(ledger.content(first.kept) or "{}")
     touched = all(short_name(record.entry.claims[0].module) == "file" for record in matching)
@@ -149,7 +157,7 @@ def _matches_intent(planned: Mapping[str, Any] | None, actual: Mapping[str, Any]
     """Whether the `planned` change may have produced the `actual` state.
 
     Files are written atomically, so type, target and content must match. A crash may have left the mode or owner unset,
-    so those are ignored. So is the content of a file that later intents have `edited`.
+    so those are ignored. If `edited` is true, later intents have edited the file, so its content is ignored, too.
     """
     if planned is None or actual is None:
         return planned is actual

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 class LedgerKey:
-    """A `Sealer` that loads the user's key on first use."""
+    """Encrypts and signs the ledger's data (see `codec.Sealer`). The user's key is loaded on first use."""
 
     def __init__(self, load: Callable[[], Key]) -> None:
         self._load = load
@@ -30,7 +30,7 @@ class LedgerKey:
         return self._key.seal(data)
 
     def unseal(self, sealed: bytes) -> bytes | None:
-        """Return the decrypted data, or None if it was sealed with another key."""
+        """Return the decrypted data, or None if it was encrypted with another key."""
         try:
             return self._key.unseal(sealed)
         except BrokenSealError:

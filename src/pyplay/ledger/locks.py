@@ -1,7 +1,7 @@
 """Named locks in the ledger, which keep two commands from changing the same machine at once.
 
-A lock is a lease, which a background thread keeps renewing. The locks of a dead process on this machine are taken over
-at once. Those of other machines expire.
+A lock is a lease, which a background thread keeps renewing. If the holder has died on this machine, its locks are
+taken over at once. If it ran on another machine, its locks expire when the lease ends.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Ledger
 
 WORKSPACE = "*"
-"""The name of the lock on the whole workspace. It conflicts with every other lock."""
+"""The name of the lock on a whole workspace (a namespace in the ledger). It conflicts with every other lock."""
 
 LEASE = 120.0
 """The seconds after which an unresponsive controller's locks expire."""
@@ -33,7 +33,7 @@ _MAX_LISTED = 3  # lock names in a message
 
 
 def scope_lock(scope: str) -> str:
-    """Return the name of the lock of a machine or an endpoint."""
+    """Return the name of the lock for a machine or remote service."""
     return f"host {scope}"
 
 
@@ -54,8 +54,8 @@ def now() -> str:
 class Locks:
     """The locks of one operation. They are renewed until the `with` block ends.
 
-    `take` waits up to `timeout` seconds, and passes a message about the current holder to `on_wait`. `lost` becomes
-    true if the locks expire or another command removes them.
+    `take` waits up to `timeout` seconds. When it starts to wait, it calls `on_wait` with a message about the current
+    holder. The attribute `lost` becomes true if the locks expire or another command removes them.
     """
 
     def __init__(

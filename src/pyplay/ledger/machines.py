@@ -1,7 +1,8 @@
 """Track which machine each host name refers to.
 
 A machine is recognized by its machine id and its SSH host key. When a name starts to refer to another machine, for
-example after a rebuild, the ledger's entries for that name no longer apply and are set aside.
+example after a rebuild, the ledger's entries for that name no longer apply and are set aside. In the ledger,
+a host name is called a *scope*.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ _MAX_LISTED = 3
 
 
 def is_other_machine(known: Machine | None, seen: Machine | None) -> bool:
-    """Whether the machine that was just `seen` differs from the `known` one.
+    """Whether the machine that a run has just found (`seen`) differs from the recorded one (`known`).
 
     Machine ids are compared if both are available, and host keys otherwise.
     """
@@ -34,21 +35,30 @@ def is_other_machine(known: Machine | None, seen: Machine | None) -> bool:
 
 
 def is_unproven(known: Machine | None, identifiers: Machine) -> bool:
-    """Whether a machine's `identifiers` differ from the `known` ones. A missing identifier counts as different."""
+    """Whether a machine has failed to prove that it is the recorded one (`known`).
+
+    This is stricter than `is_other_machine`: if the machine withholds a recorded identifier, it counts as different.
+    """
     return is_other_machine(known, {name: identifiers.get(name) or "withheld" for name in ("id", "host_key")})
 
 
 def aliases(machines: Mapping[str, Machine]) -> set[frozenset[str]]:
-    """Return the groups of names that may be the same machine: same id, and same host key or address."""
+    """Return the groups of names that may be the same machine.
+
+    Names are grouped if they have the same machine id, and also the same host key or the same address.
+    """
     by_address: defaultdict[object, list[str]] = defaultdict(list)
     for name, machine in machines.items():
-        words = machine.get("words", {})
-        by_address[machine.get("id"), words.get("ansible_host", name), words.get("ansible_port")].append(name)
+        variables = machine.get("words", {})
+        by_address[machine.get("id"), variables.get("ansible_host", name), variables.get("ansible_port")].append(name)
     return {frozenset(names) for names in (*by_address.values(), *_names_by_machine(machines)) if len(names) > 1}
 
 
 def recording_batch(ledger: Ledger, machines: Mapping[str, Machine]) -> Batch:
-    """Return a batch that records these machines. A replaced machine's entries are set aside until it returns."""
+    """Return the ledger writes that record these machines.
+
+    If a machine was replaced, its entries are set aside. They are restored if the name refers to that machine again.
+    """
     batch = Batch()
     for scope, seen in machines.items():
         document = ledger.document(MACHINE, scope)
@@ -68,6 +78,7 @@ def recording_batch(ledger: Ledger, machines: Mapping[str, Machine]) -> Batch:
 
 
 def _swap_entries(ledger: Ledger, scope: str, known: Machine, seen: Machine, batch: Batch) -> None:
+    """Set aside the entries of the old machine, and restore any entries that were set aside for the new machine."""
     old, new = (ledger.document(VOID, f"{scope} {item.get('id') or item.get('host_key')}") for item in (known, seen))
     entries = ledger.entries(scope).values()
     batch.remove.extend([*entries, new, ledger.document(INTENT, scope)])
@@ -81,7 +92,7 @@ def review(
 ) -> Iterator[tuple[Sequence[str], Diagnostic]]:
     """Yield a warning for each machine in `seen` that was replaced, renamed, or listed under several names.
 
-    Each warning comes with the scopes in which nothing may be pruned because of it.
+    Each item is `(scopes, warning)`. Because of the warning, `--prune` must not remove anything in those scopes.
     """
     replaced = [name for name in seen if is_other_machine(known.get(name), seen[name])]
     if replaced:

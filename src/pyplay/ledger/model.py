@@ -4,6 +4,7 @@
 - A *claim* says that a task manages that resource. An entry can have several claims.
 - A *scope* is where the resource is: a machine, or an endpoint such as a database server.
 - A *stack* is the set of claims of one playbook.
+- *Drift* is a difference between a resource's real state and the state that its entry records.
 
 Values are unencrypted here. `codec.py` *seals* (encrypts) the secret ones before they are stored.
 """
@@ -26,14 +27,14 @@ IDENTITY = "(identity)"
 """The marker in `Entry.secret` for a resource whose name is secret."""
 
 SELECTOR = "(selector)"
-"""The marker in `Entry.secret` for a name of which only the part after `#` (a line's digest) is secret."""
+"""The marker in `Entry.secret` for a name that is partly secret: only the part after `#`, a line's digest."""
 
 
 ENVIRONMENT = "_environment"
 """The pseudo-argument that records the task's `environment`, which may tell a module which server to use."""
 
 ON_DESTROY = "on_destroy"
-"""The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions. Always sealed."""
+"""The key in `Claim.lifecycle` for the rendered `before_destroy` and `after_destroy` actions. It is always sealed."""
 
 
 class Key(NamedTuple):
@@ -83,7 +84,7 @@ class Claim:
         arguments: The digest under which `Ledger.arguments` finds the arguments of `module`.
         present: Whether the task requires the resource to exist.
         machine: Where the call ran: `host`, a delegate, or `localhost`.
-        route: The variables that determine the user that the call ran as, such as `ansible_become_user`. They never
+        route: The variables that decided which user ran the call, such as `ansible_become_user`. They never
             include a password.
         lifecycle: The task's lifecycle rules.
         run: The run that last changed the claim.
@@ -91,10 +92,10 @@ class Claim:
         implied: Whether the task affected the resource without naming it, like a package's dependency. Later runs
             do not report such a resource again.
         handler: Whether the task is a handler.
-        along: For an implied resource, the named resources that brought it with them.
+        along: For an implied resource, the resources that the task did name, such as the package that needs it.
         secret: Whether the address, name, route or rules contain a secret. If so, they are stored sealed.
         unreadable: The sealed form of those fields, if they could not be decrypted.
-        receipt: A digest of the module call; see `receipts.py`.
+        receipt: A digest of the module call, which lets later runs skip reporting the same call (see `receipts.py`).
     """
 
     stack: str
@@ -144,7 +145,7 @@ class Entry:
         claims: The tasks that manage the resource.
         tainted: Whether a change to the resource failed or was interrupted.
         pending: Whether a background (`async`) job may still be changing the resource.
-        accepted: Whether the user accepted drift into `attributes`, which may therefore contradict the claims.
+        accepted: Whether the user has accepted drift. `attributes` may then differ from what the tasks ask for.
         secret: The attributes that are sealed and must not be shown. It may also hold `IDENTITY` or `SELECTOR`.
         run: The run that last changed the resource.
         version: The version that was read, or 0 for a new entry. Each write adds one.
@@ -183,7 +184,7 @@ class Entry:
 
     @property
     def is_readable(self) -> bool:
-        """Whether the identity and all attributes are known, which means that none failed to decrypt."""
+        """Whether the identity and all attributes could be decrypted."""
         lost = any(isinstance(value, Unreadable) for value in (self.attributes or {}).values())
         return self.is_named and not lost
 
@@ -209,7 +210,10 @@ class ChangeRecord:
 
 @dataclass(frozen=True, slots=True)
 class Document:
-    """A small piece of JSON, stored unencrypted. `version` is the one that was read, 0 for a new document."""
+    """A small piece of JSON that is stored unencrypted, such as the record of a run (see `documents.py`).
+
+    `version` is the version that was read, or 0 for a new document.
+    """
 
     kind: str
     name: str
@@ -221,8 +225,11 @@ class Document:
 class Holder:
     """The process that holds a lock.
 
-    `who` is `user@machine`, and `space` identifies the namespace of `pid`. `operation` is the command that it runs, and
-    `since` is when that began (UTC).
+    Attributes:
+        who: The user and machine, as `user@machine`.
+        space: Identifies the pid namespace in which `pid` is valid.
+        operation: The command that the process runs.
+        since: When the command began, in UTC.
     """
 
     id: str

@@ -1,6 +1,7 @@
 """Moves: renaming a host, stack, task address or resource in the ledger.
 
 Users request moves with a play's `moved` keyword or with `pyplay ledger mv`. Everything here is a pure function.
+A *stack* is one playbook's share of the ledger. `model.py` explains entries and claims.
 """
 
 from __future__ import annotations
@@ -22,51 +23,51 @@ _SYNTAX_HINT = "write host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTIT
 
 
 class Move(NamedTuple):
-    """A rename from `old` to `new`. `sort` is what is renamed: "host", "stack", "address" or "key"."""
+    """A rename from `old` to `new`. `kind` is what is renamed: "host", "stack", "address" or "key"."""
 
-    sort: str
+    kind: str
     old: str
     new: str
 
 
 def move_of(old: Any, new: Any, origin: Origin | None = None) -> Move:
     """Parse a move from two names such as `host:web1` and `host:web2`. Raises PlaybookError."""
-    (sort, _, source), (other, _, target) = (str.__str__(str(item)).partition(":") for item in (old, new))
-    is_complete = all(name and "{{" not in name[:2] and (sort != "key" or ":" in name) for name in (source, target))
-    if sort != other or sort not in ("host", "stack", "address", "key") or not is_complete:
+    (kind, _, source), (other, _, target) = (str.__str__(str(item)).partition(":") for item in (old, new))
+    is_complete = all(name and "{{" not in name[:2] and (kind != "key" or ":" in name) for name in (source, target))
+    if kind != other or kind not in ("host", "stack", "address", "key") or not is_complete:
         raise PlaybookError.of("bad-move", f"cannot move '{old}' to '{new}'", origin, help=_SYNTAX_HINT)
-    move = Move(sort, source, target)
-    if source == target or apply_moves(target, sort, [move]) != target:
+    move = Move(kind, source, target)
+    if source == target or apply_moves(target, kind, [move]) != target:
         raise PlaybookError.of("bad-move", f"cannot move '{old}' into itself", origin, help="move its contents instead")
     return move
 
 
-def moves_of(written: Any, origin: Origin | None) -> list[Move]:
+def moves_of(raw: Any, origin: Origin | None) -> list[Move]:
     """Return the moves of a play's `moved`. Raises PlaybookError."""
-    if not is_list(written) or not all(is_map(item) and set(item) == {"from", "to"} for item in written):
+    if not is_list(raw) or not all(is_map(item) and set(item) == {"from", "to"} for item in raw):
         hint = "write `moved: [{from: 'host:old', to: 'host:new'}]`"
         raise PlaybookError.of("bad-move", "`moved` takes a list of mappings with `from` and `to`", origin, help=hint)
-    return [move_of(item["from"], item["to"], getattr(item["from"], "origin", origin)) for item in written]
+    return [move_of(item["from"], item["to"], getattr(item["from"], "origin", origin)) for item in raw]
 
 
 def check_order(moves: Sequence[Move], origin: Origin | None) -> None:
     """Raise PlaybookError if applying `moves` a second time would rename something again."""
     for position, move in enumerate(moves):
-        if apply_moves(move.new, move.sort, moves[:position]) != move.new:
-            message = f"'{move.sort}:{move.new}' is moved away, and then '{move.old}' is moved to it"
+        if apply_moves(move.new, move.kind, moves[:position]) != move.new:
+            message = f"'{move.kind}:{move.new}' is moved away, and then '{move.old}' is moved to it"
             hint = "list a chain of moves oldest first; to swap two names, use `pyplay ledger mv`"
             raise PlaybookError.of("bad-move", message, origin, help=hint)
 
 
-def apply_moves(name: str, sort: str, moves: Iterable[Move]) -> str:
-    """Return `name` after applying `moves`.
+def apply_moves(name: str, kind: str, moves: Iterable[Move]) -> str:
+    """Return `name` after applying those `moves` that are of the given `kind`.
 
     Names inside a moved address, directory or file move with it. For example, moving `path:/a` to `path:/b` also turns
     `path:/a/x` into `path:/b/x`.
     """
-    separators = {"address": (" > ",), "key": ("/", "#")}.get(sort, ())
+    separators = {"address": (" > ",), "key": ("/", "#")}.get(kind, ())
     for move in moves:
-        if move.sort == sort and name.startswith(move.old):
+        if move.kind == kind and name.startswith(move.old):
             rest = name.removeprefix(move.old)
             name = move.new + rest if not rest or rest.startswith(separators) else name
     return name
@@ -86,7 +87,7 @@ def move_change(record: ChangeRecord, moves: Sequence[Move]) -> ChangeRecord:
 
 
 def merge_entries(older: Entry, newer: Entry) -> Entry:
-    """Return one entry for a resource that was recorded under its old name, and then under its new one."""
+    """Merge the two entries of a resource that was recorded under both its old and its new name."""
     first = newer if older.ownership is Ownership.OBSERVED else older
     return replace(
         newer,

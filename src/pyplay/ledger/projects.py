@@ -1,7 +1,8 @@
 """Keep two projects that share a ledger from using the same stack by accident.
 
-A stack is named after its playbook by default, and many projects have a `site.yml`. If two of them recorded into one
-stack, `--prune` in either would remove the resources of the other. So the ledger remembers which project uses a stack.
+A *stack* is one playbook's share of the ledger. It is named after the playbook by default, and many projects have a
+`site.yml`. If two projects recorded into one stack, `--prune` in either would remove the resources of the other. The
+ledger therefore remembers which projects use each stack.
 """
 
 from __future__ import annotations
@@ -24,9 +25,10 @@ _MAX_PROJECTS = 100  # for each stack; a CI system without git may give every jo
 
 
 def project_root(directory: Path) -> Path:
-    """Return the nearest directory from `directory` upward that has an ansible.cfg or is the top of a git checkout.
+    """Return the root of the project that contains `directory`.
 
-    If there is none, return `directory`.
+    This is the nearest directory, starting with `directory` itself, that has an `ansible.cfg` or a `.git`. If no
+    directory has one, `directory` is returned.
     """
     return _nearest_with(directory, "ansible.cfg", ".git") or directory
 
@@ -75,7 +77,10 @@ def has_resources(ledger: Ledger, stack: str) -> bool:
 
 
 def projects_using(ledger: Ledger, stack: str) -> Sequence[str]:
-    """Return the projects that use `stack`, or none if it has no resources and no apply is about to create any."""
+    """Return the projects that use `stack`.
+
+    A stack counts as unused if it has no resources and no apply is about to create any.
+    """
     projects: Sequence[str] = ledger.document(PROJECTS, stack).body or ()
     if not projects or has_resources(ledger, stack):
         return projects
@@ -84,7 +89,7 @@ def projects_using(ledger: Ledger, stack: str) -> Sequence[str]:
 
 
 def other_projects(ledger: Ledger, stack: str, project: str) -> Sequence[str]:
-    """Return the projects that use `stack`, unless `project` is one of them."""
+    """Return the projects that use `stack`. If `project` is one of them, return nothing instead."""
     return () if project in (ledger.document(PROJECTS, stack).body or ()) else projects_using(ledger, stack)
 
 
@@ -101,7 +106,10 @@ def record_project(ledger: Ledger, stack: str, project: str) -> None:
 
 
 def move_projects(ledger: Ledger, old: str, new: str) -> None:
-    """Record that the projects of the stack `old` use `new`. Raises LedgerError if `new` is another project's."""
+    """Record that the projects of the stack `old` now use the stack `new`.
+
+    Raises LedgerError if `new` belongs to another project.
+    """
     moving = projects_using(ledger, old)
     if moving and (present := projects_using(ledger, new)) and set(moving).isdisjoint(present):
         message = f"the stack {old} belongs to the project {moving[-1]}, but {new} belongs to {present[-1]}"

@@ -1,10 +1,11 @@
-"""Receipts, which let a plain run skip reporting the module calls that the ledger already knows.
+"""Receipts, which let a plain run skip reporting the module calls that the ledger has already recorded.
 
-A receipt is `DIGEST:COUNT`: a keyed digest of a call, and the number of resources that the call manages. Each claim has
-one. If a call has a valid receipt and changes nothing, there is nothing new to record.
+A *receipt* has the form `DIGEST:COUNT`: a keyed digest of a call, and the number of resources that the call manages. It
+is stored in a *claim*, the record that a task manages a resource. If a call has a valid receipt and changes nothing,
+there is nothing new to record.
 
-The store keeps the valid receipts in a separate column, so that a worker can read those of a host without decoding any
-entry.
+The database keeps the valid receipts in a separate column, so that a worker can read the receipts of a host without
+decoding any entry. Each is prefixed with a hash of its *stack*, the playbook's share of the ledger.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ def portable_arguments(args: Mapping[str, Any]) -> dict[str, Any]:
 def call_digest(codec: Codec, caller: Sequence[Any], module: str, args: Mapping[str, Any]) -> str:
     """Return the digest of a call, or "" if its arguments have no canonical form.
 
-    `caller` holds the host, and the task's address, loop item, name, action, route and `no_log`.
+    `caller` identifies the host, task and loop item that make the call (see `plan/reports.py`).
     """
     try:
         return codec.short_digest(_dumps((caller, module, portable_arguments(args))).encode())
@@ -54,7 +55,11 @@ def valid_receipts(entry: Entry) -> str:
 
 
 def recorded_calls(rows: Iterable[str], stack: str) -> set[str]:
-    """Return the digests of the calls of `stack` for which every resource has a valid receipt in `rows`."""
+    """Return the digests of the calls of `stack` that are fully recorded.
+
+    `rows` holds the result of `valid_receipts` for each entry. A call is fully recorded if each of its resources has a
+    valid receipt.
+    """
     counts, stack_tag = (
         ((receipt.split(":"), count) for receipt, count in Counter(" ".join(rows).split()).items()),
         _stack_tag(stack),

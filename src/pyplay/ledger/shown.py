@@ -1,4 +1,7 @@
-"""Convert ledger entries to the JSON that `pyplay ledger` shows. Secrets are left out."""
+"""Convert ledger entries to the JSON that `pyplay ledger` shows. Secrets are left out.
+
+An *entry* describes one resource, and a *claim* one task that manages it (see `model.py`).
+"""
 
 from __future__ import annotations
 

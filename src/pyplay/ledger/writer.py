@@ -1,6 +1,8 @@
 """Record in the ledger what a run's tasks report about their resources.
 
 The controller writes the reports in batches. It needs no lock for that, because a batch is retried after a conflict.
+
+An *entry* describes one resource, a *claim* one task that manages it, and a *scope* is a machine or remote service.
 """
 
 from __future__ import annotations
@@ -23,11 +25,13 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
 
-def store_undo_data(codec: Codec, kept: Mapping[str, Any], secret: Sequence[str], batch: Batch) -> str:
-    """Add the undo data `kept` to `batch`, and return its digest. Return "" if there is no undo data."""
-    if not kept:
+def store_undo_data(codec: Codec, undo_data: Mapping[str, Any], secret: Sequence[str], batch: Batch) -> str:
+    """Add `undo_data` to `batch`, and return its digest. If it is empty, add nothing and return ""."""
+    if not undo_data:
         return ""
-    digest, batch.blobs[digest] = codec.content(dumps(kept).encode(), dumps(without_secrets(kept, secret)).encode())
+    digest, batch.blobs[digest] = codec.content(
+        dumps(undo_data).encode(), dumps(without_secrets(undo_data, secret)).encode()
+    )
     return digest
 
 
@@ -39,15 +43,15 @@ def file_of(report: Report) -> Key | None:
 
 
 class Writer:
-    """Records the reports of the run `run`.
+    """Records the reports of one run.
 
-    A resource is *tainted* if a change to it failed. With `untaints`, the taint from an earlier run is cleared when a
-    task finds the resource in its desired state.
+    A resource is *tainted* if a change to it failed. If `untaints` is true, a taint from an earlier run is cleared when
+    a task finds the resource in its desired state.
     """
 
     def __init__(self, ledger: Ledger, run: str, *, untaints: bool = False) -> None:
         self._ledger, self._run, self._untaints = ledger, run, untaints
-        self._tainters: dict[Key, tuple[str, ...]] = {}  # the claimant that tainted each resource in this run
+        self._tainters: dict[Key, tuple[str, ...]] = {}  # the task that tainted each resource in this run
         # by scope: the keys with a secret identity, which `Ledger.find` cannot look up
         self._hidden: dict[str, set[Key]] = {}
         self._edits: defaultdict[Key, dict[str, str]] = defaultdict(dict)  # by file: digests before and after
@@ -74,17 +78,19 @@ class Writer:
     def _read(self, reports: Sequence[Report]) -> dict[Key, Entry]:
         """Read the entries that `reports` may change. The result may include other entries, too."""
         keys = {key for report in reports for key in (report.key, file_of(report)) if key}
-        sealed = {
+        secret_keys = {
             report.key for report in reports if IDENTITY in report.resource.secret or SELECTOR in report.resource.secret
         }
-        scopes_to_scan = {key.scope for key in keys if key in sealed or key in self._hidden.get(key.scope, keys)}
+        # `Ledger.find` cannot look up secret identities, so their scopes are read in full. A scope is also read in
+        # full the first time, to learn which of its keys are secret.
+        scopes_to_scan = {key.scope for key in keys if key in secret_keys or key in self._hidden.get(key.scope, keys)}
         trees = {report.key.scope for report in reports if _removes_tree(report.resource)}
         stored = self._ledger.find([key for key in keys if key.scope not in scopes_to_scan])
         for scope in scopes_to_scan | trees:
             entries = self._ledger.entries(scope)
             self._hidden[scope] = {key for key, entry in entries.items() if entry.alias}
             stored |= {key: entry for key, entry in entries.items() if key in keys or scope in trees}
-        for key in sealed:
+        for key in secret_keys:
             self._hidden[key.scope].add(key)
         return stored
 
@@ -134,7 +140,11 @@ class Writer:
         return json.loads((digest and self._ledger.content(digest)) or "{}")
 
     def _update_file_content(self, entries: dict[Key, Entry], report: Report) -> None:
-        """Update a file's recorded content from the edits of its parts, which may be reported in any order."""
+        """Keep a file's recorded digest up to date when parts of the file, such as lines, are edited.
+
+        Each edit leads from one digest to the next. Edits may be reported in any order, so they are collected and then
+        followed as a chain from the recorded digest.
+        """
         file, resource = file_of(report), report.resource
         if file is None and report.key.kind == "path" and resource.changes and report.claim.watched:
             self._edits.pop(report.key, None)

@@ -9,7 +9,10 @@ from pyplay.ledger.store.sqlite import Sqlite
 
 
 def connect(location: str, workspace: str, key: Sealer) -> SqlLedger:
-    """Return a workspace of the ledger at `location`, a path or PostgreSQL URL. It connects on first use."""
+    """Return a workspace (a namespace) of the ledger at `location`, which is a path or a PostgreSQL URL.
+
+    The database is not opened until it is first used.
+    """
     scheme, is_url, _ = location.partition("://")
     if not is_url:
         return SqlLedger(Sqlite(location), workspace, Codec(key))

@@ -85,7 +85,10 @@ class Database(ABC):
                 connection.close()
 
     def _before_fork(self) -> None:
-        """Close the connection. A child that inherited an open SQLite file would assume that it holds the locks."""
+        """Close the connection before a fork.
+
+        A child that inherited an open SQLite connection would wrongly assume that it holds the parent's file locks.
+        """
         self._mutex.acquire()
         self.close()
 

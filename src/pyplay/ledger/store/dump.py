@@ -1,6 +1,7 @@
-"""Export and import a whole workspace, for `pyplay ledger pull` and `push`.
+"""Export and import a whole workspace (a namespace in the ledger), for `pyplay ledger pull` and `push`.
 
-A dump is in JSON Lines format: a header, one line for each row, and the number of rows. Secrets stay encrypted.
+A dump is in JSON Lines format: a header, one line for each row, and the number of rows. Secrets stay encrypted. The
+header holds the workspace's *lineage*, a random id, and its *serial*, the number of writes so far.
 """
 
 # ruff: noqa: S608  # only constants are formatted into statements
@@ -23,14 +24,14 @@ if TYPE_CHECKING:
 
 FORMAT = 1
 
-_TABLES = {  # rows are read for one value of the first column at a time
+_TABLES = {  # to limit memory use, rows are read in groups with the same value in the first column
     "entries": ("scope", "kind", "name", "version", "body", "receipts"),
     "stacks": ("stack", "scope"),
     "documents": ("kind", "name", "version", "body"),
     "changes": ("run", "serial", "position", "body"),
     "blobs": ("digest", "data"),
 }
-_ROWS_PER_INSERT = 500  # rows
+_ROWS_PER_INSERT = 500
 
 
 def pull(ledger: SqlLedger, file: IO[str]) -> None:
@@ -61,10 +62,12 @@ def _from_json(column: str, value: Any) -> Any:
 
 
 def push(ledger: SqlLedger, lines: Iterable[bytes | str], *, force: bool = False) -> None:
-    """Atomically replace the workspace with a dump from `pull`.
+    """Atomically replace the workspace with a dump from `pull`. Raises LedgerError if the dump is damaged.
 
-    Raises LedgerError if the dump is damaged. Unless `force` is set, it also does so if the dump comes from another
-    ledger (its lineage differs), or if the ledger has been written to since the dump was made.
+    Unless `force` is true, LedgerError is also raised in these cases:
+
+    - The dump comes from a ledger with another lineage.
+    - The ledger has been written to since the dump was made.
     """
     database, rows = ledger.database, map(json.loads, lines)
     try:
@@ -97,7 +100,10 @@ def _check_header(ledger: SqlLedger, header: Any, *, force: bool) -> None:
 
 
 def _validate_rows(ledger: SqlLedger, rows: Iterable[Any]) -> Iterator[Any]:
-    """Yield the rows before the final count. Raises if an entry is invalid, or ValueError if rows are missing."""
+    """Yield the rows of a dump, up to the final line with the count.
+
+    Raises ValueError if rows are missing. An invalid entry raises whatever error decoding it causes.
+    """
     for count, row in enumerate(rows):
         if row == {"rows": count}:
             return

@@ -1,6 +1,7 @@
 """A view of the ledger with pending moves (renames) applied.
 
 A plan can thus show the effect of `moved` without writing anything. The moves are stored just before the first write.
+`base.py` explains the ledger's terms.
 """
 
 from __future__ import annotations
@@ -22,16 +23,22 @@ if TYPE_CHECKING:
 
 
 class MovedLedger(SqlLedger):
-    """The ledger `stored` as it will be after `moves`. Each row has the version that it will have then."""
+    """Wraps a ledger, and shows it as it will be after the moves have been made.
+
+    Each row already has the version that it will have then.
+    """
 
     def __init__(self, stored: SqlLedger, moves: Sequence[Move]) -> None:
         super().__init__(stored.database, stored.workspace, stored.codec)
         self._stored, self._moves, self._moves_stored = stored, moves, False
 
-    def _stored_names(self, name: str, sort: str) -> list[str]:
-        """Return the stored names that map to `name`, ending with `name` itself."""
-        names = dict.fromkeys((*(move.old for move in self._moves if move.sort == sort), name))
-        return [item for item in names if apply_moves(item, sort, self._moves) == name]
+    def _stored_names(self, name: str, kind: str) -> list[str]:
+        """Return the names in the database that the moves turn into `name`.
+
+        If `name` itself is not moved away, it is the last item.
+        """
+        names = dict.fromkeys((*(move.old for move in self._moves if move.kind == kind), name))
+        return [item for item in names if apply_moves(item, kind, self._moves) == name]
 
     def scopes(self, stack: str | None = None) -> list[str]:
         """Return the scopes under their new names."""
@@ -49,6 +56,7 @@ class MovedLedger(SqlLedger):
         }
         pairs = [(key, move_entry(entry, self._moves)) for key, entry in stored.items()]
         entries: dict[Key, Entry] = {}
+        # Renamed entries go first. If an entry already exists under the new name, it is then merged in as the newer.
         for _, entry in sorted(pairs, key=lambda pair: pair[0] == pair[1].key):
             entries[entry.key] = merge_entries(entries[entry.key], entry) if entry.key in entries else entry
         for key, entry in entries.items():
@@ -57,7 +65,7 @@ class MovedLedger(SqlLedger):
         return stored, entries
 
     def marked(self, scope: str) -> dict[Key, Entry]:
-        """Return the entries of a scope that are tainted or have `prevent_destroy`. Others may be included too."""
+        """See `Ledger`."""
         return self._stored.marked(scope) if self._moves_stored else self.entries(scope)
 
     def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
@@ -68,7 +76,7 @@ class MovedLedger(SqlLedger):
         return {key: entry for scope in scopes for key, entry in self.entries(scope).items() if key in wanted}
 
     def document(self, kind: str, name: str) -> Document:
-        """Return a document. A machine's document moves with its host, so that no other machine inherits it."""
+        """Return a document. A machine's document moves with its host name, so no other machine inherits it."""
         own = self._stored.document(kind, name)
         former = (
             self._stored.document(kind, item) for item in self._stored_names(name, "host")[:-1] if kind == MACHINE
@@ -92,9 +100,9 @@ class MovedLedger(SqlLedger):
     def make_moves(self) -> bool:
         """Store the moves, with one transaction per scope. Return whether anything was renamed."""
         serial = self.serial()
-        for old in (move.old for move in self._moves if move.sort == "stack"):
+        for old in (move.old for move in self._moves if move.kind == "stack"):
             move_projects(self._stored, old, apply_moves(old, "stack", self._moves))
-        hosts = (apply_moves(move.old, "host", self._moves) for move in self._moves if move.sort == "host")
+        hosts = (apply_moves(move.old, "host", self._moves) for move in self._moves if move.kind == "host")
         for scope in {*self.scopes(), *hosts}:
             update(self._stored, lambda scope=scope: self._batch(scope))
         self._moves_stored = True
@@ -104,6 +112,11 @@ class MovedLedger(SqlLedger):
         return True
 
     def _batch(self, scope: str) -> Batch:
+        """Return the writes that store the moves of one scope.
+
+        This view shows each row with the version that it will have after the write. A write must carry the version
+        that was read, which is one less.
+        """
         stored, entries = self._before_and_after(scope)
         batch = Batch(remove=[entry for key, entry in stored.items() if key not in entries])
         batch.put.extend(

@@ -28,7 +28,7 @@ MIGRATIONS = (
     ),
     ("ALTER TABLE pyplay_entries ADD COLUMN receipts TEXT NOT NULL DEFAULT ''",),
 )
-"""The statements that lead to each version of the schema. A step that has been released is never edited."""
+"""The statements that lead to each version of the schema. Never edit a migration that has been released."""
 
 
 def migrate(database: Any, migrations: Sequence[Sequence[str]] = MIGRATIONS) -> None:

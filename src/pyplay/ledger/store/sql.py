@@ -1,4 +1,7 @@
-"""The implementation of `Ledger`, in SQL that works on both SQLite and PostgreSQL."""
+"""The implementation of `Ledger`, in SQL that works on both SQLite and PostgreSQL.
+
+`base.py` documents the interface and its terms.
+"""
 
 # ruff: noqa: S608  # only constants are formatted into statements
 from __future__ import annotations
@@ -56,15 +59,15 @@ class SqlLedger:
         return sorted(name for (name,) in self.database.query("SELECT workspace FROM pyplay_workspaces"))
 
     def lineage(self) -> str:
-        """Return the workspace's identifier, empty before its first write."""
+        """Return the workspace's random id, or "" if it was never written to."""
         return next((lineage for (lineage,) in self._select("lineage", "workspaces")), "")
 
     def serial(self) -> int:
-        """Return how many batches were written to the workspace."""
+        """Return the workspace's serial number, which goes up by one with each write."""
         return next((serial for (serial,) in self._select("serial", "workspaces")), 0)
 
     def scopes(self, stack: str | None = None) -> list[str]:
-        """Return the scopes that have entries; with `stack`, those in which it has ever had a claim."""
+        """Return the scopes that have entries. If `stack` is given, only those in which it has ever had a claim."""
         used = "(SELECT 1 FROM pyplay_entries e WHERE e.workspace = s.workspace AND e.scope = s.scope LIMIT 1) = 1"
         return sorted(scope for (scope,) in self._select("scope", "stacks s", f"AND stack = ? AND {used}", stack or ""))
 
@@ -73,14 +76,14 @@ class SqlLedger:
         return self._decode_rows(self._select(_COLUMNS, "entries", "AND scope = ?", scope))
 
     def marked(self, scope: str) -> dict[Key, Entry]:
-        """Return the entries of a scope that are tainted or have `prevent_destroy`. Others may be included too."""
-        marks = ('%"tainted":true%', '%"prevent_destroy":true%', '%"secret":"%')  # a sealed claim may hide the rule
+        """See `Ledger`. This searches the stored JSON text, so that most entries need not be decoded."""
+        patterns = ('%"tainted":true%', '%"prevent_destroy":true%', '%"secret":"%')  # encryption may hide the rule
         condition = "AND scope = ? AND (body LIKE ? OR body LIKE ? OR body LIKE ?)"
-        return self._decode_rows(self._select(_COLUMNS, "entries", condition, scope, *marks))
+        return self._decode_rows(self._select(_COLUMNS, "entries", condition, scope, *patterns))
 
     def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
-        """Return the entries of these keys, except those whose identity is sealed."""
-        values = [word for key in keys for word in (key.scope, key.kind, _indexable(key.identity))]
+        """Return the entries for `keys`. Entries whose identity is encrypted cannot be found this way."""
+        values = [value for key in keys for value in (key.scope, key.kind, _indexable(key.identity))]
         rows: list[tuple[Any, ...]] = []
         for start in range(0, len(values), _MAX_PARAMETERS):
             chunk = values[start : start + _MAX_PARAMETERS]
@@ -157,6 +160,11 @@ class SqlLedger:
             database.execute_many("INSERT INTO pyplay_blobs VALUES (?, ?, ?) ON CONFLICT DO NOTHING", blobs)
 
     def _alter_each(self, statement: str, rows: Sequence[Sequence[Any]]) -> None:
+        """Run `statement` for each row. Raises ConflictError unless it affects exactly that many rows.
+
+        This is the optimistic locking. A row is deleted only if it still has the version that was read, and is
+        inserted only if its key is free.
+        """
         if self.database.execute_many(statement, rows) != len(rows):
             message = "another process changed the ledger in the meantime; nothing was written"
             raise ConflictError.of("ledger-conflict", message, help="run the command again")
@@ -236,7 +244,10 @@ class SqlLedger:
 
 
 def _indexable(name: str) -> str:
-    """Return `name`, or its digest if it is too long or unprintable for a key. Hosts may report any name."""
+    """Return `name`, or its digest if the name is too long or unprintable for a database key.
+
+    Names come from hosts, so they can be anything.
+    """
     if len(name) <= _MAX_NAME_LENGTH and name.isprintable() and not name.startswith("#"):
         return name
     return "#" + hashlib.sha256(name.encode("utf-8", "surrogatepass")).hexdigest()

@@ -62,7 +62,7 @@ def check_local(path: Path, mounts: str) -> None:
 
     The write-ahead log needs shared memory. Source: https://sqlite.org/wal.html
     """
-    types = {words[1].replace("\\040", " "): words[2] for words in map(str.split, mounts.splitlines())}
+    types = {fields[1].replace("\\040", " "): fields[2] for fields in map(str.split, mounts.splitlines())}
     kind = next((types[str(place)] for place in (path, *path.parents) if str(place) in types), "")
     if kind in _NETWORK_FILE_SYSTEMS:
         message = f"the ledger {path} is on a network file system ({kind}), where SQLite's locks are unreliable"
@@ -77,7 +77,7 @@ def _create(path: Path) -> None:
 
 
 def _enable_wal(connection: sqlite3.Connection) -> None:
-    """Switch to the write-ahead log. SQLite does not retry when two processes do that at once."""
+    """Switch to the write-ahead log, with retries. SQLite itself does not retry if two processes switch at once."""
     deadline = time.monotonic() + _BUSY_TIMEOUT
     while True:
         try:

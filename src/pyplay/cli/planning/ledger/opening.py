@@ -54,7 +54,7 @@ def open_ledger(session: Session) -> SqlLedger:
         on_error.callback(ledger.close)
         moves = _moves(session) if session.args.playbooks else ()
         for move in moves:
-            if move.sort == "stack" and session.settings.ledger_url:
+            if move.kind == "stack" and session.settings.ledger_url:
                 hint = "remove it from `moved`; if the stack is yours, rename it with `pyplay ledger mv`"
                 check_project(ledger, move.old, project_of(session), hint)
         on_error.pop_all()
@@ -68,9 +68,9 @@ def _moves(session: Session) -> list[Move]:
         raw_moves = play.moved if play.moved is not None else play.vars.get("pyplay_moved", [])
         origin = getattr(raw_moves, "origin", None) or play.origin
         for move in moves_of(raw_moves, origin):
-            in_use = {"host": session.inventory.hosts, "stack": (stack_of(session),)}.get(move.sort, ())
+            in_use = {"host": session.inventory.hosts, "stack": (stack_of(session),)}.get(move.kind, ())
             if move.old in in_use:
-                message = f"the {move.sort} {move.old} has moved, but its name is still in use"
+                message = f"the {move.kind} {move.old} has moved, but its name is still in use"
                 raise PlaybookError.of("bad-move", message, origin, help="remove the move, or use another name")
             moves += [] if move in moves else [move]
         check_order(moves, origin)
