@@ -64,7 +64,7 @@ class Ledger(Protocol):
         """Return all entries of a scope, using a single query."""
         ...
 
-    def marked(self, scope: str) -> dict[Key, Entry]:
+    def tainted_or_protected(self, scope: str) -> dict[Key, Entry]:
         """Return the entries of a scope that have `prevent_destroy`, or are tainted because a change failed.
 
         The result may include other entries, too.

@@ -4,8 +4,8 @@ Any dataclass, named tuple or enum of pyplay is written field by field, so a new
 has one JSON value, called a row, per line. Equal frozen dataclasses are written only once, in a row to which later rows
 refer. The last row holds the top-level value.
 
-Decoding recreates `Trusted` strings, whose templates may be rendered. Therefore decode text only after its signature has
-been verified.
+Decoding recreates `Trusted` strings, whose templates may be rendered. Text must therefore be decoded only after its
+signature has been verified.
 """
 
 from __future__ import annotations

@@ -82,7 +82,7 @@ class Forecast:
         """Maps each written path to the task that writes it. A path that ends with a slash is a whole tree."""
         return self._written
 
-    def marked(self, *marks: str) -> str:
+    def task_with_mark(self, *marks: str) -> str:
         """Return the first task whose effect has one of `marks`."""
         return first_cause(self._marks.get(mark, "") for mark in marks) if self._marks else ""
 

@@ -85,7 +85,7 @@ class Step:
         tainted: The step changed its resources and then failed, so they may be broken.
         cut_off: One of the calls got no response, so it is unknown how far it got.
         detached: The step leaves a job running in the background.
-        route: The variables that decide which user runs the step, such as `ansible_become_user`. The ledger stores them.
+        route: The variables that decide which user runs the step, such as `ansible_become_user`.
         secret: `route`, `address` or `name` contains a secret.
         result: The step's result, if it changes nothing and a later task uses the result. `apply --no-refresh`
             reuses it.

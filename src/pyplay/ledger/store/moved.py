@@ -64,9 +64,9 @@ class MovedLedger(SqlLedger):
                 entries[key] = replace(entry, version=stored[key].version + 1 if key in stored else 1)
         return stored, entries
 
-    def marked(self, scope: str) -> dict[Key, Entry]:
+    def tainted_or_protected(self, scope: str) -> dict[Key, Entry]:
         """See `Ledger`."""
-        return self._stored.marked(scope) if self._moves_stored else self.entries(scope)
+        return self._stored.tainted_or_protected(scope) if self._moves_stored else self.entries(scope)
 
     def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
         """Return the entries of these keys."""

@@ -75,7 +75,7 @@ class SqlLedger:
         """Return all entries of a scope."""
         return self._decode_rows(self._select(_COLUMNS, "entries", "AND scope = ?", scope))
 
-    def marked(self, scope: str) -> dict[Key, Entry]:
+    def tainted_or_protected(self, scope: str) -> dict[Key, Entry]:
         """See `Ledger`. This searches the stored JSON text, so that most entries need not be decoded."""
         patterns = ('%"tainted":true%', '%"prevent_destroy":true%', '%"secret":"%')  # encryption may hide the rule
         condition = "AND scope = ? AND (body LIKE ? OR body LIKE ? OR body LIKE ?)"

@@ -65,7 +65,7 @@ class RunUndo:
             return replace(removal, fate=Fate.RELEASE, gone=True)
         return removal
 
-    def settled(self, entry: Entry, removal: Removal) -> Entry:
+    def entry_after_undo(self, entry: Entry, removal: Removal) -> Entry:
         """Return `entry` as it was before the run, if its change was undone."""
         if not removal.changes and not removal.gone:
             return entry

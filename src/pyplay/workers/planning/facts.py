@@ -41,7 +41,7 @@ def predicted_facts(facts: Mapping[str, Any], forecast: Forecast, fact_path: str
     causes = [(forecast.changes_kind(kind), names) for kind, names in _ALTERED_BY_KIND.items()]
     causes += [(forecast.writes(path), names) for path, names in by_path.items()]
     altered = {name: cause for cause, names in causes if cause for name in names}
-    opaque = forecast.marked(OPAQUE)
+    opaque = forecast.task_with_mark(OPAQUE)
     predicted = dict(facts)
     for name in facts:
         short = name.removeprefix("ansible_")

@@ -65,4 +65,4 @@ class _PlannedLookup:
             return ""
         forecast, named = self._controller(), str(arguments)
         writers = (task for path, task in forecast.paths.items() if posixpath.basename(path.rstrip("/")) in named)
-        return forecast.marked(OPAQUE) or next(writers, "")
+        return forecast.task_with_mark(OPAQUE) or next(writers, "")

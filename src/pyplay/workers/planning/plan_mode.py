@@ -115,7 +115,7 @@ class _PlannedTask(RecordedTask):
         if work.doubt is not None and work.doubt.contingent:
             self._failure_vars = dict.fromkeys(_FAILURE_VARIABLES, Unknown(work.doubt.reason))
             self._base = self._base.with_vars(self._failure_vars)
-        if cause := journal.forecast(CONTROLLER).marked(REGROUPS):
+        if cause := journal.forecast(CONTROLLER).task_with_mark(REGROUPS):
             unknown = Unknown(f"the groups after '{cause}'", defined=True)
             self._base = self._base.with_vars({"groups": unknown, "group_names": unknown})
 

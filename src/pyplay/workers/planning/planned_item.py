@@ -126,7 +126,7 @@ class PlannedItem(ProbedItem):
         return result
 
     async def _attempts(self, attempts: int) -> dict[str, Any]:
-        if talks(self._task) and (creator := self._forecast.marked(ABSENT)):
+        if talks(self._task) and (creator := self._forecast.task_with_mark(ABSENT)):
             self._doubt = self._doubt or Doubt(f"a host that cannot be used before '{creator}'")
         if self._doubt is not None:
             if traits_of(self._task.resolved_action).layer != "include_vars":
@@ -159,7 +159,7 @@ class PlannedItem(ProbedItem):
         self._set_unknown([*(names or ()), *traits.fact_names(task, args)], unknown)
         self._calls.clear()
         self._planned = self._undecided_step(doubt, harmless=harmless, open_ended=open_ended)
-        if open_ended or (row.shown == "facts" and self._forecast.marked(ABSENT)):
+        if open_ended or (row.shown == "facts" and self._forecast.task_with_mark(ABSENT)):
             self._effects.mark(variables_of(self._host), OPEN_ENDED)
             self._planned = replace(self._planned, open_ended=True)
         if row.regroups:
@@ -235,7 +235,7 @@ class PlannedItem(ProbedItem):
         except ActionFailed as error:
             if (unknown := find_causing_unknown(error)) is not None:
                 unknown.refuse()
-            if cause := self._journal.forecast(variables_of(self._host)).marked(OPEN_ENDED):
+            if cause := self._journal.forecast(variables_of(self._host)).task_with_mark(OPEN_ENDED):
                 Unknown(f"what '{cause}' installs or creates").refuse()
             raise
         return answer
@@ -357,5 +357,5 @@ def doubt_about(error: AuthorError, forecast: Forecast) -> Doubt | None:
     unknown = find_causing_unknown(error)
     if unknown is not None:
         return Doubt(unknown.reason, unknown.decided_by)
-    cause = forecast.marked(OPEN_ENDED, NEW_FACTS) if isinstance(error, UndefinedError) else ""
+    cause = forecast.task_with_mark(OPEN_ENDED, NEW_FACTS) if isinstance(error, UndefinedError) else ""
     return Doubt(f"the variables that '{cause}' sets; currently: {error}") if cause else None

@@ -95,7 +95,12 @@ class ProbedItem(RecordedItem):
     def _resources_from_ledger(self, args: Mapping[str, Any], how: Mapping[str, Any]) -> tuple[Resource, ...]:
         """Return a call's resources from the ledger, if `--no-refresh` allows skipping the call."""
         ledger_view = self._ledger_view
-        if ledger_view is None or not ledger_view.trusts or uses_result(self._task) or self._forecast.marked(OPAQUE):
+        if (
+            ledger_view is None
+            or not ledger_view.trusts
+            or uses_result(self._task)
+            or self._forecast.task_with_mark(OPAQUE)
+        ):
             return ()
         if args.get("state") in ("restarted", "reloaded", "touch") or (how.get("blobs") and "checksum" not in args):
             return ()
@@ -177,9 +182,15 @@ class ProbedItem(RecordedItem):
         if isinstance(error, ActionFailed):  # a source file on the controller may not exist yet
             cause = controller.first if traits_of(self._task.resolved_action).local_file else ""
         elif isinstance(error, BecomeError):
-            cause = forecast.marked(OPAQUE) or forecast.changes_kind("user", "group") or forecast.writes("/etc/")
+            cause = (
+                forecast.task_with_mark(OPAQUE) or forecast.changes_kind("user", "group") or forecast.writes("/etc/")
+            )
         else:
-            cause = forecast.marked(OPAQUE) or forecast.changes_kind("user") or controller.marked(PROVISIONS)
+            cause = (
+                forecast.task_with_mark(OPAQUE)
+                or forecast.changes_kind("user")
+                or controller.task_with_mark(PROVISIONS)
+            )
             if cause:
                 self._journal.add(self._machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
         if cause:
@@ -191,7 +202,11 @@ class ProbedItem(RecordedItem):
         if not controller.first:
             return None
         sources = [str(module_call.args["_source"]) for module_call in self._calls if "_source" in module_call.args]
-        built = controller.marked(OPAQUE) if sources and traits_of(self._task.resolved_action).name == "copy" else ""
+        built = (
+            controller.task_with_mark(OPAQUE)
+            if sources and traits_of(self._task.resolved_action).name == "copy"
+            else ""
+        )
         cause = built or first_cause(map(controller.writes, sources))
         return Unknown(f"a file on the controller after '{cause}'") if cause else None
 

@@ -47,7 +47,7 @@ def judge(
     `read_only` means that the real run would do no more than the probe did. For `unsure`, see `Finding`.
     """
     managed = [resource for resource in resources if resource.change is not Change.READ]
-    cause = forecast.first and (forecast.marked(OPAQUE) or first_cause(map(forecast.disturbs, resources)))
+    cause = forecast.first and (forecast.task_with_mark(OPAQUE) or first_cause(map(forecast.disturbs, resources)))
     if unsure:
         cause = cause or task.label
     if not managed:
@@ -121,7 +121,7 @@ def _source_changes(resource: Resource, forecast: Forecast) -> bool:
 
 
 def _unmet_need(resources: Sequence[Resource], forecast: Forecast) -> ResourceId | None:
-    if forecast.marked(OPAQUE):
+    if forecast.task_with_mark(OPAQUE):
         return None
     own = {resource.id for resource in resources}
     for resource in resources:

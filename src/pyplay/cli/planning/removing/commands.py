@@ -94,7 +94,7 @@ def undo(params: Mapping[str, Any]) -> int:
         stack = apply_moves(run.body["stack"], "stack", moves)
         if params["run"] == "last" and session.settings.ledger_url:
             _check_own_run(ledger, stack, project_of(session))
-        remover = Remover(session, ledger, changes.settled)
+        remover = Remover(session, ledger, changes.entry_after_undo)
         with _lock_scopes(remover, changes.scopes, stack, "undo") as covered:
             removals, errors = list[Removal](), list["Diagnostic"]()
             for scope in covered:

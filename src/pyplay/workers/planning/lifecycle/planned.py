@@ -114,7 +114,7 @@ class PlannedLifecycleItem(LifecycleItem, PlannedItem):
 
     def _events_of(self, finding: Finding, entries: Sequence[Entry]) -> Mapping[str, bool | Unknown]:
         forecast = self._forecast
-        disturbed = forecast.marked(OPAQUE) or any(map(forecast.disturbs, finding.resources))
+        disturbed = forecast.task_with_mark(OPAQUE) or any(map(forecast.disturbs, finding.resources))
         if self._is_renewed is True and finding.resources:
             return super()._events_of(finding, entries)
         disturbed = disturbed and self._task.resolved_action != DATA

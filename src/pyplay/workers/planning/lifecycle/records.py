@@ -84,5 +84,5 @@ class Records:
 
     def _marked_in(self, scope: str) -> Mapping[Key, Entry]:
         if scope not in self._marked:
-            self._marked[scope] = self._ledger.marked(scope)
+            self._marked[scope] = self._ledger.tainted_or_protected(scope)
         return self._marked[scope]
