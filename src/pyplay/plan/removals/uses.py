@@ -23,10 +23,11 @@ _MAX_LINKS = 8  # links that are followed in one path; they may form a cycle
 
 
 class Uses:
-    """Matches what steps rely on with the ledger's `entries` of one machine.
+    """Works out which recorded paths a step (a planned task or loop item) relies on.
 
-    The paths in `chdir` and `creates` are read from the arguments, because an undecided step is not probed. Whatever
-    only the host could resolve, such as `~`, matches any text.
+    `entries` are the ledger's entries for one machine. The paths in `chdir` and `creates` are read from the step's
+    arguments, because the plan may not have run the step in check mode. A part of a path that only the host could
+    resolve, such as `~`, matches any text.
     """
 
     def __init__(self, entries: Iterable[Entry]) -> None:
@@ -38,7 +39,7 @@ class Uses:
     def of(self, step: Step, *, suffixes: bool = False) -> Iterator[ResourceId]:
         """Yield the user that `step` runs as, its sources and links, and the paths in its `chdir` and `creates`.
 
-        The directories and checkouts that contain those paths are included. `suffixes` means that only the end of each
+        The directories and checkouts that contain those paths are included. If `suffixes` is true, only the end of each
         argument is known.
         """
         yield from users_of(step.route)

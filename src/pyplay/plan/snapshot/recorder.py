@@ -100,9 +100,9 @@ class Recorder(SnapshotView):
         del self._new_keys[: len(keys)]  # threads may be adding more
         return {key: self.records[key] for key in keys}
 
-    def add_records(self, news: Mapping[str, Any]) -> None:
+    def add_records(self, records: Mapping[str, Any]) -> None:
         """See `InputView`."""
-        for key, value in news.items():
+        for key, value in records.items():
             if key not in self.records:
                 self._add(key, value)  # a worker passes on what a forked plugin has read
 
