@@ -8,16 +8,27 @@ import pytest
 
 from pyplay.shipping.sanitizer import sanitize
 
-NAMES = ["Debian", "", "n/a", "trixie/sid", "Debian GNU/Linux", "6.1.0-18+rpt~1", "web-1.example.com.", 12, None]
+NAMES = [
+    *("Debian", "", "n/a", "trixie/sid", "Debian GNU/Linux", "6.1.0-18+rpt~1", "web-1.example.com.", 12, None),
+    *("Pop!_OS", "Schrödinger's Cat", "PR/SM", "OS/390", "9000/800", "3.0.7(0.338/5/3)", "7 (Core)"),
+]
 PATHS = ["../a", "/etc/a", " /a", "~/a", "~root", ".", "a/../../b", "$HOME", "1./etc/a", "a/. ./b", ["/a"], {"/a": 1}]
+PATHS += ["host_vars/db1", "group_vars/db/vault", "a host_vars/sidney", "/sid", "*", "db[12]", "x" * 300]
+SYNTAX = ["a;b", "a|b", "a&b", "`a`", "a>b", "a<b", "a\nb", "a\\", "a file=b", "-oProxyCommand", "{a,b}", "\ud800"]
 
 
-@pytest.mark.parametrize("value", NAMES + PATHS, ids=str)
-def test_a_name_stays_and_a_path_is_left_out(value: Any) -> None:
-    facts = {"ansible_os_family": value, "hostname": value, "ansible_lsb": {"id": value, "description": "a / b"}}
+@pytest.mark.parametrize("value", NAMES + PATHS + SYNTAX, ids=lambda value: ascii(value)[:30])
+def test_a_name_stays_and_other_text_is_left_out(value: Any) -> None:
+    facts = {"ansible_os_family": value, "kernel": value, "ansible_lsb": {"id": value, "description": "a / b"}}
     result = sanitize({"ansible_facts": {**facts, "other": value}})
     assert result["ansible_facts"] == {**(facts if value in NAMES else {}), "other": value}
     assert len(result.get("warnings", ())) == (0 if value in NAMES else 3)
+
+
+@pytest.mark.parametrize(("value", "stays"), [("web_1.example.com", True), ("(none)", True), ("a -f b", False)])
+def test_a_host_name_is_one_word(value: str, *, stays: bool) -> None:
+    facts = dict.fromkeys(("ansible_fqdn", "ansible_hostname", "nodename", "ansible_domain"), value)
+    assert sanitize({"ansible_facts": dict(facts)})["ansible_facts"] == (facts if stays else {})
 
 
 def test_other_modules_may_use_a_standard_name_for_a_structure() -> None:

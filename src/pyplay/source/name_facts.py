@@ -1,14 +1,15 @@
 """Check the standard facts that playbooks put into file names, as in `include_vars: "{{ ansible_os_family }}.yml"`.
 
-A host that reported `../../secrets` for such a fact could make the controller read another file.
+A host that reported `../../secrets` or `host_vars/db1` for such a fact could make the controller read another file.
+With `a; reboot`, it could add to a command that a playbook runs on the controller or on another host.
 """
 
 from __future__ import annotations
 
-from itertools import pairwise
 from typing import Any
 
 from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.patterns import late_pattern
 
 CHECKED = "_pyplay_checked_facts"
 """The key that marks cached facts as checked. Caches keep it outside the payload, where no host can write."""
@@ -21,28 +22,37 @@ _NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in
 ))  # fmt: skip
 """The standard facts that playbooks use in file names. On an honest host, none of them is a path."""
 
+_HOST_NAME_ENDINGS = ("domain", "fqdn", "hostname", "machine_id", "nodename")
+_MAX_LENGTH = 255
+_NAME = late_pattern(r"[\w .,:+~@#!%^()'\"/\x80-\U0010ffff-]*")
+"""The characters of a name. None of them starts a command in a shell, is a wildcard, or sets an option of a lookup."""
+_HOST_NAME = late_pattern(r"[\w.:+@()-]*")
+_WORD_WITH_SLASH = late_pattern(
+    r"(?i)n/a|gnu/\w+|[\w.]*\w/(?:sid|ceres|unstable)|os/\d+|z/os|pr/sm|[\d.(]*\d(?:/\d+)+\)?"
+)
+"""The words with a slash that real systems report. Any other could name a file such as `host_vars/db1`."""
+
 
 def drop_paths(facts: dict[str, Any]) -> list[str]:
-    """Remove the standard facts that would make a file name escape its directory, and return a warning for each."""
-    names = sorted(name for name in facts.keys() & _NAME_FACTS if _is_path(name, facts[name]))
+    """Remove the standard facts that are not plain names, and return a warning for each."""
+    names = sorted(name for name in facts.keys() & _NAME_FACTS if not _is_harmless(name, facts[name]))
     for name in names:
         del facts[name]
-    return [f"the fact {name} is ignored: it must be a name, but the host sent a path" for name in names]
+    return [f"the fact {name} is ignored: it must be a name, but the host sent a path or other text" for name in names]
 
 
-def _is_path(name: str, value: Any) -> bool:
+def _is_harmless(name: str, value: Any) -> bool:
     if name.endswith("lsb") and is_map(value):
-        return any(_is_path_text(value.get(key)) for key in ("id", "codename", "release", "major_release"))
+        return all(_is_name(value.get(key)) for key in ("id", "codename", "release", "major_release"))
     if not name.startswith("ansible_") and (is_map(value) or is_list(value)):  # perhaps another module's unrelated fact
-        return ".." in str(value) or "$" in str(value) or any(_is_path_text(str(member)) for member in value)
-    return _is_path_text(value)
+        return ".." not in str(value) and "$" not in str(value) and all(_is_name(str(member)) for member in value)
+    return _is_name(value) and (not name.endswith(_HOST_NAME_ENDINGS) or _HOST_NAME.fullmatch(str(value)) is not None)
 
 
-def _is_path_text(value: Any) -> bool:
-    if isinstance(value, (dict, list)):
-        return True
-    text = str(value).lstrip()
-    # Playbooks also split these facts and remove spaces, so a slash is allowed only as in `GNU/Linux` or `12/sid`.
-    parts = text.split("/", 3)
-    has_odd_slash = len(parts) > 3 or not all(a[-1:].isalnum() and b[:1].isalnum() for a, b in pairwise(parts))
-    return has_odd_slash or text.startswith((".", "~")) or ".." in text or "$" in text
+def _is_name(value: Any) -> bool:
+    text = str(value)
+    if isinstance(value, (dict, list)) or len(text) > _MAX_LENGTH or not text.isprintable():
+        return False
+    if text.lstrip().startswith((".", "~", "-")) or ".." in text or not _NAME.fullmatch(text):
+        return False
+    return all(_WORD_WITH_SLASH.fullmatch(word) for word in text.split() if "/" in word)
