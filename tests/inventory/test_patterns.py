@@ -208,3 +208,11 @@ def test_patterns_are_sets(parts: list[tuple[str, str]]) -> None:
     found = names(":".join(sign + atom for sign, atom in parts))
     assert set(found) == expected
     assert len(found) == len(expected)
+
+
+@pytest.mark.parametrize(("pattern", "expected"), [("a", "a"), ("c,a", "c a"), ("a[0]", "b"), ("all:!a", "a c")])
+def test_a_plain_name_selects_the_host_rather_than_a_group_of_that_name(pattern: str, expected: str) -> None:
+    inventory = Inventory()
+    for host, groups in (("a", ["g"]), ("b", ["g", "a"]), ("c", ["g"])):
+        inventory.add_host(host, groups)
+    assert [host.name for host in select(inventory, pattern)] == expected.split()

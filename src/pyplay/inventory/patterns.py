@@ -151,7 +151,8 @@ def _evaluate(inventory: Inventory, parts: list[str], pattern: object, on_warnin
         return match("all")
     names: dict[str, None] = {}
     for part in plain:
-        names.update(dict.fromkeys(match(part)))
+        # A host's name selects that host, even if a group has the same name. Source: observed with ansible-core 2.21.
+        names.update(dict.fromkeys([part] if part in inventory.hosts else match(part)))
     for part in parts:
         if part[0] == "&":
             required = match.as_set(part[1:])

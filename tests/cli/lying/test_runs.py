@@ -191,3 +191,18 @@ def test_a_vars_plugin_gets_templates_from_a_file_only_if_it_asks(pyplay: Comman
     report = {"word": "{{ 6 * 7 }}", "ansible_connection": "local"}
     pyplay.write({"vars_plugins/reports.py": plugin, "report.json": json.dumps(report)})
     assert "{{ 6 * 7 }} 42" in pyplay.play("- debug: {msg: '{{ word }} {{ asked }}'}").out
+
+
+def test_a_fact_gives_no_group_the_name_of_another_host(pyplay: CommandLine) -> None:
+    answers(pyplay, ansible_facts={"words": ["db", "localhost", "db-2", "liar", "Debian"]})
+    tasks = [
+        {"evil": {}},
+        {"group_by": {"key": "{{ item }}"}, "loop": "{{ words }}", "ignore_errors": True},
+        {"group_by": {"key": "a", "parents": "{{ words }}"}, "ignore_errors": True},
+        {"group_by": {"key": "written"}},
+        {"assert": {"that": "group_names == ['Debian', 'liar', 'written']"}},
+    ]
+    pyplay.write({"site.json": json.dumps([{"hosts": "liar", "gather_facts": False, "tasks": tasks}])})
+    done = pyplay("-i", "liar,db,db_2,written", "-c", "local", "site.json", ANSIBLE_PYTHON_INTERPRETER=sys.executable)
+    assert done.code == 0, done.out
+    assert "the group name 'localhost' comes from a result or a fact" in done.out
