@@ -9,7 +9,7 @@ import pytest
 from pyplay.shipping.sanitizer import sanitize
 
 NAMES = [
-    *("Debian", "", "n/a", "trixie/sid", "Debian GNU/Linux", "6.1.0-18+rpt~1", "web-1.example.com.", 12, None),
+    *("Debian", "n/a", "trixie/sid", "Debian GNU/Linux", "6.1.0-18+rpt~1", "web-1.example.com.", 12),
     *("Pop!_OS", "Schrödinger's Cat", "PR/SM", "OS/390", "9000/800", "3.0.7(0.338/5/3)", "7 (Core)"),
 ]
 PATHS = ["../a", "/etc/a", " /a", "~/a", "~root", ".", "a/../../b", "$HOME", "1./etc/a", "a/. ./b", ["/a"], {"/a": 1}]
@@ -29,6 +29,12 @@ def test_a_name_stays_and_other_text_is_left_out(value: Any) -> None:
 def test_a_host_name_is_one_word(value: str, *, stays: bool) -> None:
     facts = dict.fromkeys(("ansible_fqdn", "ansible_hostname", "nodename", "ansible_domain"), value)
     assert sanitize({"ansible_facts": dict(facts)})["ansible_facts"] == (facts if stays else {})
+
+
+@pytest.mark.parametrize("value", ["", " ", None])
+def test_a_fact_is_empty_only_if_it_can_be_on_a_real_system(value: str | None) -> None:
+    facts = dict.fromkeys(("ansible_hostname", "os_family", "ansible_distribution_release"), value)
+    assert sanitize({"ansible_facts": facts})["ansible_facts"] == {"ansible_distribution_release": value}
 
 
 def test_other_modules_may_use_a_standard_name_for_a_structure() -> None:

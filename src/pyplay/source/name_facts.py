@@ -23,6 +23,11 @@ _NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in
 """The standard facts that playbooks use in file names. On an honest host, none of them is a path."""
 
 _HOST_NAME_ENDINGS = ("domain", "fqdn", "hostname", "machine_id", "nodename")
+_NEVER_EMPTY = (
+    *("architecture", "distribution", "fqdn", "hostname", "kernel", "machine", "nodename", "os_family"),
+    *("pkg_mgr", "service_mgr", "system"),
+)
+"""Real systems always have these. An empty one would turn `{{ ansible_hostname }}/etc` into `/etc`."""
 _MAX_LENGTH = 255
 _NAME = late_pattern(r"[\w .,:+~@#!%^()'\"/\x80-\U0010ffff-]*")
 """The characters of a name. None of them starts a command in a shell, is a wildcard, or sets an option of a lookup."""
@@ -46,6 +51,8 @@ def _is_harmless(name: str, value: Any) -> bool:
         return all(_is_name(value.get(key)) for key in ("id", "codename", "release", "major_release"))
     if not name.startswith("ansible_") and (is_map(value) or is_list(value)):  # perhaps another module's unrelated fact
         return ".." not in str(value) and "$" not in str(value) and all(_is_name(str(member)) for member in value)
+    if name.endswith(_NEVER_EMPTY) and (value is None or not str(value).strip()):
+        return False
     return _is_name(value) and (not name.endswith(_HOST_NAME_ENDINGS) or _HOST_NAME.fullmatch(str(value)) is not None)
 
 
