@@ -7,7 +7,7 @@ from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 from pyplay.report.plan_text import pluralize
-from pyplay.report.shown import printable
+from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -35,11 +35,6 @@ def write_drift(document: Mapping[str, Any], output: Output) -> None:
             one_line(f"In the ledger, but not in the inventory: {_format_hosts(document['not_in_inventory'], output)}")
         )
     output.line(_summary(document))
-
-
-def one_line(text: str) -> str:
-    """Escape text that may come from a host, so that it cannot forge further lines."""
-    return printable(text.replace("\n", "\\n").replace("\r", "\\r"))
 
 
 def _format_hosts(hosts: Sequence[str], output: Output) -> str:

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.removals_text import removal_lines, totals_text, write_removals
-from pyplay.report.shown import printable
+from pyplay.report.shown import one_line, printable
 from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
@@ -74,8 +74,8 @@ class PlanText:
 
     def _format_hosts(self, hosts: Sequence[str]) -> str:
         if len(hosts) <= _MAX_NAMED_HOSTS or self._output.verbosity:
-            return _one_line(", ".join(hosts)) + ":"
-        return f"{_one_line(', '.join(hosts[:3]))} and {len(hosts) - 3} more hosts:"
+            return one_line(", ".join(hosts)) + ":"
+        return f"{one_line(', '.join(hosts[:3]))} and {len(hosts) - 3} more hosts:"
 
     def _group_lines(self, group: JsonObject) -> Iterator[str]:
         steps: list[JsonObject] = group["steps"]
@@ -161,8 +161,8 @@ class PlanText:
     def _format_line(self, kind: str, subject: str, task_label: str = "") -> str:
         sign, colour, _ = _SIGNS[kind]
         self._used_signs.add(kind)
-        return self._output.painted(f"{sign:>5} {_one_line(subject)}", colour) + (
-            f"  [{_one_line(task_label)}]" if task_label else ""
+        return self._output.painted(f"{sign:>5} {one_line(subject)}", colour) + (
+            f"  [{one_line(task_label)}]" if task_label else ""
         )
 
 
@@ -195,7 +195,7 @@ def _advice_lines(document: JsonObject) -> Iterator[str]:
     steps = (step for group in document["groups"] for step in group["steps"])
     names = dict.fromkeys(f"'{step['decided_by']}'" for step in steps if step["decided_by"] and not step["harmless"])
     if names:
-        tasks = _one_line(", ".join(names))
+        tasks = one_line(", ".join(names))
         yield f"For a more complete plan, let plans run {tasks}: set `check_mode: false` and `changed_when: false`."
 
 
@@ -213,9 +213,4 @@ def _format_value(value: Any) -> str:
 
 
 def _detail_line(text: str) -> str:
-    return _INDENT + _one_line(text)
-
-
-def _one_line(text: str) -> str:
-    """Escape untrusted text so that it cannot forge further lines of the plan."""
-    return printable(text.replace("\n", "\\n").replace("\r", "\\r"))
+    return _INDENT + one_line(text)

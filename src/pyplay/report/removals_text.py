@@ -9,7 +9,7 @@ import json
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.shown import printable
+from pyplay.report.shown import one_line
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -75,8 +75,3 @@ def _format_attribute(attribute: Mapping[str, Any]) -> str:
     sides = [side for side in (attribute["before"], attribute["after"]) if side is not None]
     values = " -> ".join(side if side and isinstance(side, str) else json.dumps(side) for side in sides)
     return f"{attribute['name']}: {values or '(not shown)'}"
-
-
-def one_line(text: str) -> str:
-    """Escape text that may come from a host, so that it cannot forge further lines."""
-    return printable(text.replace("\n", "\\n").replace("\r", "\\r"))

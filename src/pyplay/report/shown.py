@@ -91,6 +91,11 @@ def printable(text: str) -> str:
     return "".join(c if c.isprintable() or c in _HARMLESS_CHARACTERS else _escape(ord(c)) for c in text)
 
 
+def one_line(text: str) -> str:
+    """Like `printable`, but also escape line breaks, so that text from a host cannot forge further lines."""
+    return printable(text.replace("\n", "\\n").replace("\r", "\\r"))
+
+
 def escape_for_file(text: str) -> str:
     """Prepare `text` for a file or pipe: convert CRLF to LF, escape lone surrogates, and keep everything else."""
     if text.isprintable():

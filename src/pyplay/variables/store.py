@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any
 from pyplay.playbook.action_table import is_builtin_fact
 from pyplay.source import outside
 from pyplay.source.combining import add_vars
-from pyplay.source.name_facts import CHECKED, drop_paths
 from pyplay.source.shapes import is_map
 from pyplay.source.text import SourceMap
 from pyplay.variables.changes import change_inventory
@@ -64,6 +63,8 @@ def _sanitize_cached(cached: Mapping[str, Any]) -> dict[str, Any]:
     Facts that pyplay itself checked and saved are returned unchanged. Any other cache entry may hold facts that a host
     made up, so unsafe paths are dropped, and facts that no built-in module returns are marked as unexpected.
     """
+    from pyplay.source.name_facts import CHECKED, drop_paths  # noqa: PLC0415  # only runs with a fact cache need it
+
     facts = dict(cached)
     if facts.pop(CHECKED, False):
         return facts

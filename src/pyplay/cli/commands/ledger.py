@@ -28,7 +28,7 @@ from pyplay.ledger.moves import move_of
 from pyplay.ledger.shown import details_of, summary_of
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.moved import MovedLedger
-from pyplay.report.drift_text import one_line
+from pyplay.report.shown import one_line
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:

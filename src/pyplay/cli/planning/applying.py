@@ -13,7 +13,7 @@ from pyplay.engine.planning.applier import Applier
 from pyplay.engine.planning.owed import OwedHandlers
 from pyplay.plan.model import HostStatus, Plan
 from pyplay.report.plan_text import pluralize
-from pyplay.report.removals_text import one_line
+from pyplay.report.shown import one_line
 from pyplay.resources.model import Change
 from pyplay.workers.planning.apply_mode import CONTRADICTION, ApplyMode, ApplyOptions
 

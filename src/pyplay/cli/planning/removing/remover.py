@@ -22,7 +22,7 @@ from pyplay.plan.removals.document import shown_reason
 from pyplay.plan.removals.fates import describe
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
 from pyplay.plan.removals.outcomes import apply_probe, batch_of, users_named, without_claims
-from pyplay.report.removals_text import one_line
+from pyplay.report.shown import one_line
 from pyplay.resources.declarations import Declarations
 from pyplay.resources.kept import has_lost_original
 from pyplay.startup.dataclass import replace
