@@ -1,14 +1,16 @@
-"""A server that breaks the SSH protocol itself cannot make the controller hold unlimited data."""
+"""A server that breaks the SSH protocol itself cannot make the controller hold unlimited data, or starve other hosts."""
 
 from __future__ import annotations
 
 import asyncio
 import socket
 
+import asyncssh
 import pytest
 
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.ssh.coalesce import CoalescingTransport
+from pyplay.connection.ssh.pacing import BURST_PACKETS
 from pyplay.connection.ssh.transport import SshTransport
 from pyplay.diagnostics.errors import HostUnreachable
 
@@ -41,3 +43,39 @@ def test_a_server_that_never_reads_is_dropped() -> None:
     ours, theirs = socket.socketpair()
     with ours, theirs:
         assert asyncio.run(is_dropped(ours))
+
+
+class _OpenServer(asyncssh.SSHServer):
+    def begin_auth(self, username: str) -> bool:
+        return False
+
+
+def test_a_flood_of_small_packets_leaves_the_event_loop_free_and_loses_nothing() -> None:
+    packets = 4 * BURST_PACKETS
+
+    def flood(process: asyncssh.SSHServerProcess[bytes]) -> None:
+        for _ in range(packets):
+            process.stdout.write(b"x")
+        process.exit(0)
+
+    async def piece_sizes() -> list[int]:
+        key = asyncssh.generate_private_key("ssh-ed25519")
+        server = await asyncssh.listen(
+            "127.0.0.1", 0, server_factory=_OpenServer, server_host_keys=[key], process_factory=flood, encoding=None
+        )
+        transport = SshTransport()
+        arguments = "-F /dev/null -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null"
+        options = ConnectionOptions(host="h", address="127.0.0.1", port=server.get_port(), ssh_common_args=arguments)
+        sizes: list[int] = []
+        async with server:
+            connection = await transport.connect(options)
+            process = await connection.start(["flood"])
+            while piece := await process.read(packets):
+                sizes.append(len(piece))
+            await connection.close()
+            await transport.close()
+        return sizes
+
+    sizes = asyncio.run(piece_sizes())
+    assert sum(sizes) == packets
+    assert max(sizes) <= 2 * BURST_PACKETS

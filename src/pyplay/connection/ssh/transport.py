@@ -34,6 +34,7 @@ from pyplay.connection.ssh.host_keys import KnownHosts, KnownKeys
 from pyplay.connection.ssh.jumps import MAX_HOSTS_PER_JUMP, JumpPool
 from pyplay.connection.ssh.keys import KeyStore
 from pyplay.connection.ssh.options import build_options_on_loop
+from pyplay.connection.ssh.pacing import pace_small_packets
 from pyplay.connection.ssh.proxy_command import ProxyCommands, missing_program
 from pyplay.connection.ssh.tcp import connect_socket
 from pyplay.connection.ssh.tickets import has_gssapi, may_have_tickets
@@ -333,6 +334,8 @@ class _Client(asyncssh.SSHClient):
         self._connection = conn
         conn.set_extra_info(server_version="", send_cipher="")  # otherwise asyncssh returns the jump host's values
         transport: Any = getattr(conn, "_transport", None)
+        if transport is not None:
+            pace_small_packets(conn, transport)
         if isinstance(transport, asyncio.Transport):
             acknowledge_at_once(conn)
             setattr(conn, "_transport", CoalescingTransport(transport))  # noqa: B010  # a private attribute of asyncssh
