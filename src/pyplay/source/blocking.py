@@ -1,4 +1,9 @@
-"""Keep slow work off a worker's event loop, where other hosts would wait for it. See `workers.task.evaluate`."""
+"""Keep slow work off a worker's event loop, where it would hold up the worker's other hosts.
+
+A worker first tries to evaluate a template directly on its event loop, inside `without_blocking`. Code that is about to
+do something slow calls `require_thread`, which aborts that attempt. The worker then evaluates the template again in a
+thread; see `workers.task.evaluate`.
+"""
 
 from __future__ import annotations
 

@@ -15,5 +15,5 @@ def read_boolean(value: object) -> bool | None:
 
 
 def may_be_true(value: object) -> bool:
-    """Whether a boolean keyword is true, or is something like a template that could turn out to be true."""
+    """Whether the value of a boolean keyword is true, or could turn out to be true, as a template could."""
     return value is not None and read_boolean(value) is not False

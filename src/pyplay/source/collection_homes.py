@@ -30,7 +30,7 @@ ACTION_GROUPS = {
 def _collections_by_plugin(kind: str) -> dict[str, str]:
     from pyplay.source.collection_names import KINDS  # noqa: PLC0415  # most runs use only built-in or full names
 
-    return {name: home for home, names in KINDS.get(kind, {}).items() for name in names.split()}
+    return {name: collection for collection, names in KINDS.get(kind, {}).items() for name in names.split()}
 
 
 def full_name(kind: str, name: str) -> str | None:
@@ -38,8 +38,8 @@ def full_name(kind: str, name: str) -> str | None:
 
     `kind` is the type of plugin, such as "modules" or "filter".
     """
-    home = _collections_by_plugin(kind).get(name)
-    return None if home is None else f"{home}.{name}"
+    collection = _collections_by_plugin(kind).get(name)
+    return None if collection is None else f"{collection}.{name}"
 
 
 def install_hint(name: str) -> str:
@@ -56,7 +56,7 @@ _NETWORK = frozenset({
 
 
 def network_hint(name: str) -> str:
-    """Return a hint that network devices are unsupported if the full `name` is in such a collection, else ""."""
+    """Return a hint if the full plugin name `name` belongs to a collection for network devices, else ""."""
     if ".".join(name.split(".")[:2]) not in _NETWORK:
         return ""
     return "pyplay does not support network devices: run this play with ansible-core"

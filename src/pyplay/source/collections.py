@@ -4,7 +4,7 @@ This module only locates files. It never imports a collection's code.
 Source: the Ansible documentation, "Collection structure" and "Using collections"; observed in ansible-core 2.21.
 """
 
-# ruff: noqa: PTH118, PTH119  # names as users wrote them
+# ruff: noqa: PTH118, PTH119  # paths stay strings, spelled as the user wrote them
 
 from __future__ import annotations
 
@@ -158,15 +158,16 @@ class Collection:
 
     @cached_property
     def action_groups(self) -> dict[str, frozenset[str]]:
-        """The full module names in each action group, excluding members of the groups that it extends."""
+        """The full names of the modules that each action group lists itself. See also `extended_groups`."""
         return {group: frozenset(names) for group, (names, _) in self._groups.items()}
 
     def extended_groups(self, group: str) -> tuple[str, ...]:
-        """Return the full names of the groups whose members belong to `group`, too."""
+        """Return the full names of the action groups that `group` extends. Their modules belong to `group`, too."""
         return self._groups.get(group, ((), ()))[1]
 
     @cached_property
     def _groups(self) -> dict[str, tuple[tuple[str, ...], tuple[str, ...]]]:
+        """The action groups in `meta/runtime.yml`, as `{group: (module names, names of the groups it extends)}`."""
         groups: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {}
         for group, members in _sub_mapping(self.runtime, "action_groups").items():
             names: list[str] = []
@@ -212,7 +213,10 @@ class Collections:
         directories: Iterable[str] = (),
         on_warning: Callable[[Diagnostic], None] | None = None,
     ) -> Collections:
-        """Create the collections of a run. The playbook `directories` are searched before the configured paths."""
+        """Create the collections of a run.
+
+        `directories` are the playbooks' directories. They are searched before the configured paths.
+        """
         on_sys_path = [path for path in sys.path if path and settings.collections_scan_sys_path]
         collections = cls(
             map(_collections_root, (*settings.collections_path, *on_sys_path)),
@@ -225,9 +229,9 @@ class Collections:
         return collections
 
     def add_base_directory(self, directory: str) -> None:
-        """Also search `collections/` in the playbook directory `directory`.
+        """Add the `collections/` directory next to a playbook to the search. `directory` contains the playbook.
 
-        It is searched after the directories of earlier playbooks, but before the configured paths.
+        The new directory is searched after those of earlier playbooks, but before the configured paths.
         """
         root = _collections_root(os.path.join(directory, "collections"))
         if root in self.roots[: self._playbook_root_count] or not outside.is_dir(root):
@@ -280,13 +284,16 @@ class Collections:
         return self._installed
 
     def full_names_of(self, kind: str, name: str) -> list[str]:
-        """Return the full name of the plugin `name` of `kind` in each installed collection that has such a plugin."""
-        return [f"{owner.name}.{name}" for owner in self.installed().values() if name in owner.plugins(kind)]
+        """Return the full names of all installed plugins of `kind` whose short name is `name`."""
+        return [
+            f"{collection.name}.{name}" for collection in self.installed().values() if name in collection.plugins(kind)
+        ]
 
     def resolve(self, kind: str, name: str) -> ResolvedPlugin | None:
-        """Follow the redirects of the full plugin name `name`. Return None if it has neither a file nor a redirect.
+        """Follow the redirects of the full plugin name `name`.
 
-        The result's `path` is empty if the redirects end at a built-in plugin or at one that is not installed.
+        Return None if the plugin has neither a file nor a redirect. The result's `path` is empty if the redirects end
+        at a built-in plugin or at one that is not installed.
         Raises PlaybookError (`removed-plugin`), with the collection's own message, if the plugin was removed.
         """
         key = (kind, name)
@@ -314,14 +321,17 @@ class Collections:
         raise PlaybookError.of("plugin-circle", f"redirect loop in the collections' routing for '{name}'")
 
     def group_members(self, group: str) -> frozenset[str] | None:
-        """Return the full names of all modules in the action group `namespace.name.group`, or None if there is none."""
+        """Return the full names of all modules in an action group, or None if the group does not exist.
+
+        `group` is a full name, such as `amazon.aws.aws`. The modules of the groups that it extends are included.
+        """
         members: set[str] = set()
         pending, seen = [group], {group}
         while pending:
             parts = split_name(pending.pop())
             collection = self.find(parts[0]) if parts else None
             if parts is None or collection is None or parts[1] not in collection.action_groups:
-                if len(seen) == 1:
+                if len(seen) == 1:  # `group` itself is missing, not just a group that it extends
                     return None
                 continue
             members |= collection.action_groups[parts[1]]
@@ -391,7 +401,10 @@ def _sub_mapping(mapping: Any, key: str) -> Mapping[str, Any]:
 
 
 def _removal_notice(entry: Any, what: str) -> str:
-    """Complete the phrase `what` from a routing `entry`: "will be removed in version 3.0.0: use x instead"."""
+    """Return the phrase `what`, followed by the version or date and the advice from a routing entry.
+
+    An example is "will be removed in version 3.0.0: use x instead".
+    """
     if not is_map(entry):
         return what
     version, date = entry.get("removal_version"), entry.get("removal_date")

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 def merge(below: Mapping[Any, Any], above: Mapping[Any, Any]) -> dict[Any, Any]:
     """Merge two mappings recursively. Where the two values are not both mappings, the one in `above` wins.
 
-    If either mapping is untrusted data, the result is a plain dict, so that it is untrusted, too.
+    If either mapping is untrusted (see `reads.is_data`), the result is a plain dict, which is untrusted, too.
     """
     result = dict(below) if is_data(below) or is_data(above) else SourceMap(below, getattr(above, "origin", None))
     for part in (below, above):
@@ -29,10 +29,12 @@ def merge(below: Mapping[Any, Any], above: Mapping[Any, Any]) -> dict[Any, Any]:
 
 
 def add_vars(target: dict[Any, Any], values: Mapping[Any, Any], *, merging: bool) -> None:
-    """Update `target` with `values`. With `merging`, a key that holds a mapping in both is merged recursively.
+    """Update `target` with `values`.
 
-    Nested mappings are never modified, because other hosts may share them. If `target` is a `SourceMap`, it also
-    records which of the new values came from an encrypted file.
+    If `merging` is true and a key holds a mapping on both sides, the two mappings are merged recursively. Nested
+    mappings are never modified, because other hosts may share them.
+
+    If `target` is a `SourceMap`, it also records which of the new values came from an encrypted file.
     """
     _copy_vault_origins(target, values)
     if not merging:
@@ -47,7 +49,11 @@ def add_vars(target: dict[Any, Any], values: Mapping[Any, Any], *, merging: bool
 
 
 def _copy_vault_origins(target: dict[Any, Any], values: Mapping[Any, Any]) -> None:
-    """Copy the key origins that mark values from encrypted files, and update the origins of overwritten keys."""
+    """Record in `target` which keys of `values` were written in an encrypted file.
+
+    The origin (file and line) of such a key has a `VaultPath`. If `target` already has an origin for a key that
+    `values` overwrites, that origin is replaced, too.
+    """
     if isinstance(target, SourceMap) and (origins := getattr(values, "key_origins", None)):
         target_origins = target.key_origins
         target_origins.update(

@@ -5,7 +5,7 @@ a JSON string>"}`. Before ansible-core 2.19, the file was `<prefix><key>` and co
 still read. Source: observed in ansible-core 2.21.
 """
 
-# ruff: noqa: PTH103, PTH105, PTH108, PTH111, PTH118, PTH123  # names as users wrote them; many small files
+# ruff: noqa: PTH103, PTH105, PTH108, PTH111, PTH118, PTH123  # paths stay strings, which is faster for many small files
 
 from __future__ import annotations
 
@@ -20,7 +20,8 @@ from typing import Any
 from pyplay.source.name_facts import CHECKED
 from pyplay.source.shapes import is_list, is_map
 
-SCHEMA = "s1_"
+SCHEMA_PREFIX = "s1_"
+"""What ansible-core 2.19 and later put before each cache key, to mark the version of the format."""
 _PAYLOAD = "__payload__"
 _TYPE, _VALUE = "__ansible_type", "value"
 
@@ -38,14 +39,16 @@ class JsonCache:
     def load(self, key: str) -> Any:
         """Return the value of `key`, or None if it is missing, stale, unreadable or untrusted.
 
-        A file that another user created, linked or can modify is treated as a cache miss.
+        A file is untrusted if it is a symbolic link, is world-writable, or belongs to another user (other than root).
         """
-        for schema in (SCHEMA, ""):
-            path = self._path(key, schema)
+        for schema_prefix in (SCHEMA_PREFIX, ""):
+            path = self._path(key, schema_prefix)
             try:
                 with open(path, encoding="utf-8", opener=_open_without_following) as stream:
-                    status = os.fstat(stream.fileno())
-                    if not is_trusted_file(status) or (self._timeout and self._is_stale(time.time() - status.st_mtime)):
+                    stat_result = os.fstat(stream.fileno())
+                    if not is_trusted_file(stat_result) or (
+                        self._timeout and self._is_stale(time.time() - stat_result.st_mtime)
+                    ):
                         continue
                     return unwrap_payload(json.load(stream))
             except (OSError, ValueError):
@@ -53,30 +56,33 @@ class JsonCache:
         return None
 
     def _is_stale(self, age: float) -> bool:
-        """Whether an entry of this `age` in seconds has expired. A date in the future indicates a wrong clock."""
+        """Whether an entry that is `age` seconds old has expired.
+
+        An entry dated in the future counts as expired, because it was written with a wrong clock.
+        """
         return not -_MAX_CLOCK_SKEW <= age <= self._timeout
 
     def save(self, key: str, value: Any) -> None:
         """Save the value of `key`, replacing the previous one atomically. Raises OSError."""
         text = json.dumps(wrap_payload(value))
         os.makedirs(self.directory, mode=0o700, exist_ok=True)
-        handle, temporary = tempfile.mkstemp(dir=self.directory, prefix=".pyplay-")
+        fd, temporary = tempfile.mkstemp(dir=self.directory, prefix=".pyplay-")
         try:
-            with open(handle, "w", encoding="utf-8") as stream:
+            with open(fd, "w", encoding="utf-8") as stream:
                 stream.write(text)
-            os.replace(temporary, self._path(key, SCHEMA))
+            os.replace(temporary, self._path(key, SCHEMA_PREFIX))
         except OSError:
             os.unlink(temporary)
             raise
 
     def remove(self, key: str) -> None:
         """Forget the value of `key`."""
-        for schema in (SCHEMA, ""):
+        for schema_prefix in (SCHEMA_PREFIX, ""):
             with suppress(OSError):
-                os.unlink(self._path(key, schema))
+                os.unlink(self._path(key, schema_prefix))
 
-    def _path(self, key: str, schema: str) -> str:
-        return os.path.join(self.directory, self._prefix + schema + key.replace(os.sep, "_"))
+    def _path(self, key: str, schema_prefix: str) -> str:
+        return os.path.join(self.directory, self._prefix + schema_prefix + key.replace(os.sep, "_"))
 
 
 def wrap_payload(value: Any) -> dict[str, str]:
@@ -84,10 +90,12 @@ def wrap_payload(value: Any) -> dict[str, str]:
 
     Keys named `__ansible_type` are dropped. On loading they would be read as ansible-core's type tags, so a host could
     use one to smuggle facts past our checks.
+
+    The key `CHECKED` (see `name_facts`) is stored next to the payload rather than in it, so a host cannot forge it.
     """
     if is_map(value) and CHECKED in value:
-        return {**wrap_payload({name: member for name, member in value.items() if name != CHECKED}), CHECKED: "yes"}
-    with suppress(TypeError):  # a date or bytes as a key
+        return {**wrap_payload({name: item for name, item in value.items() if name != CHECKED}), CHECKED: "yes"}
+    with suppress(TypeError):  # raised if a key is a date or bytes; handled below
         if _TYPE not in (text := json.dumps(value, default=_json_default)):
             return {_PAYLOAD: text}
     return {_PAYLOAD: json.dumps(_drop_type_keys(value), default=_json_default, skipkeys=True)}
@@ -99,18 +107,18 @@ def unwrap_payload(data: Any) -> Any:
     value: Any = _unwrap_tagged_values(json.loads(data[_PAYLOAD]) if is_wrapped else data)
     if not is_map(value):
         return value
-    members = {name: member for name, member in value.items() if name != CHECKED}
-    return {**members, CHECKED: True} if is_wrapped and CHECKED in data else members
+    items = {name: item for name, item in value.items() if name != CHECKED}
+    return {**items, CHECKED: True} if is_wrapped and CHECKED in data else items
 
 
 def _open_without_following(path: str, flags: int) -> int:
     return os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK)  # do not block on a pipe
 
 
-def is_trusted_file(status: os.stat_result) -> bool:
-    """Whether `status` describes a regular file that belongs to this user or root and is not world-writable."""
-    has_trusted_owner = status.st_uid in (0, os.geteuid())
-    return stat.S_ISREG(status.st_mode) and has_trusted_owner and not status.st_mode & stat.S_IWOTH
+def is_trusted_file(stat_result: os.stat_result) -> bool:
+    """Whether `stat_result` describes a regular file that belongs to this user or root and is not world-writable."""
+    has_trusted_owner = stat_result.st_uid in (0, os.geteuid())
+    return stat.S_ISREG(stat_result.st_mode) and has_trusted_owner and not stat_result.st_mode & stat.S_IWOTH
 
 
 def _unwrap_tagged_values(value: Any) -> Any:
@@ -118,15 +126,15 @@ def _unwrap_tagged_values(value: Any) -> Any:
     if is_map(value):
         if _VALUE in value and str(value.get(_TYPE, "")).startswith("_AnsibleTagged"):
             return _unwrap_tagged_values(value[_VALUE])
-        return {str(name): _unwrap_tagged_values(member) for name, member in value.items()}
-    return [_unwrap_tagged_values(member) for member in value] if is_list(value) else value
+        return {str(name): _unwrap_tagged_values(item) for name, item in value.items()}
+    return [_unwrap_tagged_values(item) for item in value] if is_list(value) else value
 
 
 def _drop_type_keys(value: Any) -> Any:
     """Return `value` with all keys converted to strings, and without `__ansible_type` keys."""
     if is_map(value):
-        return {str(name): _drop_type_keys(member) for name, member in value.items() if str(name) != _TYPE}
-    return [_drop_type_keys(member) for member in value] if isinstance(value, (list, tuple)) else value  # pyright: ignore[reportUnknownVariableType]  # any
+        return {str(name): _drop_type_keys(item) for name, item in value.items() if str(name) != _TYPE}
+    return [_drop_type_keys(item) for item in value] if isinstance(value, (list, tuple)) else value  # pyright: ignore[reportUnknownVariableType]  # any
 
 
 def _json_default(value: Any) -> Any:

@@ -12,7 +12,10 @@ from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.patterns import late_pattern
 
 CHECKED = "_pyplay_checked_facts"
-"""The key that marks cached facts as checked. Caches keep it outside the payload, where no host can write."""
+"""The key that marks a host's cached facts as already checked, so that they are not checked again when loaded.
+
+Caches store this key separately from the facts themselves, so a host cannot forge it.
+"""
 
 _NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in (
     "architecture", "distribution", "distribution_file_variety", "distribution_major_version",
@@ -47,6 +50,7 @@ def drop_paths(facts: dict[str, Any]) -> list[str]:
 
 
 def _is_harmless(name: str, value: Any) -> bool:
+    """Whether the value of the fact `name` is safe to use in a file name."""
     if name.endswith("lsb") and is_map(value):
         return all(_is_name(value.get(key)) for key in ("id", "codename", "release", "major_release"))
     if not name.startswith("ansible_") and (is_map(value) or is_list(value)):  # perhaps another module's unrelated fact

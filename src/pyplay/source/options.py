@@ -13,13 +13,16 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunOptions:
-    """Options of one run. None means "not given": the keyword, setting or documented default decides."""
+    """The options of one run.
+
+    None means that the option was not given. The playbook's keyword, the setting or the default then applies.
+    """
 
     check: bool = False
     planning: bool = False  # a plan is being made, so templates may meet values that are not known yet
     diff: bool = False
     forks: int = 50
-    parallelism: int | None = None  # tasks at a time under the graph strategy
+    parallelism: int | None = None  # how many tasks the graph strategy runs at once
     targets: tuple[str, ...] = ()
     limit: str | None = None
     tags: tuple[str, ...] = ("all",)

@@ -1,8 +1,11 @@
 """Access to everything outside the program: files, environment, clock, random numbers, program output and prompts.
 
-An apply must see the same inputs as the plan that it applies. So controller-side code reads its inputs through the
-functions here, which delegate to the installed `InputView`. In a plain run, the view asks the system. While a plan is
-made, a view from `plan.snapshot` records each result, and during the apply another one replays the results.
+`pyplay apply` must see the same inputs as the `pyplay plan` whose plan it applies. So controller-side code reads its
+inputs through the functions here. They delegate to the *view*, the `InputView` that is installed in this process:
+
+- In a plain run, the view asks the system.
+- While a plan is made, a view from `plan.snapshot` asks the system and records each result.
+- During an apply, another view replays the recorded results.
 
 The view is global to the process, like the working directory. Otherwise it would have to be passed through every
 loader, filter and plugin. Inputs that must never be recorded, such as keys and password files, bypass this module; see
@@ -33,16 +36,16 @@ Question = tuple[Any, ...]
 
 An example is `("access", path, mode)`.
 """
-PASSWORD = "password"  # noqa: S105  # a word, not a password
+PASSWORD = "password"  # noqa: S105  # a label, not a password
 """The label of questions whose answers are never written to a plan file."""
 MAX_READ = 256 << 20
 """The size in bytes of the largest file that is read into memory. A host may have chosen the file."""
 MANY_DIRECTORIES = 200
-"""The number of directories from which a worker walks a tree in a thread."""
+"""If a tree has this many directories, a worker walks it in a thread rather than on its event loop."""
 MAX_DIRECTORIES = 50_000
-"""The most directories of a tree that a task walks. Links can make a tree, such as /sys, almost endless."""
-_LARGE = 4 << 20  # bytes; a worker reads larger files in a thread
-_PIECE = 1 << 16
+"""The maximum number of directories that a task walks in one tree. Links can make a tree like /sys almost endless."""
+_LARGE_FILE_SIZE = 4 << 20  # bytes; a worker reads larger files in a thread
+_CHUNK_SIZE = 1 << 16
 
 
 class Stream(str):
@@ -55,6 +58,7 @@ class InputView:
     """The view of a plain run, which asks the system directly. The recording and replaying views derive from it."""
 
     is_live = True
+    """Whether results come straight from the system, without being recorded or replayed."""
     began: dt.datetime | None = None
     """The local time at which the plan was made, or None in a plain run."""
 
@@ -83,7 +87,7 @@ class InputView:
     def answer(self, question: Question, ask: Callable[[], T], *, varies: bool) -> T:
         """Return `ask()`, or the result recorded for `question`.
 
-        If the result `varies`, as the time does, each repetition of the question is recorded separately.
+        If `varies` is true, each repetition of the question is recorded separately. Reading the clock is an example.
         """
         del question, varies
         return ask()
@@ -93,11 +97,14 @@ class InputView:
         return nullcontext()
 
     def for_thread(self, function: Callable[..., T]) -> Callable[..., T]:
-        """Wrap `function` so that its reads count for the current task even if it runs in another thread."""
+        """Wrap `function` so that its reads are attributed to the current task even if it runs in another thread."""
         return function
 
     def take_records(self) -> Mapping[str, Any] | None:
-        """Return the records that this process has made since the last call, to send to its parent. None if none."""
+        """Return the records that this process has made since the last call, or None if there are no new ones.
+
+        A worker or plugin process sends these records to its parent, which passes them to `add_records`.
+        """
 
     def add_records(self, records: Mapping[str, Any]) -> None:
         """Add the records that a worker or plugin process has made."""
@@ -224,7 +231,7 @@ def can_be_read(path: StrPath) -> bool:
 
 
 def named_by_user(path: str) -> str:
-    """Return `path`, which a user wrote. If it names a pipe or a terminal, mark it so that it may be read."""
+    """Mark `path` as chosen by the user, so that `open_bytes` accepts it even if it is a pipe or a terminal."""
     mode = _mode(path)
     return Stream(path) if S_ISFIFO(mode) or S_ISCHR(mode) else path
 
@@ -243,11 +250,11 @@ def open_bytes(path: StrPath) -> BinaryIO:
 def refuse_special(path: StrPath) -> None:
     """Raise OSError if `path` is a pipe, a socket or a device other than /dev/null: reading it may never end."""
     try:
-        status = os.stat(path)  # noqa: PTH116
+        stat_result = os.stat(path)  # noqa: PTH116
     except OSError:  # opening it will report the error, unless a plan has recorded the file
         return
-    mode = status.st_mode
-    if not (S_ISREG(mode) or S_ISDIR(mode) or os.path.samestat(status, os.stat(os.devnull))):  # noqa: PTH116
+    mode = stat_result.st_mode
+    if not (S_ISREG(mode) or S_ISDIR(mode) or os.path.samestat(stat_result, os.stat(os.devnull))):  # noqa: PTH116
         raise OSError(errno.EINVAL, f"it is a {'pipe' if S_ISFIFO(mode) else 'device or socket'}, not a file", path)
 
 
@@ -257,30 +264,30 @@ def open_on_disk(path: str) -> BinaryIO:
     Files in /proc look like regular files, but some block and some are almost endless. So they are read immediately,
     without blocking, and only up to `MAX_READ` bytes. The same limit applies to devices.
     """
-    status = os.stat(path)  # noqa: PTH116
-    if status.st_size > _LARGE:
+    stat_result = os.stat(path)  # noqa: PTH116
+    if stat_result.st_size > _LARGE_FILE_SIZE:
         from pyplay.source.blocking import require_thread  # noqa: PLC0415  # most files are small
 
         require_thread()
     file = open(path, "rb")  # noqa: SIM115  # the caller closes it
-    if status.st_size and (status.st_size <= MAX_READ or not os.path.realpath(path).startswith("/proc/")):
+    if stat_result.st_size and (stat_result.st_size <= MAX_READ or not os.path.realpath(path).startswith("/proc/")):
         return file
     with file:
-        if S_ISREG(status.st_mode):
+        if S_ISREG(stat_result.st_mode):
             os.set_blocking(file.fileno(), False)
         return io.BytesIO(read_rest(file))
 
 
 def read_rest(file: BinaryIO) -> bytes:
     """Return the rest of an open file. Raises OSError if that is more than `MAX_READ` bytes."""
-    pieces: list[bytes] = []
+    chunks: list[bytes] = []
     size = 0
-    while piece := file.read(_PIECE):
-        pieces.append(piece)
-        size += len(piece)
+    while chunk := file.read(_CHUNK_SIZE):
+        chunks.append(chunk)
+        size += len(chunk)
         if size > MAX_READ:
             raise OSError(errno.EFBIG, f"it is larger than {MAX_READ >> 20} MiB")
-    return b"".join(pieces)
+    return b"".join(chunks)
 
 
 def open_text(path: StrPath, *, encoding: str, errors: str | None = None, newline: str | None = None) -> TextIO:
@@ -289,7 +296,7 @@ def open_text(path: StrPath, *, encoding: str, errors: str | None = None, newlin
 
 
 def read_bytes(path: StrPath) -> bytes:
-    """Return the content of a file. Raises OSError, also above `MAX_READ` bytes."""
+    """Return the content of a file. Raises OSError if it cannot be read or is larger than `MAX_READ` bytes."""
     with open_bytes(path) as file:
         return read_rest(file)
 

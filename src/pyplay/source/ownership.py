@@ -21,7 +21,10 @@ def is_world_writable(path: str) -> bool:
 
 
 def other_owner(path: str, environ: Mapping[str, str]) -> str | None:
-    """Return the name of the owner of `path`, or None if that is the current user, root, or the user who ran sudo."""
+    """Return the name of the owner of `path` if that is another user, else None.
+
+    Root and the user who ran sudo do not count as other users.
+    """
     try:
         owner = outside.stat(path).st_uid
     except OSError:

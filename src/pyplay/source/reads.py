@@ -6,8 +6,9 @@ own files or command line.
 
 Every variable that our code reads by name is listed in `READS`, or is an option of a plugin in `PLUGIN_NAMES`. A test
 collects the names from the code and fails if one is missing. The rules are enforced in two places:
-`variables.facts.may_be_injected` keeps facts from becoming such variables, and `check_user_written` checks a value when
-it is read.
+
+- `variables.facts.may_be_injected` keeps facts from becoming such variables.
+- `check_user_written` checks a value when it is read.
 
 The list of plugins comes from the documentation of Ansible and its collections. It includes plugins that pyplay does
 not implement, so that a host cannot set their options either.
@@ -43,7 +44,7 @@ class SetBy(enum.Enum):
 class VariableRead:
     """A group of variables, the code that reads them (`reader`), and who may set them (`by`).
 
-    `names` are separated by spaces. In a name, `*` stands for one or more words.
+    `names` are separated by spaces. In a name, `*` is a wildcard.
     """
 
     names: str
@@ -159,7 +160,7 @@ _HARMLESS_OPTIONS = frozenset((
     *("namespace", "project", "become_success_timeout", "success_timeout"),
     *("instance_id", "vmid"),
 ))  # fmt: skip
-"""Plugin options that identify a target rather than a program or file, so playbooks may set them from data."""
+"""Plugin options that cannot select a program or a file. Playbooks may therefore set them from data."""
 
 _HOST_KEY_FACT = late_pattern(r"ansible_ssh_host_key_\w+")
 """Facts whose names look like plugin options: the sshd host keys that `setup` reports."""
@@ -177,9 +178,9 @@ TEMPLATE_GLOBALS = frozenset((
 @lru_cache(NAME_CACHE_SIZE)
 def who_may_set(name: str) -> SetBy | None:
     """Return who may set the variable `name`, or None if pyplay itself does not read it."""
-    row = _SET_BY_NAME.get(name)
-    if row is not None:
-        return row
+    set_by = _SET_BY_NAME.get(name)
+    if set_by is not None:
+        return set_by
     if not name.startswith("ansible_"):
         return None
     if name.endswith("_interpreter"):
@@ -207,7 +208,11 @@ def restricts_data(name: str) -> bool:
 
 
 def may_be_fact(name: str) -> bool:
-    """Whether a fact may be injected as the variable `name`, which is unsafe for most variables that pyplay reads."""
+    """Whether a host's fact may be exposed as the top-level variable `name`.
+
+    It may not if it would shadow a template global or an internal variable, or set a variable that `READS` denies to
+    hosts.
+    """
     return (
         name not in TEMPLATE_GLOBALS and not name.startswith("_ansible_") and who_may_set(name) in (None, SetBy.HOSTS)
     )
@@ -227,7 +232,7 @@ def is_data(value: object) -> bool:
 
 
 def check_user_written(name: str, raw: object, origin: Origin | None = None) -> None:
-    """Raise OptionsError if `raw` is data and `name` accepts only user-written values."""
+    """Raise OptionsError if the variable `name` accepts only user-written values, but its value `raw` is data."""
     if is_data(raw) and who_may_set(name) is SetBy.USERS:
         raise data_as_option_error(name, origin)
 

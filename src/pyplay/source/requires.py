@@ -27,9 +27,9 @@ _COMPARE: dict[str, Callable[[_Key, _Key], bool]] = {
 
 
 def read_requirement(runtime: str) -> str:
-    """Return the value of `requires_ansible` in the text of a `meta/runtime.yml`, or "" if it has none.
+    """Return the value of `requires_ansible`, or "" if it is not set. `runtime` is the text of `meta/runtime.yml`.
 
-    Only that line is read: the rest of the file may be thousands of lines that a run does not need.
+    Only that line is parsed, because the rest of the file may be thousands of lines that a run does not need.
     """
     match = _LINE.search(runtime)
     return next((value.strip() for value in match.groups() if value), "") if match else ""
@@ -60,5 +60,6 @@ def _numbers(text: str) -> tuple[int, ...]:
 
 
 def _sort_key(numbers: tuple[int, ...], stage: str | None = None) -> _Key:
+    """Return a key that orders versions: the padded numbers, then -1 for a pre-release, 1 for a post-release, or 0."""
     padded = (*numbers, *([0] * (_PARTS - len(numbers))))
     return padded, 0 if stage is None else 1 if stage == "post" else -1

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 KEY_VARIABLE, KEY_FILE_VARIABLE = "PYPLAY_KEY", "PYPLAY_KEY_FILE"
 
 _MIN_KEY_LENGTH = 32  # characters; the key is not stretched, so it must not be a password
-_NONCE_BYTES = 12  # bytes
+_NONCE_BYTES = 12
 
 
 class BrokenSealError(Exception):
@@ -55,7 +55,8 @@ class Key:
 
     def unseal(self, sealed: bytes, label: str = "") -> bytes:
         """Return the data that `seal` was given. Raises BrokenSealError."""
-        from cryptography.exceptions import InvalidTag  # noqa: PLC0415  # digests do not need the library
+        # imported late, because signing works without it
+        from cryptography.exceptions import InvalidTag  # noqa: PLC0415
 
         try:
             return self._cipher().decrypt(sealed[:_NONCE_BYTES], sealed[_NONCE_BYTES:], label.encode())
@@ -63,7 +64,7 @@ class Key:
             raise BrokenSealError from error
 
     def _cipher(self) -> AESGCM:
-        from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # noqa: PLC0415  # digests do not need it
+        from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # noqa: PLC0415  # signing works without it
 
         return AESGCM(self._mac(b"cipher"))
 

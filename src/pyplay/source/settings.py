@@ -19,17 +19,18 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic
 
-_SHARE = "/usr/share/ansible"
+_SYSTEM_DIRECTORY = "/usr/share/ansible"
 
 
 def _plugins(kind: str) -> tuple[str, ...]:
-    return f"{{{{ANSIBLE_HOME}}}}/plugins/{kind}", f"{_SHARE}/plugins/{kind}"
+    return f"{{{{ANSIBLE_HOME}}}}/plugins/{kind}", f"{_SYSTEM_DIRECTORY}/plugins/{kind}"
 
 
-_REUSED = "one connection per host is kept open for the whole run anyway"
-_MEMORY = "modules run from memory, nothing is copied to the host"
-_STATIC = "pyplay has its own"
-_COLOURS = "pyplay never prints this text"
+# Reasons why a setting has no effect.
+_CONNECTION_REUSED = "one connection per host is kept open for the whole run anyway"
+_RUNS_FROM_MEMORY = "modules run from memory, nothing is copied to the host"
+_OWN_STRATEGIES = "pyplay has its own"
+_NEVER_PRINTED = "pyplay never prints this text"
 _NO_COWS = "pyplay does not use cowsay"
 _COWS = (
     *("bud-frogs", "bunny", "cheese", "daemon", "default", "dragon", "elephant-in-snake", "elephant", "eyes"),
@@ -45,8 +46,8 @@ class Settings:
     attributes:
 
     - `config_file` is the ansible.cfg that was read.
-    - `origins` holds the source of each setting that was set explicitly.
-    - `warnings` arose while loading; the caller shows them.
+    - `origins` says where each explicit setting was made, as in `ANSIBLE_FORKS` or `[defaults] forks`.
+    - `warnings` holds the warnings from loading, which the caller shows.
     - `no_effect` lists what the user set but pyplay ignores, such as `ANSIBLE_PIPELINING`.
     """
 
@@ -66,14 +67,14 @@ class Settings:
         kind=SettingKind.PATH_LIST,
     )
     roles_path: tuple[str, ...] = setting(
-        ("{{ANSIBLE_HOME}}/roles", f"{_SHARE}/roles", "/etc/ansible/roles"),
+        ("{{ANSIBLE_HOME}}/roles", f"{_SYSTEM_DIRECTORY}/roles", "/etc/ansible/roles"),
         "Search path for roles.",
         env="ANSIBLE_ROLES_PATH",
         ini="defaults.roles_path",
         kind=SettingKind.PATHS,
     )
     collections_path: tuple[str, ...] = setting(
-        ("{{ANSIBLE_HOME}}/collections", f"{_SHARE}/collections"),
+        ("{{ANSIBLE_HOME}}/collections", f"{_SYSTEM_DIRECTORY}/collections"),
         "Search path for collections.",
         env="ANSIBLE_COLLECTIONS_PATH",
         ini="defaults.collections_path",
@@ -175,7 +176,7 @@ class Settings:
         env="ANSIBLE_STRATEGY_PLUGINS",
         ini="defaults.strategy_plugins",
         kind=SettingKind.PATHS,
-        no_effect=_STATIC,
+        no_effect=_OWN_STRATEGIES,
     )
     cache_plugins: tuple[str, ...] = setting(
         _plugins("cache"),
@@ -211,7 +212,7 @@ class Settings:
         "Directory for temporary files on the host.",
         env="ANSIBLE_REMOTE_TEMP ANSIBLE_REMOTE_TMP",
         ini="defaults.remote_tmp",
-        no_effect=_MEMORY,
+        no_effect=_RUNS_FROM_MEMORY,
     )
     log_path: str | None = setting(
         None,
@@ -506,7 +507,7 @@ class Settings:
         "Leave modules on the host.",
         env="ANSIBLE_KEEP_REMOTE_FILES",
         ini="defaults.keep_remote_files",
-        no_effect=_MEMORY,
+        no_effect=_RUNS_FROM_MEMORY,
     )
     # how hosts are reached
     transport: str = setting("ssh", "Default connection type.", env="ANSIBLE_TRANSPORT", ini="defaults.transport")
@@ -592,21 +593,21 @@ class Settings:
         "Run modules without temporary files on the host.",
         env="ANSIBLE_PIPELINING ANSIBLE_SSH_PIPELINING",
         ini="defaults.pipelining connection.pipelining ssh_connection.pipelining",
-        no_effect=_MEMORY,
+        no_effect=_RUNS_FROM_MEMORY,
     )
     ssh_control_path: str | None = setting(
         None,
         "Control socket of a shared SSH connection.",
         env="ANSIBLE_SSH_CONTROL_PATH",
         ini="ssh_connection.control_path",
-        no_effect=_REUSED,
+        no_effect=_CONNECTION_REUSED,
     )
     ssh_control_path_dir: str | None = setting(
         None,
         "Directory for SSH control sockets.",
         env="ANSIBLE_SSH_CONTROL_PATH_DIR",
         ini="ssh_connection.control_path_dir",
-        no_effect=_REUSED,
+        no_effect=_CONNECTION_REUSED,
     )
     ssh_transfer_method: str | None = setting(
         None,
@@ -1076,7 +1077,7 @@ class Settings:
         "Colour of included files.",
         env="ANSIBLE_COLOR_INCLUDED",
         ini="colors.included",
-        no_effect=_COLOURS,
+        no_effect=_NEVER_PRINTED,
     )
     cow_selection: str = setting(
         "default",
@@ -1130,7 +1131,7 @@ class Settings:
         "Colour of debug output.",
         env="ANSIBLE_COLOR_DEBUG",
         ini="colors.debug",
-        no_effect=_COLOURS,
+        no_effect=_NEVER_PRINTED,
     )
     color_highlight: str = setting(
         "white",

@@ -36,11 +36,12 @@ def split_spans(text: str) -> list[tuple[int, int]]:
     """Return the start and end offset of every word in `text`. Raises UnbalancedError for unclosed quotes or braces."""
     try:
         return list(_spans(text, ("\\'", '\\"')))
-    except UnbalancedError:  # retry with \\ as an escape: "a\\" is accepted here, although ansible-core rejects it
+    except UnbalancedError:  # Try again, treating \\ as an escape. This accepts "a\\", which ansible-core rejects.
         return list(_spans(text, ("\\'", '\\"', "\\\\")))
 
 
 def _spans(text: str, escapes: tuple[str, ...]) -> Iterator[tuple[int, int]]:
+    """Yield the start and end offset of each word. The sequences in `escapes` neither open nor close a quote."""
     if not _SPECIAL.search(text):
         yield from (word.span() for word in _WORD.finditer(text))
         return
@@ -101,7 +102,10 @@ def is_one_template(text: str) -> bool:
 
 
 def _first_close(text: str, start: int = 0, closer: str = "}}") -> int:
-    """Return the offset of the unquoted `closer` of the template that opens at `start`, or -1."""
+    """Return the offset of the delimiter `closer` that ends the template at `start`, or -1.
+
+    Delimiters inside quotes or nested braces are skipped.
+    """
     at, depth, quote = start + 2, 1, ""
     while at < len(text):
         c = text[at]
@@ -167,7 +171,8 @@ def parse_kv(text: str, *, raw_options: Collection[str] | None = None) -> Source
     # A lone backslash continues the line, and is not a word.
     spans = [(start, end) for start, end in _balanced_spans(plain, text) if plain[start:end] != "\\"]
     for start, end in spans:
-        match = _KEY_VALUE.fullmatch(decode_escapes(plain[start:end]))  # escaped white space does not count as a value
+        # Escapes are decoded first, so that `strip` below removes escaped white space, too.
+        match = _KEY_VALUE.fullmatch(decode_escapes(plain[start:end]))
         key = match.group(1) if match else ""
         key = key.strip() if raw_options is None else key
         if not match or not key or (raw_options is not None and key not in raw_options):
@@ -184,6 +189,10 @@ def parse_kv(text: str, *, raw_options: Collection[str] | None = None) -> Source
 
 
 def _balanced_spans(plain: str, text: str) -> list[tuple[int, int]]:
+    """Return the spans of the words in `plain`. Raises PlaybookError for an unclosed quote or template.
+
+    `text` is the same string with its origin, which locates the error.
+    """
     try:
         return split_spans(plain)
     except UnbalancedError as error:
@@ -229,16 +238,20 @@ def _close_quote(line: str, quote_offset: int) -> str:
 
 
 def _raw_word(word: str) -> str:
-    r"""Return a word that is not an option. It is unchanged, unless its only `=` signs are escaped as `\=`.
+    r"""Return the text that a word contributes to `_raw_params`.
 
-    In that case the escapes are decoded, so `a\=b` becomes `a=b`.
+    That is normally the word itself. But if all its `=` signs are escaped, its escapes are decoded: `a\=b` becomes
+    `a=b`.
     """
     decoded = decode_escapes(word)
     return decoded.replace("\\=", "=") if "\\=" in decoded and not _KEY_VALUE.fullmatch(decoded) else word
 
 
 def _join_raw_params(text: str, words: list[tuple[int, int]], raw_spans: list[tuple[int, int]]) -> str:
-    """Join the words at `raw_spans`, a subset of all `words`, keeping the original white space where possible."""
+    """Join the words that are not options, keeping the original white space where possible.
+
+    `words` holds the spans of all words in `text`, and `raw_spans` the spans of those to join.
+    """
     before, after = text[: raw_spans[0][0]], text[raw_spans[-1][1] :]
     pieces = [before if raw_spans[0] == words[0] and "\\" not in before else ""]
     last = raw_spans[0][0]
@@ -250,7 +263,7 @@ def _join_raw_params(text: str, words: list[tuple[int, int]], raw_spans: list[tu
 
 
 def _gap(text: str) -> str:
-    """Return the separator to put between two raw words, given the `text` that was between them.
+    """Return the separator to put between two words of `_raw_params`, given the `text` that was between them.
 
     White space is kept. Options and line continuations are replaced with white space.
     """

@@ -29,7 +29,10 @@ class Trusted(str):
         return self
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Preserve trust and origin when pickled. The origin is flattened for speed, since there are thousands."""
+        """Preserve trust and origin when pickled.
+
+        The origin's fields are stored directly, which is faster. A project has thousands of these strings.
+        """
         origin = self.origin
         return (Trusted, (_text(self),)) if origin is None else (_unpickle_trusted, (_text(self), *origin))
 
@@ -60,8 +63,9 @@ class TemplateKey(Trusted):
 class Computed(Trusted):
     """The result of a template that read no facts or task results, for example in `set_fact`.
 
-    Variables that accept only user-written values (see `reads`) accept it. But it is never evaluated again, because it
-    can still contain text from a host: a lookup may have read a fetched file, or a group may be named after a fact.
+    Such a result counts as user-written, so it may set variables like `ansible_ssh_executable` (see `reads`). But it is
+    never evaluated again, because it can still contain text from a host. For example, a lookup may have read a fetched
+    file, or a group may be named after a fact.
     """
 
     __slots__ = ()
@@ -85,8 +89,8 @@ def may_be_evaluated(value: object) -> TypeGuard[Trusted]:
 class VaultPath(str):
     """The path of an encrypted file, as it appears in the `Origin` of that file's keys.
 
-    This is how a boolean is recognized as secret: unlike strings and numbers, `bool` cannot be subclassed to mark the
-    value itself.
+    Secret strings and numbers are marked by their type, but `bool` cannot be subclassed. So a boolean is recognized as
+    secret by the `VaultPath` in the origin of its key.
     """
 
     __slots__ = ()
@@ -110,7 +114,7 @@ class SourceMap(dict[str, Any]):
         self.key_origins = key_origins if key_origins is not None else {}
 
     def add_origins(self, other: SourceMap) -> None:
-        """Copy the key origins of `other`, after its values were added here."""
+        """Copy the key origins of `other`. Call this after adding the values of `other` to this mapping."""
         self.key_origins.update(other.key_origins)
         self.origin = self.origin or other.origin
 
@@ -140,7 +144,7 @@ def origin_of(value: object) -> Origin | None:
 
 
 def mark_trusted(value: Any, origin: Origin | None = None, kind: type[Trusted] = Trusted) -> Any:
-    """Return `value` with its strings converted to `kind`, and its containers to `SourceMap` and `SourceList`.
+    """Convert the strings in `value` to the class `kind`, and its containers to `SourceMap` and `SourceList`.
 
     Use it only for values that derive from user input alone. Strings that look like templates are left unchanged, so
     they are not rendered later.
@@ -149,7 +153,7 @@ def mark_trusted(value: Any, origin: Origin | None = None, kind: type[Trusted] =
         is_template = "{{" in value or "{%" in value or "{#" in value
         return value if is_template or isinstance(value, Trusted) else kind(value, origin)
     if isinstance(value, dict):
-        return SourceMap({key: mark_trusted(member, origin, kind) for key, member in value.items()}, origin)  # pyright: ignore[reportUnknownVariableType]  # any
+        return SourceMap({key: mark_trusted(item, origin, kind) for key, item in value.items()}, origin)  # pyright: ignore[reportUnknownVariableType]  # any
     if isinstance(value, list):
-        return SourceList([mark_trusted(member, origin, kind) for member in value], origin)  # pyright: ignore[reportUnknownVariableType]  # any
+        return SourceList([mark_trusted(item, origin, kind) for item in value], origin)  # pyright: ignore[reportUnknownVariableType]  # any
     return value

@@ -25,15 +25,16 @@ def name_place(key: str, args: Mapping[Any, Any], origins: Mapping[Any, Origin])
     in `origins`, the returned origin is None.
     """
     origin = origins.get(key)
-    if origin is not None and origin == origin_of(args.get(key)):
+    if origin is not None and origin == origin_of(args.get(key)):  # only free-form keys share their value's origin
         return place_in_text(origin, key, None)
     return origin, len(key) if origin else 0
 
 
 def place_in_text(origin: Origin, key: str, value: str | None) -> tuple[Origin, int]:
-    """Return the origin and length of the option name `key`, or of its `value` if given, in the string at `origin`.
+    """Return the origin and length of the option name `key` in the free-form string that starts at `origin`.
 
-    If the option is not on the string's first line, return `origin` and a length of 0.
+    If `value` is given, locate the option's value instead of its name. If the option is not on the string's first line,
+    return `origin` and a length of 0.
     """
     rest = (render.source_line(origin) or "")[origin.column - 1 :]
     try:

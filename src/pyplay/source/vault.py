@@ -169,7 +169,10 @@ class VaultText(str):
 
 @dataclass(frozen=True, slots=True)
 class Unlocked:
-    """The result of `unlock`: the `plain` content, and as `secret` the working password with the text's label."""
+    """The result of `unlock`.
+
+    `plain` is the decrypted content. `secret` combines the password that worked with the label in the text's header.
+    """
 
     plain: bytes
     secret: VaultSecret
@@ -228,7 +231,7 @@ def decrypt(text: str, password: bytes) -> bytes | None:
 
     Raises ValueError if `text` is not valid vault text.
     """
-    from pyplay.source.vault_cipher import open_payload  # noqa: PLC0415  # few runs open a vault
+    from pyplay.source.vault_cipher import open_payload  # noqa: PLC0415  # few runs decrypt anything
 
     parse_header(text)
     return open_payload("".join(text.lstrip().split("\n", 1)[-1].split()), password)
@@ -236,7 +239,7 @@ def decrypt(text: str, password: bytes) -> bytes | None:
 
 def encrypt(data: bytes, secret: VaultSecret, *, salt: bytes | None = None) -> str:
     """Return `data` as vault text that ends with a newline. A label other than `default` is written into the header."""
-    from pyplay.source.vault_cipher import seal  # noqa: PLC0415  # few runs make a vault
+    from pyplay.source.vault_cipher import seal  # noqa: PLC0415  # few runs encrypt anything
 
     body = seal(data, secret.password, salt or os.urandom(32))
     labelled = secret.label and secret.label != DEFAULT_LABEL

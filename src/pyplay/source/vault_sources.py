@@ -47,8 +47,8 @@ def load_vault_secrets(
         match: Whether a labelled text is decrypted only with passwords that have the same label.
         on_warning: Receives the failure of each source that is skipped.
         to_encrypt: Makes every failure an error, so that data is never encrypted with an unintended password.
-        optional: Ids whose files may be missing even with `to_encrypt`. A team's shared configuration often
-            lists more identities than each member has.
+        optional: Ids whose files may be missing even if `to_encrypt` is true. A team's shared configuration often
+            lists more identities than any one person has.
     """
     sources = [split_id(text, default_label) for text in ids]
     sources += [(default_label, path) for path in password_files]
@@ -73,7 +73,7 @@ def load_vault_secrets(
 
 
 def split_id(text: str, default_label: str = DEFAULT_LABEL) -> tuple[str, str]:
-    """Return label and source of a vault id `LABEL@SOURCE`; text without `@` is a source."""
+    """Split the vault id `LABEL@SOURCE` into its label and source. Text without `@` gets `default_label`."""
     label, at, source = text.partition("@")
     return (label or default_label, source) if at else (default_label, text)
 

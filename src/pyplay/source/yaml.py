@@ -155,7 +155,7 @@ class _Builder:
         self.scorer = scorer
         self.plain = not trusted
         self.scalars = scalars.ScalarReader()
-        self.plain_keys: dict[str, Any] = {}  # cache of resolved plain keys
+        self.plain_keys: dict[str, Any] = {}  # the converted value of each unquoted key, by its text
         self.anchors: dict[str, Any] = {}
         self.open_anchors: set[str] = set()
         self.starts: list[Origin] = []
@@ -171,7 +171,7 @@ class _Builder:
                 try:
                     return [self._from_json(json.loads(self.text))]
                 except (ValueError, RecursionError):
-                    pass  # then it was meant as YAML
+                    pass  # not JSON either, so report the YAML error
             diagnostic = yaml_errors.explain(
                 error, self.text, self.name, self.first_line, scorer=self.scorer, secret=self.secret
             )
@@ -204,7 +204,7 @@ class _Builder:
                 self.next()  # the end of the document
 
     def _from_json(self, value: Any) -> Any:
-        """Convert a value from JSON that is not valid YAML, using the file as the origin of everything."""
+        """Convert the data of a JSON document that YAML could not parse. Its origins have no line numbers."""
         origin = Origin(self.name)
         if isinstance(value, str):
             return value if self.plain else self.make_text(value, origin)
@@ -312,7 +312,7 @@ class _Builder:
         return value
 
     def _check_tag(self, event: Any, tag: str, allowed_tags: tuple[str, ...], what: str) -> None:
-        """Raise PlaybookError if a standard tag does not match the kind of node, `what`, that it is applied to."""
+        """Raise PlaybookError unless the standard tag `tag` is in `allowed_tags`. `what` describes the tagged node."""
         if tag.removeprefix(_YAML) not in allowed_tags:
             short_tag = tag.replace(_YAML, "!!")
             message, hint = (
@@ -393,7 +393,7 @@ class _Builder:
         if merges:
             self._merge(result, merges)
         if plain:
-            origins.clear()  # keys that have an origin would be trusted by templates
+            origins.clear()  # templates trust any key that has an origin, and these keys must stay untrusted
         self.open_anchors.discard(anchor)
         return result
 
@@ -415,6 +415,7 @@ class _Builder:
         return key
 
     def _container_key_error(self, event: Any, key: Any) -> PlaybookError:
+        """Return the error for a list or mapping that is used as a key. The usual cause is an unquoted `{{ … }}`."""
         flow = getattr(event, "flow_style", False)
         key_start: Any = key.start_mark
         if flow and type(key) is yaml.MappingStartEvent and key_start.index == event.start_mark.index + 1:
@@ -467,6 +468,7 @@ class _Builder:
 
     @staticmethod
     def _merge(result: SourceMap, merges: list[SourceMap]) -> None:
+        """Add the keys of the `<<` mappings to `result`. Its own keys win, and then those of earlier mappings."""
         own, own_origins = dict(result), dict(result.key_origins)
         result.clear()
         result.key_origins.clear()

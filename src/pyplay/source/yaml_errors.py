@@ -41,8 +41,8 @@ def explain(
 ) -> Diagnostic:
     """Return the diagnostic for a YAML parser `error` in `text`, which starts at `first_line` of the file `name`.
 
-    `scorer` ranks the edits that would make the text valid (see `yaml_fixes`). If the text is `secret`, the help does
-    not quote it.
+    `scorer` ranks the edits that would make the text valid (see `yaml_fixes`). If `secret` is true, the help does
+    not show the text.
     """
     diagnostic = _diagnose(error, text, name, first_line, scorer, secret=secret)
     shows_text = secret and diagnostic.help.startswith(("write", "quote the whole value:"))
@@ -56,7 +56,7 @@ def _diagnose(
     lines = text.split("\n")
     if mark is None:
         return _diagnose_unreadable(error, text, name, first_line)
-    is_past_end = mark.line >= len(lines)  # the end of a text without a newline at its end
+    is_past_end = mark.line >= len(lines)  # happens if the text does not end with a newline
     row, column = (len(lines) - 1, len(lines[-1])) if is_past_end else (mark.line, mark.column)
     place = _ErrorContext(lines, row, column, name, first_line, error=error)
     for check in _CERTAIN_CHECKS:
@@ -173,7 +173,7 @@ class _ErrorContext:
         return Diagnostic(code, message, origin or self.origin(), label=label, help=hint)
 
     def rows_back(self, limit: int = 2) -> list[int]:
-        """Return up to `limit` + 1 rows, going up from where the parser stopped.
+        """Return the numbers of up to `limit` + 1 lines, going up from the line where the parser stopped.
 
         Blank and comment lines are skipped.
         """
@@ -411,7 +411,7 @@ def _check_brackets(place: _ErrorContext) -> Diagnostic | None:
     if opening is None:
         return None
     bracket, row, column = opening
-    at_end = not place.line[place.column :].strip()  # the bracket is a more useful location
+    at_end = not place.line[place.column :].strip()  # if so, point at the opening bracket instead
     return place.diagnostic(
         "unclosed-bracket",
         f"unclosed '{bracket}', or a missing ',' inside it",
@@ -435,7 +435,7 @@ def _brackets(text: str) -> Iterator[tuple[str, int, int]]:
 
 
 def _innermost_open_bracket(place: _ErrorContext) -> tuple[str, int, int] | None:
-    """Return the bracket that is open where the parser stopped, with its row and column from 0; None if none is."""
+    """Return `(bracket, row, column)` for the innermost bracket that is open where the parser stopped, or None."""
     open_brackets: list[tuple[str, int, int]] = []
     with suppress(yaml.YAMLError):
         for event in _brackets("\n".join(place.lines)):
@@ -463,6 +463,7 @@ def _check_depth(place: _ErrorContext) -> Diagnostic | None:
 
 
 _CERTAIN_CHECKS: tuple[Callable[[_ErrorContext], Diagnostic | None], ...] = (_check_depth, _check_escape, _check_tag)
+"""The checks that the parser's message alone decides. They run before any edit is tried."""
 _CHECKS: tuple[Callable[[_ErrorContext], Diagnostic | None], ...] = (
     _check_tab,
     _check_unclosed_quote,

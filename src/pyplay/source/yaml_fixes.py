@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
     NodeScorer = Callable[[Any], float]
-    """Returns a penalty for how unlike the expected content a composed node is; 0 is a perfect fit."""
+    """Takes a parsed YAML node. Returns 0 if it looks like the expected content, and a penalty otherwise."""
 
 _LINES_BEFORE, _LINES_AFTER = 400, 80
 """Roughly how many lines before and after the error are parsed again for each edit."""
@@ -60,7 +60,7 @@ _COSTS = {
 
 
 class Edit(NamedTuple):
-    """A fix for one typo: where it is (`row` and `column` count from 0), and the whole corrected `line`."""
+    """A fix for one typo. `row` and `column` locate it and count from 0. `line` is the whole corrected line."""
 
     typo: Typo
     row: int
@@ -137,6 +137,7 @@ def _is_unbalanced(line: str) -> bool:
 
 
 def _try_compose(lines: Sequence[str]) -> Any:
+    """Parse `lines` into a YAML node. Return "" if they are empty, and None if they are invalid."""
     try:
         return yaml.compose("\n".join(lines), Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader)) or ""
     except (yaml.YAMLError, RecursionError):
@@ -152,6 +153,7 @@ def _edits(lines: Sequence[str], rows: Sequence[int]) -> Iterator[Edit]:
 
 
 def _line_fixes(line: str, widths: Sequence[int]) -> Iterator[tuple[Typo, int, str]]:
+    """Yield `(typo, column, corrected line)` for each possible fix of `line`. `widths` are the indentations to try."""
     stripped = line.lstrip(" \t")
     indent = line[: len(line) - len(stripped)]
     if "\t" in indent:

@@ -17,7 +17,7 @@ ATOMS: Final = frozenset(
 
 
 class AtomList(list[Any]):
-    """A list that holds only atoms, such as the names of 10,000 hosts. Rendering can skip its members."""
+    """A list that holds only atoms, such as the names of 10,000 hosts. Rendering can skip its items."""
 
     __slots__ = ()
 

@@ -40,7 +40,8 @@ def is_common_expression(text: str) -> bool:
 def is_common_template(text: str) -> bool:
     """Whether `text` consists of plain text and common expressions in `{{ }}`."""
     parts = _TEMPLATE.split(text)
-    if any(has_template(plain + "{") for plain in parts[::2]):  # a brace at the end would join the next delimiter
+    # The "{" stands for the next delimiter, with which a brace at the end of the plain text would combine.
+    if any(has_template(plain + "{") for plain in parts[::2]):
         return False
     return all(map(is_common_expression, parts[1::2]))
 

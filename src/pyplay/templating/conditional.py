@@ -35,7 +35,7 @@ _EMBEDDED = re.compile(r"""'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\{\{(.*?)\}\}""")
 
 
 class ConditionResult(NamedTuple):
-    """Whether all conditions hold, and if not, the first false one as written."""
+    """Whether all conditions hold. If they do not, `condition` is the first false one, as the user wrote it."""
 
     holds: bool
     condition: Any = None
@@ -117,9 +117,15 @@ def _to_boolean(templar: Renderer, result: Any, condition: Any, origin: Origin |
 def _describe_type(value: Any) -> str:
     if value is None:
         return "None"
-    for kind, words in ((str, "text"), (int, "an integer"), (float, "a number"), (dict, "a mapping"), (list, "a list")):
+    for kind, description in (
+        (str, "text"),
+        (int, "an integer"),
+        (float, "a number"),
+        (dict, "a mapping"),
+        (list, "a list"),
+    ):
         if isinstance(value, kind):
-            return words
+            return description
     return f"a {type(value).__name__}"
 
 

@@ -83,7 +83,7 @@ def option_variable(variables: Any, name: str) -> Any:
 
 
 class ScopeContext(Context):
-    """The variables that one template sees: its own, then the templar's, then the globals."""
+    """The variables that one template sees. Its own variables win over the templar's, which win over the globals."""
 
     def __init__(  # noqa: PLR0917  # Jinja's signature
         self,
@@ -138,7 +138,7 @@ class ScopeContext(Context):
 def derive(
     environment: jinja2.Environment, name: str | None, blocks: dict[str, Any], variables: Any, local: Any
 ) -> ScopeContext:
-    """Return a context for `variables` (a `VarsView` or a dict), in which the variables `local` take precedence."""
+    """Return a context for `variables` (a `VarsView` or a dict). The variables in `local` take precedence over them."""
     templar = variables.templar if isinstance(variables, VarsView) else None
     local_variables: dict[str, Any] = dict(variables.local if isinstance(variables, VarsView) else variables or {})
     local_variables.update(

@@ -1,4 +1,4 @@
-"""Remove the undefined members from a value."""
+"""Remove undefined items from lists, and keys with undefined values from mappings."""
 
 from __future__ import annotations
 
@@ -9,18 +9,18 @@ from pyplay.templating.values import finish
 
 
 def defined_members(value: Any) -> Any:
-    """Convert `value` as `values.finish` does, but leave undefined members out of lists and mappings.
+    """Convert `value` to plain data, as `values.finish` does, but leave undefined items out of lists and mappings.
 
-    Raises UndefinedUse if `value` itself is undefined, or if computing a member failed.
+    Raises UndefinedUse if `value` itself is undefined, or if computing an item failed.
     """
     if isinstance(value, dict):
         pairs = cast("dict[Any, Any]", value).items()
-        return {finish(key): defined_members(member) for key, member in pairs if not _is_missing(member)}
+        return {finish(key): defined_members(item) for key, item in pairs if not _is_missing(item)}
     if isinstance(value, list):
-        members = cast("list[Any]", value)
-        return [defined_members(member) for member in members if not _is_missing(member)]
+        items = cast("list[Any]", value)
+        return [defined_members(item) for item in items if not _is_missing(item)]
     return finish(value)
 
 
-def _is_missing(member: object) -> bool:
-    return isinstance(member, Undefined) and not is_failed(member)
+def _is_missing(item: object) -> bool:
+    return isinstance(item, Undefined) and not is_failed(item)

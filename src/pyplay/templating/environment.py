@@ -52,7 +52,7 @@ ENGINE_FILTERS = {"ansible._protomatter.finalize": finish}
 """Filters implemented by the engine. `finalize` returns a value as a variable would store it."""
 
 _DICT_ATTRIBUTES = frozenset(dir({}))
-_PATH = re.compile(r"\{\{\s*([A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*)\s*\}\}\n?", re.ASCII)
+_VARIABLE_PATH = re.compile(r"\{\{\s*([A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*)\s*\}\}\n?", re.ASCII)
 _JINJA_KEYWORDS = frozenset(
     {"true", "false", "none", "True", "False", "None", "not", "and", "or", "in", "is", "if", "else"}
 )
@@ -63,13 +63,17 @@ def _ignore_external_read(_kind: str) -> None:
 
 
 class JinjaEnvironment(SandboxedEnvironment):
-    """Jinja's sandbox, changed to return native values and to find included files on the task's search path."""
+    """Jinja's sandbox, changed to return native values and to find included files on the task's search path.
+
+    `owner` is the `TemplateEnvironment` that created it. `checks_output` is true in the copies that render template
+    files, where printing an undefined value fails immediately.
+    """
 
     code_generator_class = NativeCodeGenerator
     context_class = ScopeContext
     template_class = ScopedTemplate
     table_class = CallTable
-    concat = staticmethod(concat)  # native: returns any object
+    concat = staticmethod(concat)  # unlike Jinja's, this may return any object, not only a string
     checks_output = False
     options: Mapping[str, Any] = MappingProxyType({})
 
@@ -141,7 +145,7 @@ class JinjaEnvironment(SandboxedEnvironment):
             return self.undefined(obj=obj, name=key)
 
     def call(self, context: Any, obj: Any, /, *args: Any, **kwargs: Any) -> Any:
-        """Call a function or method. If it or an argument is undefined, return that undefined value instead.
+        """Call `obj`, a function or method. If `obj` or an argument is undefined, return that undefined value instead.
 
         Macros, namespaces and lookups are exceptions: they accept undefined arguments.
         Source: observed in ansible-core 2.21.
@@ -153,13 +157,13 @@ class JinjaEnvironment(SandboxedEnvironment):
                 if type(value) is Undefined and not is_lazy(obj):
                     return value
         result = super().call(context, obj, *args, **kwargs)
-        # a string method, such as `split`
+        # If this was a method of a secret string, such as `split`, then its result is secret, too.
         if self.owner.secrets and isinstance(text := getattr(obj, "__self__", None), str):
             self.owner.secrets.derive((text, *args), result)
         return result
 
     def getslice(self, obj: Any, start: Any, stop: Any, step: Any) -> Any:
-        """Return `obj[start:stop:step]`, called by compiled templates; a slice of a secret is also secret."""
+        """Return `obj[start:stop:step]` for a compiled template. A slice of a secret is recorded as secret, too."""
         result = obj[start:stop:step]
         if self.owner.secrets:
             self.owner.secrets.derive((obj,), result)
@@ -208,7 +212,10 @@ class Compiled:
         return self.template.open(templar)
 
     def run(self, templar: Renderer) -> Any:
-        """Render the template and return its native value, which may contain undefined members and lazy containers."""
+        """Render the template and return its native value.
+
+        The value may still hold undefined items and containers that render on access; `values.finish` resolves them.
+        """
         if not self.loads:
             value = concat(self.parts(templar))
         else:
@@ -292,7 +299,8 @@ class TemplateEnvironment:
     ) -> JinjaEnvironment:
         extensions: list[str] = list(getattr(self.settings, "jinja2_extensions", None) or ())
         if extensions:
-            from pyplay.templating.compiler.extensions import check_extensions  # noqa: PLC0415  # few have any
+            # few projects use extensions
+            from pyplay.templating.compiler.extensions import check_extensions  # noqa: PLC0415
 
             check_extensions(extensions)
         return self.jinja_class(self, extensions, filters, tests, short_name_finders)
@@ -307,12 +315,15 @@ class TemplateEnvironment:
         """Return the global function or value `name`, or Jinja's `missing` if there is none."""
         return globals_of(self.jinja).get(name, missing)
 
-    def deprecate(self, code: str, **words: str) -> None:
-        """Record that the current template uses the deprecated feature `code`; see `diagnostics.deprecated`."""
+    def deprecate(self, code: str, **details: str) -> None:
+        """Record that the current template uses the deprecated feature `code`; see `diagnostics.deprecated`.
+
+        `details` fill the placeholders in the warning's text.
+        """
         sink = self.state.sink
         if sink is None:
             return
-        notice = deprecated(code, words, origin_of(self.state.template))
+        notice = deprecated(code, details, origin_of(self.state.template))
         if notice not in sink:
             sink.append(notice)
 
@@ -338,7 +349,10 @@ class TemplateEnvironment:
         return compiled
 
     def compile_expression(self, text: str, *, conditional: bool = False) -> Compiled:
-        """Return the compiled expression `text`. In a conditional, templates inside its constants are rendered."""
+        """Return the compiled expression `text`.
+
+        If `conditional` is true, templates inside the expression's string constants are rendered.
+        """
         compiled = self._expressions.get((text, conditional))
         if compiled is None:
             if len(self._expressions) >= MAX_COMPILED:
@@ -348,7 +362,7 @@ class TemplateEnvironment:
         return compiled
 
     def compile_template(self, text: str, options: Mapping[str, Any], path: str | None) -> Compiled:
-        """Return the template file `text`, read from `path`, compiled with Jinja's `options` (`trim_blocks`, …)."""
+        """Compile `text`, the content of the template file at `path`. `options` are Jinja's, such as `trim_blocks`."""
         environment = self._overlay(options)
         key = (text, path, id(environment))
         compiled = self._templates.get(key)
@@ -365,8 +379,8 @@ class TemplateEnvironment:
         `options` come from the including template. As in ansible-core, a trailing newline is dropped.
         """
         environment = self._overlay({**options, "keep_trailing_newline": False})
-        status = stat(path)
-        key = (path, status.st_mtime_ns, status.st_size, id(environment))
+        stat_result = stat(path)
+        key = (path, stat_result.st_mtime_ns, stat_result.st_size, id(environment))
         compiled = self._files.get(key)
         if compiled is None:
             with open_text(path, encoding="utf-8", newline="") as stream:
@@ -376,6 +390,7 @@ class TemplateEnvironment:
         return compiled
 
     def _overlay(self, options: Mapping[str, Any]) -> JinjaEnvironment:
+        """Return the cached Jinja environment for template files with these `options`."""
         key = tuple(sorted(options.items()))
         overlay = self._overlays.get(key)
         if overlay is None:
@@ -383,7 +398,7 @@ class TemplateEnvironment:
         return overlay
 
     def _as_path_template(self, text: str) -> PathTemplate | None:
-        match = _PATH.fullmatch(text)
+        match = _VARIABLE_PATH.fullmatch(text)
         if match is None:
             return None
         name, *keys = match[1].split(".")
@@ -398,6 +413,7 @@ class TemplateEnvironment:
         return self.compiled_class(compiled.template, newlines, compiled.loads)
 
     def _link(self, environment: JinjaEnvironment, tree: nodes.Template, path: str | None) -> Compiled:
+        """Turn the syntax tree of a template into runnable code."""
         code = environment.compile(tree, path, path)
         template = ScopedTemplate.from_code(environment, code, globals_of(environment))
         return self.compiled_class(template, 0, may_load(tree))

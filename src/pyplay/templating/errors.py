@@ -61,7 +61,7 @@ def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None
         return undefined.error
     if undefined.error is not None:
         return template_error(undefined.error, text or (origin.path if origin else ""), origin, templar)
-    if undefined.owner is missing:
+    if undefined.owner is missing:  # a variable, not an attribute or key of another value
         code, candidates = "undefined-variable", templar.scope.names()
     else:
         code, candidates = "undefined-attribute", _members(undefined.owner)
@@ -83,7 +83,7 @@ def _lacks_facts(undefined: Undefined, templar: Renderer) -> bool:
 
 
 def _members(value: Any) -> Iterable[Any]:
-    """Return the member names of `value`, for spelling suggestions."""
+    """Return the keys or public attribute names of `value`, for spelling suggestions."""
     if isinstance(value, Mapping):
         return cast("Mapping[Any, Any]", value).keys()
     return (n for n in dir(value) if not n.startswith("_"))
@@ -139,7 +139,7 @@ def _syntax_error(
 
 
 def _suggest_fix(text: str, origin: Origin | None, templar: Renderer) -> str:
-    """Return the corrected line as help for a template with a syntax error, or "" if there is none."""
+    """Return a hint that shows the corrected line of a template with a syntax error, or "" if no fix is found."""
     jinja: Any = templar.environment.jinja
     is_expression = "{{" not in text and "{%" not in text
 
@@ -185,9 +185,10 @@ def _locate_token(origin: Origin | None, text: str, message: str) -> tuple[Origi
 
 
 def locate_in_files(path: str, error: BaseException, line_offset: int) -> Origin | None:
-    """Return the line at which `error` was raised in the template file at `path` or one that it includes, or None.
+    """Return the template file and line where `error` was raised, or None.
 
-    `line_offset` is the number of lines that were removed from the top of the file (its `#jinja2:` header).
+    The file is the template at `path` or one that it includes. `line_offset` is the number of lines that were removed
+    from the top of `path` (its `#jinja2:` header).
     """
     place = None
     trace = error.__traceback__

@@ -31,8 +31,10 @@ def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings
     `src` is the file's name as written in the task, and `dest` is the destination on the host. `ansible_managed` is
     taken from `settings`, unless `scope` already defines it.
     """
-    status = outside.stat(path)
-    host, owner, mtime = outside.constant(("template", status.st_uid, status.st_mtime), lambda: _describe_file(status))
+    stat_result = outside.stat(path)
+    host, owner, mtime = outside.constant(
+        ("template", stat_result.st_uid, stat_result.st_mtime), lambda: _describe_file(stat_result)
+    )
     variables: dict[str, Any] = {
         "template_host": host,
         "template_path": src,
@@ -43,17 +45,17 @@ def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings
         RUN_DATE: outside.view().began or dt.datetime.now(),  # noqa: DTZ005  # local time, as documented
     }
     if scope.get("ansible_managed") is MISSING:
-        variables["ansible_managed"] = _expand_ansible_managed(settings.ansible_managed, status.st_mtime)
+        variables["ansible_managed"] = _expand_ansible_managed(settings.ansible_managed, stat_result.st_mtime)
     return variables
 
 
-def _describe_file(status: os.stat_result) -> tuple[str, str, dt.datetime]:
+def _describe_file(stat_result: os.stat_result) -> tuple[str, str, dt.datetime]:
     """Return the controller's host name, and the file's owner name and local modification time."""
     try:
-        owner = pwd.getpwuid(status.st_uid).pw_name
+        owner = pwd.getpwuid(stat_result.st_uid).pw_name
     except KeyError:
-        owner = str(status.st_uid)
-    return os.uname().nodename, owner, dt.datetime.fromtimestamp(status.st_mtime)  # noqa: DTZ006  # local time, as documented
+        owner = str(stat_result.st_uid)
+    return os.uname().nodename, owner, dt.datetime.fromtimestamp(stat_result.st_mtime)  # noqa: DTZ006  # local time, as documented
 
 
 def _expand_ansible_managed(text: str, mtime: float) -> str:

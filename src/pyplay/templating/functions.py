@@ -20,8 +20,10 @@ if TYPE_CHECKING:
 @lazy
 @jinja2.pass_context
 def lookup(context: ScopeContext, name: str, /, *terms: Any, wantlist: bool = False, **options: Any) -> Any:
-    """Call the lookup `name`. Unless `wantlist`, strings are joined with commas and a single result is unwrapped.
+    """Call the lookup `name`.
 
+    If `wantlist` is true, the result is a list. Otherwise a single result is returned by itself, and several strings
+    are joined with commas.
     Source: the Ansible documentation, "Lookups".
     """
     return call_lookup(_templar(context), name, list(terms), options, wantlist=wantlist)
@@ -69,8 +71,8 @@ def render_constant(context: ScopeContext, text: str) -> Any:
 
 def _templar(context: ScopeContext) -> Any:
     """Return the templar of `context`. A template imported without context uses the importing template's templar."""
-    owner: Any = context.environment
-    return context.templar or owner.owner.state.templar
+    jinja: Any = context.environment
+    return context.templar or jinja.owner.state.templar
 
 
 GLOBALS = {"lookup": lookup, "query": query, "q": query, "now": now, "undef": undef}

@@ -1,8 +1,9 @@
-"""Containers that raise UndefinedUse when an undefined member is read.
+"""Lists and dicts that raise UndefinedUse when an undefined item is read.
 
 They are passed to filter and test plugins, which do not expect undefined values. The exception carries the undefined
-member, which becomes the result of the call, so that `default` can still replace it. Members that the plugin never
-reads cause no error. Source: observed in ansible-core 2.21.
+item. That item becomes the result of the call, so `default` can still replace it. Items that the plugin never reads
+cause no error.
+Source: observed in ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -18,28 +19,28 @@ if TYPE_CHECKING:
 def guard(value: Any) -> Any:
     """Return the plain `value` with its dicts and lists replaced by `GuardedDict` and `GuardedList`."""
     if isinstance(value, dict):
-        return GuardedDict({key: guard(member) for key, member in cast("dict[Any, Any]", value).items()})
+        return GuardedDict({key: guard(item) for key, item in cast("dict[Any, Any]", value).items()})
     if isinstance(value, list):
-        return GuardedList(guard(member) for member in cast("list[Any]", value))
+        return GuardedList(guard(item) for item in cast("list[Any]", value))
     if type(value) is tuple:
-        return tuple(guard(member) for member in cast("tuple[Any, ...]", value))
+        return tuple(guard(item) for item in cast("tuple[Any, ...]", value))
     return value
 
 
-def _require_defined(member: Any) -> Any:
-    if type(member) is Undefined:
-        member.fail()
-    return member
+def _require_defined(item: Any) -> Any:
+    if type(item) is Undefined:
+        item.fail()
+    return item
 
 
 class GuardedList(list[Any]):
-    """A list that fails if an undefined member is read."""
+    """A list that fails if an undefined item is read."""
 
     __slots__ = ()
 
     def __getitem__(self, index: Any) -> Any:
-        member = super().__getitem__(index)
-        return GuardedList(member) if isinstance(index, slice) else _require_defined(member)
+        item = super().__getitem__(index)
+        return GuardedList(item) if isinstance(index, slice) else _require_defined(item)
 
     def __iter__(self) -> Iterator[Any]:
         return map(_require_defined, super().__iter__())
@@ -48,12 +49,12 @@ class GuardedList(list[Any]):
         return map(_require_defined, super().__reversed__())
 
     def pop(self, *index: Any) -> Any:
-        """Remove and return a member."""
+        """Remove and return an item."""
         return _require_defined(super().pop(*index))
 
 
 class GuardedDict(dict[Any, Any]):
-    """A mapping that fails if an undefined member is read."""
+    """A mapping that fails if an undefined value is read."""
 
     __slots__ = ()
 
@@ -61,17 +62,17 @@ class GuardedDict(dict[Any, Any]):
         return _require_defined(super().__getitem__(key))
 
     def get(self, key: Any, default: Any = None) -> Any:
-        """Return the member `key`, or `default`."""
+        """Return the value of `key`, or `default`."""
         return self[key] if key in self else default  # noqa: SIM401  # this implements `get`
 
     def pop(self, *args: Any) -> Any:
-        """Remove and return a member."""
+        """Remove a key and return its value."""
         return _require_defined(super().pop(*args))
 
     def values(self) -> Any:
-        """Return the members."""
+        """Return the values."""
         return [self[key] for key in self]
 
     def items(self) -> Any:
-        """Return keys and members."""
+        """Return the keys and values."""
         return [(key, self[key]) for key in self]

@@ -1,7 +1,7 @@
-"""Subclasses of dict and list that render their members on access.
+"""Subclasses of dict and list that render their items on access.
 
 Templates see every dict and list variable as one of these. Each is a shallow copy, so a template that mutates it
-(`x.append(1)`) does not change the variable. A member is rendered when it is first read, and the result replaces it in
+(`x.append(1)`) does not change the variable. An item is rendered when it is first read, and the result replaces it in
 the copy. This is safe because rendering a result again leaves it unchanged.
 """
 
@@ -66,7 +66,7 @@ class LazyMap(dict[Any, Any]):
         return (Trusted(k, origins[k]) if type(k) is str and k in origins and "{" not in k else k for k in keys)
 
     def keys(self) -> dict_keys[Any, Any]:
-        """Return the keys; those that a user wrote are trusted."""
+        """Return the keys. A key that the user wrote is returned as a `Trusted` string with its origin."""
         return dict.fromkeys(iter(self)).keys() if self._key_origins else RAW_MAP.keys(self)
 
     def items(self) -> dict_items[Any, Any]:

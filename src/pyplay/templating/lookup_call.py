@@ -81,12 +81,13 @@ def run_lookup(
         return plain_keeping_trust(list(function(terms, call, **(options or {}))))
 
     try:
+        # A plan records the result, unless the apply can simply run the lookup again.
         results = ask() if short_name(name) in REPEATABLE else outside.answer(("lookup", name, terms, options), ask)
     except (PyplayError, jinja2.UndefinedError, LookupFailed):
         raise
     except Exception as error:  # plugin code may raise anything
         raise LookupFailed(f"lookup '{name}': {str(error) or type(error).__name__}") from error
-    if short_name(name) not in REARRANGING:
+    if short_name(name) not in REARRANGING:  # results that were computed from a secret are secret, too
         templar.environment.secrets.derive((terms, options, decrypted_texts), results)
     return results
 
@@ -108,7 +109,7 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
     """Implement the template functions `lookup` and `query`.
 
     The option `errors` selects what a failure causes: an error (`strict`), a warning (`warn`) or nothing (`ignore`).
-    With `warn` or `ignore`, a failed lookup returns None, or an empty list with `wantlist`.
+    In the last two cases, a failed lookup returns None, or an empty list if `wantlist` is true.
     Source: the Ansible documentation, "Lookups".
     """
     errors = options.pop("errors", "strict")
@@ -127,7 +128,7 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
     except (UndefinedUse, PyplayError, LookupFailed) as error:
         if isinstance(error, UndefinedUse) and (errors == "strict" or not arguments or error.undefined.error is None):
             return error.undefined  # it can be replaced by `default`, and fails if it is used
-        # a plan used an unknown value; that is not a failure
+        # While planning, the lookup needed a value that is not known yet. `errors` must not hide that.
         if isinstance(getattr(error, "unknown", None), Placeholder):
             raise
         if errors == "strict":
@@ -144,7 +145,10 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
 
 
 def _argument_preparer(function: Callable[..., Any]) -> Callable[[Any], Any]:
-    """Return the function that prepares a lookup's terms and options, keeping undefined values if it accepts them."""
+    """Return the function that converts the terms and options of the lookup `function` to plain data.
+
+    Undefined values are kept only if the lookup is marked as accepting them.
+    """
     return _prepare_keeping_undefined if is_lazy(function) else finish
 
 
@@ -152,5 +156,5 @@ def _prepare_keeping_undefined(value: Any) -> Any:
     """Return terms or options as plain data, keeping undefined values and dropping omitted ones."""
     data: Any = plain(value)
     if isinstance(data, dict):
-        return {key: member for key, member in cast("dict[Any, Any]", data).items() if member is not OMIT}
-    return [member for member in data if member is not OMIT]
+        return {key: item for key, item in cast("dict[Any, Any]", data).items() if item is not OMIT}
+    return [item for item in data if item is not OMIT]

@@ -16,8 +16,8 @@ LAZY = "pyplay_lazy"
 def lazy(function: Function) -> Function:
     """Mark a filter, test or lookup as accepting undefined arguments, as `mandatory` and `ternary` do.
 
-    A marked filter or test receives its arguments unconverted: they may be undefined, and containers render their
-    members on access. An unmarked function receives plain values, and is not called at all if an argument is undefined.
+    A marked filter or test receives its arguments unconverted. They may be undefined, and lists and dicts render their
+    items on access. An unmarked function receives plain values, and is not called at all if an argument is undefined.
     """
     setattr(function, LAZY, True)
     return function

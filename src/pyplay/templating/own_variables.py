@@ -25,7 +25,8 @@ if TYPE_CHECKING:
 def read_option(templar: Templar, name: str) -> Any:
     """Return the rendered value of the variable `name`, or None if it is undefined, null or rendered to `omit`.
 
-    Raises OptionsError if the variable accepts only user-written values but holds data. Template errors propagate.
+    Raises OptionsError if the variable accepts only values that the user wrote, but its value came from elsewhere, such
+    as a host. Template errors propagate.
     """
     raw = templar.scope.get(name)
     if raw is MISSING or raw is None:
@@ -33,7 +34,7 @@ def read_option(templar: Templar, name: str) -> Any:
     check_user_written(name, raw, origin_of(raw))
     templar = for_option(templar, raw, strict=who_may_set(name) is SetBy.USERS)
     if is_credential(name):
-        with outside.view().live():
+        with outside.view().live():  # a plan must not record what is read to obtain a credential
             value = templar.resolve(raw)
     else:
         value = templar.resolve(raw)
@@ -41,11 +42,13 @@ def read_option(templar: Templar, name: str) -> Any:
 
 
 def for_option(templar: Templar, raw: Any, *, strict: bool) -> Templar:
-    """Return the templar with which to render the option value `raw`. In it, facts do not override user variables.
+    """Return a templar for rendering the option value `raw`, in which facts do not override the user's variables.
 
-    Otherwise, given `ProxyCommand=ssh {{ gate }}`, a host could control the command by returning a fact named `gate`.
-    With `strict`, a fact is hidden even if no user variable has its name, unless it is a standard fact of a built-in
-    module.
+    Otherwise, given `ProxyCommand=ssh {{ bastion }}`, a host could control the command by returning a fact named
+    `bastion`.
+
+    If `strict` is true, only the standard facts of built-in modules are visible. Any other fact is hidden, even if the
+    user has no variable of that name.
     """
     return (
         _with_option_scope(templar, strict=strict)
@@ -76,7 +79,7 @@ class _OptionScope:
 
     def get(self, name: str, /) -> Any:
         value = self._base.get(name)
-        if name == "hostvars" and hasattr(value, "seen_by"):
+        if name == "hostvars" and hasattr(value, "seen_by"):  # apply the same rule to other hosts' variables
             return value.seen_by(partial(_with_option_scope, strict=self._strict))
         user_value = _without_facts(self._base, name, value)
         return value if user_value is MISSING and (not self._strict or is_builtin_fact(name)) else user_value
@@ -90,7 +93,9 @@ class _OptionScope:
 
 def _without_facts(scope: Any, name: str, value: Any) -> Any:
     """Return the value that `name` would have without facts. `value` is its current value in `scope`."""
-    while hasattr(scope, "parts"):  # Overlays hold the loop variables, and the facts set by earlier items and retries.
+    # Look through the scopes that are laid over the host's own (`OverlayScope`). They hold the loop variables, and the
+    # facts that earlier loop items and retries returned.
+    while hasattr(scope, "parts"):
         extra, scope = scope.parts
         if name in extra:
             is_item = name in (extra.get("ansible_loop_var"), extra.get("ansible_index_var"))

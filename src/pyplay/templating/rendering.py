@@ -1,6 +1,7 @@
 """The per-thread state of rendering, and protocols for the templar and the environment.
 
-The protocols let the modules that `templar` and `environment` import refer to those classes without an import cycle.
+`templar` and `environment` import several modules that need to refer back to their classes. Those modules use the
+protocols instead, which avoids an import cycle.
 """
 
 from __future__ import annotations
@@ -33,8 +34,11 @@ kilobytes, and a host can provoke one for every line of its output.
 class RenderState(threading.local):
     """The rendering state of one thread.
 
-    `stack` lists the templates being rendered, to detect cycles, and `template` is the innermost one. `sink` is the
-    list that collects warnings for the outermost template. `templar` is used to find included and imported files.
+    Attributes:
+        stack: The templates that are being rendered, outermost first. It is used to detect cycles.
+        template: The text of the innermost template.
+        sink: The list that collects warnings for the outermost template.
+        templar: The templar whose search path is used to find included and imported files.
     """
 
     def __init__(self, secrets: SecretTexts) -> None:
@@ -132,11 +136,11 @@ class Renderer(TemplarLike, Protocol):
         ...
 
     def render(self, value: Any) -> Any:
-        """Render `value` if it is a template. A container is wrapped so that its members are rendered on access."""
+        """Render `value` if it is a template. A container is wrapped so that its items are rendered on access."""
         ...
 
     def expression(self, expression: str, *, is_condition: bool = False) -> Any:
-        """Evaluate an expression written without `{{ }}`. Containers in the result may be lazy."""
+        """Evaluate an expression written without `{{ }}`. Containers in the result may render on access."""
         ...
 
     def with_search_directory(self, directory: str) -> Renderer:

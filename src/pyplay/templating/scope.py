@@ -38,9 +38,9 @@ class Scope(Protocol):
         ...
 
     def is_injected(self, name: str, /) -> bool:
-        """Whether `name` is a fact that is a variable only because `inject_facts_as_vars` is on by default.
+        """Whether `name` is a fact that is visible as a variable only because `inject_facts_as_vars` defaults to true.
 
-        Reading such a variable is deprecated, unless the user has set the setting explicitly.
+        Reading such a variable is deprecated. If the user has turned that setting on explicitly, this returns False.
         """
         ...
 

@@ -1,7 +1,8 @@
 """How inline `!vault` values appear in templates: as `DecryptedText`, or as `Sealed` if they cannot be decrypted.
 
-A `Sealed` value may be passed around, and fails only when it is used. So the other keys of a mapping stay readable, `v
-is vault_encrypted` works, and `v | unvault(…)` can still decrypt it. Source: observed in ansible-core 2.21.
+A `Sealed` value may be passed around, and fails only when it is used. So the other keys of a mapping stay readable, the
+test `vault_encrypted` works, and the filter `unvault` can still decrypt the value.
+Source: observed in ansible-core 2.21.
 """
 
 from __future__ import annotations

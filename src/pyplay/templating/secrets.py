@@ -4,8 +4,9 @@ Secrets are recognized by their text, not by their type, so it does not matter h
 from a secret, as in `password | b64encode`, is a secret too. To track this, every filter, lookup, string method and
 slice passes its arguments and result to `SecretTexts.derive`. While there are no secrets, nothing is inspected.
 
-The first secrets are found with one regular expression (the *pattern*). Secrets that would make it slow go into a
-`SecretIndex`. Hosts can influence secrets and output, so the work is bounded throughout.
+Output is searched with one regular expression, the *pattern*. It matches each secret in all its *forms*: quoted,
+JSON-escaped, base64 and so on. Secrets that would make the pattern slow go into a `SecretIndex` instead. Hosts can
+influence secrets and output, so the work is bounded throughout.
 """
 
 from __future__ import annotations
@@ -56,13 +57,16 @@ class SecretWord(str):
 
 
 class Derived(str):
-    """A secret that a template computed. A host that knows the original secret can make it any text."""
+    """A secret that a template computed from another secret.
+
+    A host that knows the original secret may be able to choose this text, so `mask_originals` leaves it visible.
+    """
 
     __slots__ = ()
 
 
 class DerivedWord(Derived, SecretWord):
-    """A derived secret that is masked only where it stands alone."""
+    """A derived secret that is masked only as a whole word."""
 
     __slots__ = ()
 
@@ -82,8 +86,9 @@ class SecretTexts:
 
     def __init__(self) -> None:
         self.expects_short = False
-        self._texts: dict[str, bool] = {}  # whether each was only derived
-        self._history: list[str] = []  # a derived text appears again if it turns out to be an original
+        self._texts: dict[str, bool] = {}  # secret -> True if it is only derived, False if it is an original
+        # all secrets in order; a derived one is appended again if it turns out to be an original
+        self._history: list[str] = []
         self._originals: SecretTexts | None = None  # the texts that were not derived; made on first use
         self._pattern_secrets: list[str] = []
         self._prefix_counts: dict[str, int] = {}  # see _MAX_PREFIX_REPEATS
@@ -129,9 +134,10 @@ class SecretTexts:
             self._originals.add(secret)
 
     def mask_originals(self, text: str) -> str:
-        """Return `text` with only those secrets masked that no host can have chosen.
+        """Return `text` with the original secrets masked, but not the derived ones.
 
-        Use it for finished output whose values went through `mask`. Otherwise a host could hide pyplay's own words.
+        Use this on finished output, whose values have already been through `mask`. A host may be able to choose a
+        derived secret, so masking those here would let it hide pyplay's own messages.
         """
         if not self._has_derived:
             return self.mask(text)
@@ -153,8 +159,8 @@ class SecretTexts:
     def add_short(self, name: Any, value: Any, raw: Any = None, *, encrypted: bool = True) -> None:
         """Add the short `value` of the variable or key `name` as a secret, if it is one.
 
-        It is a secret if it was `encrypted`, or if it was rendered from the template `raw` and that outputs another
-        short secret.
+        If `encrypted` is true, the value came from a vault and is always secret. Otherwise `raw` is the template that
+        produced the value, and the value is secret only if that template outputs another short secret.
         """
         if not (
             short.is_short(value)
@@ -168,6 +174,7 @@ class SecretTexts:
                 self._short_values.setdefault(short.last_name(name), set()).add(str(value).lower())
 
     def _outputs_short_secret(self, template: str, value: Any) -> bool:
+        """Whether `template` outputs a variable that holds a short secret, and its result `value` contains it."""
         short_values = [
             value_text
             for name in short.output_names(template)
@@ -179,7 +186,7 @@ class SecretTexts:
     def _reserve_pattern_space(self, text: str) -> bool:
         """Return whether `text` fits into the pattern without making it slow. If so, count it towards the limits.
 
-        A host may have chosen a text that almost matches everywhere.
+        A repetitive text almost matches everywhere, which makes searching slow. A host may have chosen such a text.
         """
         if len(self._pattern_secrets) >= MAX_PATTERN_SECRETS or self._pattern_chars + len(text) > _MAX_PATTERN_CHARS:
             return False
@@ -192,8 +199,12 @@ class SecretTexts:
     def _add_to_pattern(self, text: str) -> None:
         """Add `text` to the pattern's secrets.
 
-        Recompiling is slow, so the text's forms are searched separately while few are pending. The pattern is discarded
-        instead, to be recompiled by `mask`, if the text is a `SecretWord` or contains an older secret.
+        Recompiling is slow, so the forms of a new secret normally go into `_pending_forms`, which are searched one by
+        one. In three cases the pattern is discarded instead, and `mask` recompiles it:
+
+        - Too many forms are pending.
+        - The text is a `SecretWord`.
+        - The text contains an older secret.
         """
         if (
             self._pattern is None
@@ -219,10 +230,11 @@ class SecretTexts:
             text for text in argument_texts if not isinstance(text, short.SecretPair) or text in self._texts
         ]
         masked_arguments = [self._mask_literals(text) for text in argument_texts]
-        if masked_arguments == argument_texts:
+        if masked_arguments == argument_texts:  # no argument contains a secret
             return
         joined = "\0".join(masked_arguments)
         new_texts = list(_texts_not_in(joined, _texts_of(result)))
+        # Did the call transform a secret, so that it no longer appears literally in the result?
         is_changed = any(isinstance(text, short.SecretPair) for text in argument_texts) or not self._secrets_in(
             argument_texts
         ) <= self._secrets_in(new_texts)
@@ -235,8 +247,8 @@ class SecretTexts:
         if self.has_split_secret([result]):
             self._count(len(result) // _CHARS_PER_LINE)
             self.add(str(result), derived=True)
-        if joined == MASK:
-            self._add_members(result)
+        if joined == MASK:  # the only argument was a secret as a whole
+            self._add_short_items(result)
 
     def start_template(self) -> None:
         """Start counting the derived values of the outermost template in this thread."""
@@ -257,16 +269,16 @@ class SecretTexts:
         pieces = {joined[start:end] for start, end in self._index.spans(joined)}
         return pieces | {secret for secret in self._pattern_secrets if secret in joined}
 
-    def _add_members(self, value: Any, depth: int = _MAX_DEPTH) -> None:
-        """Add the short members of `value`, which was parsed from a secret, as in `secret | from_json`."""
+    def _add_short_items(self, value: Any, depth: int = _MAX_DEPTH) -> None:
+        """Add the short values nested in `value` as secrets. `value` was parsed from a secret, as by `from_json`."""
         if isinstance(value, dict) and depth:
-            for name, member in cast("dict[Any, Any]", value).items():
-                self._count(short.is_short(member))
-                self.add_short(name, member)
-                self._add_members(member, depth - 1)
+            for name, item in cast("dict[Any, Any]", value).items():
+                self._count(short.is_short(item))
+                self.add_short(name, item)
+                self._add_short_items(item, depth - 1)
         elif isinstance(value, list) and depth:
-            for member in cast("list[Any]", value):
-                self._add_members(member, depth - 1)
+            for item in cast("list[Any]", value):
+                self._add_short_items(item, depth - 1)
 
     def has_split_secret(self, arguments: Iterable[Any]) -> bool:
         """Whether one of `arguments` is a secret split into a list of fragments, as by `secret | list`."""
@@ -351,13 +363,13 @@ def join_fragments(value: Any, depth: int = 2) -> str:
     if not isinstance(value, list):
         return ""
     pieces: list[str] = []
-    for member in list[Any].__iter__(cast("Any", value)):
+    for item in list[Any].__iter__(cast("Any", value)):
         piece = (
-            member
-            if isinstance(member, str) and len(member) < forms.MIN_LENGTH
-            else depth and join_fragments(member, depth - 1)
+            item
+            if isinstance(item, str) and len(item) < forms.MIN_LENGTH
+            else depth and join_fragments(item, depth - 1)
         )
-        if not piece and not (isinstance(member, str) and not member):
+        if not piece and not (isinstance(item, str) and not item):
             return ""
         pieces.append(piece or "")
     return "".join(pieces)
@@ -387,8 +399,8 @@ def _texts_not_in(joined: str, texts: Iterable[str]) -> Iterator[str]:
 def _texts_of(value: Any, depth: int = _MAX_DEPTH, *, pairs: bool = False) -> list[str]:
     """Return all strings in `value`, at any depth.
 
-    Numbers and dates are included as `SecretWord`, and lists of fragments also in joined form. With `pairs`, short dict
-    items are included as `SecretPair`.
+    Numbers and dates are included as `SecretWord`. A list of very short strings is also included in joined form. If
+    `pairs` is true, dict items with short values are included as `SecretPair`.
     """
     if isinstance(value, str):
         return [value]
@@ -396,12 +408,13 @@ def _texts_of(value: Any, depth: int = _MAX_DEPTH, *, pairs: bool = False) -> li
         return []
     if isinstance(value, int | float | dt.date):
         return [SecretWord(value)]
-    members: Iterable[Any] = ()  # read through the base class: a guarded container raises at undefined members
+    # Call the methods of dict and list themselves, because a subclass may raise when an undefined item is read.
+    children: Iterable[Any] = ()
     if isinstance(value, dict):
         items = dict[Any, Any].items(cast("Any", value))
-        members = [part for item in items for part in (*item, short.pair_of(*item) if pairs else None)]
+        children = [part for item in items for part in (*item, short.pair_of(*item) if pairs else None)]
     elif isinstance(value, list):
-        members = [*list[Any].copy(cast("Any", value)), join_fragments(value) or None]
+        children = [*list[Any].copy(cast("Any", value)), join_fragments(value) or None]
     elif isinstance(value, tuple | set):
-        members = cast("list[Any]", value)
-    return [text for member in members for text in _texts_of(member, depth - 1, pairs=pairs)]
+        children = cast("list[Any]", value)
+    return [text for child in children for text in _texts_of(child, depth - 1, pairs=pairs)]

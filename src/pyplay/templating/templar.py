@@ -1,7 +1,7 @@
 """The `Templar`, which renders values with the variables of one scope. It is the entry point of this package.
 
 Only `Trusted` strings, which the user wrote, are templates. A template's result is a plain value and is never rendered
-again. But a variable that the template reads is rendered first, and so are the variables that it refers to in turn. A
+again. But a variable that the template reads is rendered first, and may itself refer to further variables. A
 template that is a single expression returns that expression's value, not a string.
 Source: Ansible 2.19, "Templating"; details observed in ansible-core 2.21.
 """
@@ -76,9 +76,9 @@ class Templar:
     # public interface
 
     def resolve(self, value: Any) -> Any:
-        """Render `value` and all its members, and return the result as plain containers.
+        """Render `value` and everything nested in it, and return the result as plain containers.
 
-        Members that are `omit` are dropped, but a top-level `omit` is returned. Strings without template syntax are
+        Items whose value is `omit` are dropped, but a top-level `omit` is returned. Strings without template syntax are
         returned unchanged.
         Raises UndefinedError or TemplateError, with the template's location.
         """
@@ -89,7 +89,7 @@ class Templar:
             raise errors.template_error(error, text, origin_of(value), self) from error
 
     def resolve_defined(self, value: Any) -> Any:
-        """Like `resolve`, but leave out undefined members at any depth.
+        """Like `resolve`, but leave out undefined items at any depth.
 
         It is still an error if `value` itself is undefined.
         """
@@ -109,7 +109,10 @@ class Templar:
             raise errors.template_error(error, expression, origin_of(expression), self) from error
 
     def condition(self, value: Any) -> bool:
-        """Whether `value`, a condition or a list of them, is true. Raises like `resolve`, and for a non-boolean."""
+        """Whether `value`, a condition or a list of them, is true.
+
+        Raises the same errors as `resolve`, and TemplateError if a condition's result is not a boolean.
+        """
         return conditional.check(self, value).holds
 
     def check(self, value: Any) -> conditional.ConditionResult:
@@ -117,14 +120,14 @@ class Templar:
         return conditional.check(self, value)
 
     def render_text(self, text: str, **options: Any) -> str:
-        """Render the template file content `text` to a string.
-
-        See `text_files.render_text` for the options.
-        """
+        """Render `text`, the content of a template file, to a string. See `text_files.render_text` for the options."""
         return text_files.render_text(self, text, **options)
 
     def render_native(self, text: str, **options: Any) -> Any:
-        """Render the template file content `text`; a single expression returns its native value."""
+        """Render `text`, the content of a template file.
+
+        If it is a single expression, return that expression's value.
+        """
         return finish(text_files.render_native(self, text, **options))
 
     def lookup(self, name: str, terms: Any, options: dict[str, Any] | None = None) -> list[Any]:
@@ -172,7 +175,7 @@ class Templar:
     # used by templates and this package
 
     def render(self, value: Any) -> Any:
-        """Render `value` if it is a template. A container is wrapped so that its members are rendered on access.
+        """Render `value` if it is a template. A container is wrapped so that its items are rendered on access.
 
         If the result is undefined or rendering fails, return an `Undefined`, which raises when it is used.
         """
@@ -192,31 +195,36 @@ class Templar:
         return self._render_other_type(value)
 
     def _lazy_map_tracking_secrets(self, mapping: dict[Any, Any]) -> LazyMap:
-        """Return a `LazyMap` of `mapping`, and register its members that are short secrets (see `secrecy.short`)."""
+        """Return a `LazyMap` of `mapping`, and record any of its values that are short secrets.
+
+        A secret such as `true` is too short to search for in output, so it is masked only next to its key; see
+        `secrecy.short`. The value of a template is recorded later, when it is rendered.
+        """
         names: dict[int, Any] = {}
         for name, raw in mapping.items():
             if is_short(raw):
-                self._track_short_member(mapping, name, raw)
+                self._track_short_item(mapping, name, raw)
             elif isinstance(raw, (Trusted, VaultText)):
                 names[id(raw)] = name
 
         def render(raw: Any) -> Any:
             value = self.render(raw)
             if id(raw) in names:
-                self._track_short_member(mapping, names[id(raw)], value)
+                self._track_short_item(mapping, names[id(raw)], value)
             return value
 
         return LazyMap(render if names else self.render, mapping)
 
-    def _track_short_member(self, mapping: dict[Any, Any], name: Any, value: Any) -> None:
+    def _track_short_item(self, mapping: dict[Any, Any], name: Any, value: Any) -> None:
         raw = dict[Any, Any].get(mapping, name)
         origin = mapping.key_origins.get(name) if isinstance(mapping, SourceMap) else None
         self.environment.secrets.add_short(name, value, raw, encrypted=is_from_vault(raw, origin))
 
     def _track_short_variable(self, name: str, raw: Any, value: Any) -> None:
+        """Record the variable `name` as a secret if its `value` is short and came from a vault; see `secrecy.short`."""
         if is_short(value):
             scope: Any = self.scope
-            while hasattr(scope, "parts") and name not in scope.parts[0]:
+            while hasattr(scope, "parts") and name not in scope.parts[0]:  # skip overlays that do not define it
                 scope = scope.parts[1]
             source = None if hasattr(scope, "parts") or not hasattr(scope, "source_of") else scope.source_of(name)
             self.environment.secrets.add_short(name, value, raw, encrypted=is_from_vault(raw, source and source.origin))
@@ -245,7 +253,7 @@ class Templar:
         if isinstance(value, list):
             return LazyList(self.render, cast("list[Any]", value))
         if type(value) is tuple:
-            return tuple(self.render(member) for member in cast("tuple[Any, ...]", value))
+            return tuple(self.render(item) for item in cast("tuple[Any, ...]", value))
         return value
 
     def _render_secret(self, value: Secret) -> Any:
@@ -329,22 +337,22 @@ class Templar:
             cache = {} if cache is None else cache
             rendered = cache.get(id(value))
             if rendered is None:
-                rendered = cache[id(value)] = self._resolve_members(value, cache)
+                rendered = cache[id(value)] = self._resolve_items(value, cache)
             return rendered
         return finish(self._render_other_type(value))
 
-    def _resolve_members(self, value: Any, cache: dict[int, Any]) -> Any:
+    def _resolve_items(self, value: Any, cache: dict[int, Any]) -> Any:
         resolve = self._resolve
         if isinstance(value, dict):
             rendered: dict[Any, Any] = {}
-            for key, member in cast("dict[Any, Any]", value).items():
-                result = member if member.__class__ in ATOMS else resolve(member, cache)
+            for key, item in cast("dict[Any, Any]", value).items():
+                result = item if item.__class__ in ATOMS else resolve(item, cache)
                 if result is not OMIT:
                     rendered[key] = result
             for key, result in rendered.items() if self.environment.secrets.expects_short else ():
-                self._track_short_member(cast("dict[Any, Any]", value), key, result)
+                self._track_short_item(cast("dict[Any, Any]", value), key, result)
             return rendered
-        results = [member if member.__class__ in ATOMS else resolve(member, cache) for member in value]
+        results = [item if item.__class__ in ATOMS else resolve(item, cache) for item in value]
         return [result for result in results if result is not OMIT] if OMIT in results else results
 
     def _resolve_template(self, template: str) -> Any:
@@ -361,6 +369,10 @@ class Templar:
         return self._run(compiled, template, name)
 
     def _run(self, compiled: Compiled | PathTemplate, template: str, name: str) -> Any:
+        """Run a compiled template, which is the value of the variable `name` unless that is "".
+
+        Most errors, including a cycle of variables, are returned as an `Undefined` that raises when it is used.
+        """
         state = self.environment.state
         stack = state.stack
         entry = (id(self.scope), id(template), name or template)

@@ -69,7 +69,7 @@ def _quote_fixes(text: str) -> Iterator[str]:
 
 
 def _word_ends(text: str) -> list[int]:
-    """Return the places where a word may end."""
+    """Return the offsets in `text` at which a closing quote or bracket could be missing."""
     return [match.start() for match in re.finditer(r"(?<=[^\s(,|])(?=[\s),\]|}]|$)", text)]
 
 

@@ -58,7 +58,7 @@ def render_text(templar: Renderer, content: str, *, path: str | None = None, **o
 
 
 def render_native(templar: Renderer, content: str, *, path: str | None = None, **options: Any) -> Any:
-    """Like `render_text`, but a template that is a single expression returns its value. The `template` lookup uses it.
+    """Like `render_text`, but if the template is a single expression, return its value. Used by the `template` lookup.
 
     The result may be undefined or contain undefined values, until it is passed to `values.finish`. A string result ends
     with at least as many newlines as `content`, even if a block tag has consumed the last one (observed in ansible-core
@@ -94,7 +94,7 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
 
 
 def _restore_newlines(value: Any, content: str, newline: str) -> Any:
-    if value is None and not content.strip("\r\n"):  # not even a comment
+    if value is None and not content.strip("\r\n"):  # an empty file gives "", but a file with only a comment gives None
         value = ""
     if not isinstance(value, str):
         return value

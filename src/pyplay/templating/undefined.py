@@ -48,7 +48,7 @@ class Undefined(jinja2.StrictUndefined):
     _undefined_name: Any
 
     def __init__(self, hint: str | None = None, obj: Any = missing, name: Any = None, exc: object = None) -> None:
-        del exc  # Jinja's security error; using the value fails the same way
+        del exc  # Jinja's sandbox passes its SecurityError here, but we always raise UndefinedUse
         self._undefined_hint = hint
         self._undefined_obj = obj
         self._undefined_name = name
@@ -83,7 +83,7 @@ class Undefined(jinja2.StrictUndefined):
 
     @property
     def owner(self) -> Any:
-        """The object without the attribute; `jinja2.utils.missing` for a variable."""
+        """The object that lacks the attribute or key. For an undefined variable, this is `jinja2.utils.missing`."""
         return self._undefined_obj
 
     def with_origin(self, text: str, origin: Origin | None) -> Undefined:
@@ -111,8 +111,9 @@ class Undefined(jinja2.StrictUndefined):
 class MissingElse(Undefined):
     """The value of `a if b`, without `else`, when `b` is false. It is empty and falsy.
 
-    Jinja uses its lenient undefined value here, even in a strict environment, and playbooks rely on that: `{{ "," if
-    not loop.last }}`. It is an error only as the whole result of a template, because a variable cannot hold it.
+    Jinja uses its lenient undefined value here, even in a strict environment. Playbooks rely on that, as in
+    `{{ "," if not loop.last }}`. The value is an error only as the whole result of a template, because a variable
+    cannot hold it.
     """
 
     __slots__ = ()

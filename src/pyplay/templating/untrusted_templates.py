@@ -58,8 +58,8 @@ def _find_untrusted_templates(value: Any) -> Iterator[str]:
         if is_template(value):
             yield value
     elif isinstance(value, dict):
-        for member in cast("dict[Any, Any]", value).values():
-            yield from _find_untrusted_templates(member)
+        for item in cast("dict[Any, Any]", value).values():
+            yield from _find_untrusted_templates(item)
     elif isinstance(value, (list, tuple)):
-        for member in cast("list[Any]", value):
-            yield from _find_untrusted_templates(member)
+        for item in cast("list[Any]", value):
+            yield from _find_untrusted_templates(item)

@@ -1,8 +1,9 @@
-"""Convert lazy containers and marked strings to plain Python values.
+"""Convert lazy containers and marked strings (such as `Trusted`) to plain Python values.
 
-There are two conversions. `plain` prepares the arguments of filters; undefined members are kept, and fail only when
-they are used. `finish` prepares module arguments and stored variables; undefined members are errors, and `omit` members
-are dropped.
+A *member* is an item of a list or a value of a mapping. There are two conversions:
+
+- `plain` prepares the arguments of filters. Undefined members are kept, and fail only when they are used.
+- `finish` prepares module arguments and stored variables. Undefined members are errors, and `omit` is dropped.
 
 Both take a `cache` of the containers converted so far, keyed by id, so that a YAML alias is converted only once.
 Negative keys in the cache serve as flags.
@@ -133,6 +134,7 @@ def _convert_members(value: list[Any], convert: Converter, cache: ConversionCach
 
 
 def _convert_once(raw: Any, member: Any, convert: Converter, cache: ConversionCache) -> Any:
+    """Convert `member`, which is the rendered form of `raw`. If `raw` is a container, cache the result by its id."""
     if not isinstance(raw, _CONTAINERS):
         return convert(member, cache)
     cached = cache.get(id(raw))  # pyright: ignore[reportUnknownArgumentType]  # any container
@@ -204,9 +206,11 @@ def text_of(value: Any) -> str:
 
 
 def concat(parts: Iterable[Any]) -> Any:
-    """Join the output parts of a template. A single part keeps its type, several become a string, and none give None.
+    """Join the output parts of a template.
 
-    Parts that are None are ignored, and `omit` becomes "". Source: observed in ansible-core 2.21.
+    A single part is returned with its type. Several parts are joined into a string. If there are no parts, return None.
+    Parts that are None are ignored, and `omit` becomes "".
+    Source: observed in ansible-core 2.21.
     """
     outputs = list(parts)
     if len(outputs) > 1:

@@ -1,8 +1,10 @@
 """Look up any of Ansible's configuration settings by its Ansible name, with its value and where it was set.
 
-The catalogue joins three tables of `Setting` objects (*rows*): our own settings, the *foreign* settings that only
-Ansible has, and the options of plugins. It is built on demand for `pyplay config`, the `config` lookup and plugins that
-read `ansible.constants`. A run itself reads only `Settings`.
+The catalogue joins three tables: our own settings, the *foreign* settings that only Ansible has, and the options of
+plugins. A *row* is one entry of such a table, a `Setting` object.
+
+A run itself reads only `Settings`. The catalogue is built on demand, for `pyplay config`, the `config` lookup and
+plugins that read `ansible.constants`.
 """
 
 from __future__ import annotations
@@ -65,7 +67,7 @@ class SettingValue:
 
 
 class Catalogue:
-    """The values of all settings, for a run with `settings` that starts in `cwd` with `environ`.
+    """The values of all settings, given a run's own `settings`, environment and working directory.
 
     Foreign settings are parsed on first use, so any method may raise OptionsError for an invalid value.
     """
@@ -85,7 +87,7 @@ class Catalogue:
         return self._entry(name, row) if row else None
 
     def plugins(self, type_: str, options: Sequence[PluginOption] = PLUGIN_OPTIONS) -> dict[str, list[SettingValue]]:
-        """Return the options of the plugins of a type, by plugin; both are sorted by name."""
+        """Return the options of all plugins of one type, by plugin name. Plugins and options are sorted by name."""
         by_plugin: dict[str, list[SettingValue]] = {}
         for option in sorted(options, key=lambda option: (option.plugin, option.name)):
             if option.type == type_:
@@ -93,7 +95,10 @@ class Catalogue:
         return by_plugin
 
     def plugin_option(self, type_: str, plugin: str, name: str, variables: Mapping[str, Any]) -> SettingValue | None:
-        """Return an option of a plugin for a host with `variables`; None if there is no such option."""
+        """Return the option `name` of a plugin, or None if it has no such option.
+
+        `variables` are a host's variables, which may override the configured value.
+        """
         plugin = short_name(plugin)
         for option in PLUGIN_OPTIONS:
             if (option.type, option.plugin, option.name) == (type_, plugin, name):
@@ -135,10 +140,12 @@ class Catalogue:
         return read_plugin_rows(self._environ, self._cwd)
 
     def _option(self, option: PluginOption) -> SettingValue:
+        """Return the value of a plugin option: that of its last row that is set, or else the default of its first."""
         entries = [self._entry(option.name, row) for row in option.rows]
         return next((entry for entry in reversed(entries) if entry.changed), entries[0])
 
     def _entry(self, name: str, row: Setting) -> SettingValue:
+        """Return the value of `row`, labelled `name`, from whichever table the row belongs to."""
         if row.own:
             value, source = getattr(self._settings, row.name), self._settings.origins.get(row.name)
         else:
@@ -149,6 +156,7 @@ class Catalogue:
         return SettingValue(name, row, value, self._origin(source))
 
     def _origin(self, source: str | None) -> str:
+        """Convert a source such as `ANSIBLE_FORKS` or `[defaults] forks` to the form of `SettingValue.origin`."""
         if source is None:
             return DEFAULT
         return str(self._settings.config_file) if source.startswith("[") else f"env: {source}"
@@ -168,7 +176,7 @@ def plain_value(value: Any) -> Any:
 
 
 def from_variables(entry: SettingValue, variables: Mapping[str, Any]) -> SettingValue:
-    """Return `entry`, overridden by a host's `variables`."""
+    """Return `entry` with the value of the host variable that overrides it, or unchanged if none is set."""
     return _from_variables(entry.name, entry.row, entry.row.variables, variables) or entry
 
 

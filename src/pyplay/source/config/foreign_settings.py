@@ -73,6 +73,7 @@ def _row(
     unmet: bool = False,
     var: str = "",
 ) -> Setting:
+    """Define a foreign setting by its Ansible name. `ini` is `section.key`; see `Setting` for the other fields."""
     section, _, key = ini.partition(".")
     return Setting(
         name.removeprefix("DEFAULT_").lower(),
@@ -93,15 +94,15 @@ def _row(
 def _plugins(kind: str, doc: str, no_effect: str) -> Setting:
     paths = f"{{{{ANSIBLE_HOME}}}}/plugins/{kind}", f"/usr/share/ansible/plugins/{kind}"
     name = "DOC_FRAGMENT_PLUGIN_PATH" if kind == "doc_fragments" else f"DEFAULT_{kind.upper()}_PLUGIN_PATH"
-    word = kind.removesuffix("s") if kind == "doc_fragments" else kind
+    singular = kind.removesuffix("s") if kind == "doc_fragments" else kind
     return _row(
         name,
         SettingKind.PATHS,
         paths,
         doc,
         no_effect,
-        env=f"ANSIBLE_{word.upper()}_PLUGINS",
-        ini=f"defaults.{word}_plugins",
+        env=f"ANSIBLE_{singular.upper()}_PLUGINS",
+        ini=f"defaults.{singular}_plugins",
     )
 
 

@@ -17,7 +17,10 @@ if TYPE_CHECKING:
 
 
 def builtin_fragment(name: str, settings: Settings | None = None) -> dict[str, Any] | None:
-    """Return the options of a fragment, or None if it is not built in. `settings` supply the defaults, if given."""
+    """Return the options of the fragment `name`, or None if it is not built in.
+
+    If `settings` is given, its values become the options' defaults.
+    """
     match short_name(name):
         case "vars_plugin_staging":
             text = "When the plugin runs; by default the setting run_vars_plugins decides."

@@ -47,6 +47,7 @@ _ROWS = {row.name: row for row in SETTINGS}
 
 
 def _foreign(kind: SettingKind, default: Any, doc: str, no_effect: str, *, env: str = "", ini: str = "") -> Setting:
+    """Define a setting that exists only as a plugin option and is not part of `Settings`."""
     section, _, key = ini.partition(".")
     name = (env.removeprefix("ANSIBLE_") or key).lower()
     return Setting(
@@ -69,11 +70,15 @@ def _option(path: str, *rows: str | Setting, variables: str = "") -> PluginOptio
     """
     type_, plugin, name = path.split(".")
     settings = tuple(_ROWS[row] if isinstance(row, str) else row for row in rows)
-    return PluginOption(type_, plugin, name, settings, tuple(f"ansible_{word}" for word in variables.split()))
+    return PluginOption(type_, plugin, name, settings, tuple(f"ansible_{suffix}" for suffix in variables.split()))
 
 
-def _url(name: str, kind: SettingKind, default: Any, doc: str, word: str = "") -> PluginOption:
-    suffix = word or name
+def _url(name: str, kind: SettingKind, default: Any, doc: str, variable_suffix: str = "") -> PluginOption:
+    """Define an option of the `url` lookup.
+
+    Its environment variable and host variable end in `variable_suffix`, which defaults to `name`.
+    """
+    suffix = variable_suffix or name
     key = "agent" if name == "http_agent" else name
     row = _foreign(kind, default, doc, "", env=f"ANSIBLE_LOOKUP_URL_{suffix.upper()}", ini=f"url_lookup.{key}")
     return _option(f"lookup.url.{name}", row, variables=f"lookup_url_{suffix}")
@@ -236,7 +241,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
     _url("follow_redirects", SettingKind.TEXT, "urllib2", "Which redirects are followed."),
     _url("force", SettingKind.BOOL, False, "Bypass HTTP caches."),
     _url("force_basic_auth", SettingKind.BOOL, False, "Send user and password with the first request."),
-    _url("http_agent", SettingKind.TEXT, "ansible-httpget", "The User-Agent header.", word="agent"),
+    _url("http_agent", SettingKind.TEXT, "ansible-httpget", "The User-Agent header.", variable_suffix="agent"),
     _url("timeout", SettingKind.FLOAT, 10, "Server timeout in seconds."),
     _url("unix_socket", SettingKind.TEXT, None, "Socket to connect to."),
     _url(
@@ -244,7 +249,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
         SettingKind.LIST,
         None,
         "Headers to drop when following a redirect.",
-        word="unredir_headers",
+        variable_suffix="unredir_headers",
     ),
     _url("use_gssapi", SettingKind.BOOL, False, "Authenticate with GSSAPI."),
     _url("use_netrc", SettingKind.BOOL, True, "Take user and password from ~/.netrc."),
@@ -276,7 +281,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
             (
                 "system_tmpdirs",
                 SettingKind.LIST,
-                ("/var/tmp", "/tmp"),  # noqa: S108  # names only
+                ("/var/tmp", "/tmp"),  # noqa: S108  # only a default to display; nothing is written there
                 "System-wide temporary directories.",
                 "ANSIBLE_SYSTEM_TMPDIRS",
                 "system_tmpdirs",

@@ -27,14 +27,14 @@ class SettingKind(StrEnum):
 class Setting:
     """The definition of one setting, also called a *row* of the settings table.
 
-    It is a descriptor: `Settings.forks` returns the row, and `Settings().forks` returns the default unless the instance
-    has a value of its own.
+    It is a Python descriptor. `Settings.forks` returns the row. `Settings().forks` returns the instance's value, or
+    else the default.
 
     Attributes:
         env: The environment variables that set it. The last one that is set wins.
         ini: The (section, key) pairs that set it in ansible.cfg. The last one that is set wins.
         no_effect: Why the setting has no effect in pyplay, or "" if it has one.
-        unmet: Whether ignoring the setting could leave hosts in a different state. If so, setting it causes a warning.
+        unmet: Whether pyplay ignores it although that could affect the hosts. If so, users who set it are warned.
         ansible: Its name in Ansible, if that cannot be derived from `name`.
         variables: The host variables that override it.
         own: Whether it is one of pyplay's own settings. If not, there is no `PYPLAY_*` variable or `[pyplay]` key.
@@ -87,8 +87,8 @@ def setting(
     `env`, `ini` (`section.key`) and `variables` (host variables) each hold names separated by spaces. The last name
     that is set wins.
 
-    For a setting that pyplay ignores, pass the reason as `no_effect` if ignoring it is harmless. Pass it as `unmet` if
-    users must be warned.
+    If pyplay ignores the setting, give the reason in one of two arguments. Use `no_effect` if ignoring the setting is
+    harmless, and `unmet` if users must be warned.
     """
     return Setting(
         "",
@@ -96,7 +96,7 @@ def setting(
         default,
         doc,
         tuple(env.split()),
-        tuple([_section_and_key(word) for word in ini.split()]),
+        tuple([_section_and_key(dotted_name) for dotted_name in ini.split()]),
         tuple(choices.split()),
         no_effect or unmet,
         bool(unmet),
@@ -106,12 +106,12 @@ def setting(
 
 
 def table_of(settings: type) -> tuple[Setting, ...]:
-    """Return the rows of the settings that class `settings` declares with `setting`."""
+    """Return the rows that the class passed as `settings` declares with `setting()`."""
     return tuple(row for row in vars(settings).values() if isinstance(row, Setting))
 
 
-def _section_and_key(word: str) -> tuple[str, str]:
-    section, _, key = word.partition(".")
+def _section_and_key(dotted_name: str) -> tuple[str, str]:
+    section, _, key = dotted_name.partition(".")
     return section, key
 
 

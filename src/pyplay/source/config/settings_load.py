@@ -42,9 +42,12 @@ class InvalidValueError(ValueError):
 
 @dataclass(slots=True)
 class LoadedSettings:
-    """The loaded `values` by setting name. `origins` holds the source of each setting that was set explicitly.
+    """The result of `read_settings`.
 
-    `no_effect` lists the sources that set a non-default value for a setting that pyplay ignores.
+    Attributes:
+        values: The value of each setting, by name.
+        origins: The source of each setting that was set explicitly.
+        no_effect: The sources that give a non-default value to a setting that pyplay ignores.
     """
 
     values: dict[str, Any] = field(default_factory=dict[str, Any])
@@ -59,7 +62,7 @@ def read_settings(
 ) -> LoadedSettings:
     """Return the values of all settings in `table`. Raises OptionsError with every error found.
 
-    `whole` means that `table` is complete, so any other key in the `[pyplay]` section is an error.
+    If `whole` is true, `table` holds all of our settings, so any other key in the `[pyplay]` section is an error.
     """
     path, warnings = find_config(environ, cwd)
     config = read_config(path) if path else {}
@@ -93,9 +96,15 @@ def read_settings(
 def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[Diagnostic]]:
     """Return the path of the ansible.cfg to use (None if there is none), and warnings about unsafe files.
 
-    The first readable file wins, in this order: the one named by PYPLAY_CONFIG or ANSIBLE_CONFIG, ./ansible.cfg (unless
-    the directory is world-writable), ~/.ansible.cfg, /etc/ansible/ansible.cfg. A world-writable file is skipped unless
-    it is named explicitly. If ./ansible.cfg or its directory belongs to another user, the file is used with a warning.
+    The first readable file wins, in this order:
+
+    1. the file named by PYPLAY_CONFIG or ANSIBLE_CONFIG
+    2. ./ansible.cfg, unless the directory is world-writable
+    3. ~/.ansible.cfg
+    4. /etc/ansible/ansible.cfg
+
+    A world-writable file is skipped unless it is named explicitly. If ./ansible.cfg or its directory belongs to another
+    user, the file is used with a warning.
     Source: the Ansible documentation, "The configuration file".
     """
     warnings: list[Diagnostic] = []
@@ -229,6 +238,7 @@ def read_config(path: str) -> dict[str, dict[str, str]]:
 def _read_setting(
     row: Setting, environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]], parser: _ValueParser
 ) -> tuple[Any, str]:
+    """Return the value of `row` and its source. The source is "" if the default applies."""
     if config or not environ.keys().isdisjoint((row.own_env, *row.env)):  # most settings are not set
         for source, text, in_file in _configured_values(row, environ, config):
             return parser.read(row, text, source, in_file=in_file), source
@@ -238,7 +248,7 @@ def _read_setting(
 def _configured_values(
     row: Setting, environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]]
 ) -> Iterator[tuple[str, str, bool]]:
-    """Yield each configured value, highest precedence first: its source, its text, and whether it is in the file."""
+    """Yield `(source, text, is in ansible.cfg)` for each place that sets `row`, highest precedence first."""
     if row.own:
         if row.own_env in environ:
             yield row.own_env, environ[row.own_env], False
@@ -373,7 +383,7 @@ def _expand_user(text: str, home: str) -> str:
 
 
 def _home(environ: Mapping[str, str]) -> str:
-    """Return the user's home: from HOME, else from the user database, else `/`."""
+    """Return the user's home directory. Try HOME, then the user database, and fall back to `/`."""
     if home := environ.get("HOME"):
         return home
     import pwd  # noqa: PLC0415  # HOME is normally set, except in services and cron jobs

@@ -45,7 +45,7 @@ def is_subpath(child: str, parent: str, real: bool = False) -> bool:  # noqa: FB
 
 
 def stringc(text: str, *_: Any, **__: Any) -> str:
-    """Return `text` unchanged: only callbacks write in colour."""
+    """Return `text` unchanged. Ansible's function adds colour, which pyplay provides only to callback plugins."""
     return text
 
 
@@ -60,7 +60,7 @@ def hostcolor(host: str, *_: Any, **__: Any) -> str:
 
 
 def jsonify(result: Any, format: bool = False) -> str:  # noqa: A002, FBT001, FBT002  # Ansible's signature
-    """Return a result as JSON, on several lines with `format`."""
+    """Return a result as JSON. If `format` is true, the JSON is indented over several lines."""
     return json.dumps(
         {} if result is None else result, sort_keys=True, indent=4 if format else None, ensure_ascii=False
     )
@@ -72,7 +72,10 @@ def unicode_wrap(func: Any, *args: Any, **kwargs: Any) -> str:
 
 
 def pct_to_int(value: Any, num_items: int, min_value: int = 1) -> int:
-    """Return a number, or a percentage of `num_items` that is at least `min_value`."""
+    """Convert `value` to an integer.
+
+    A percentage such as "30%" refers to `num_items`; if that gives 0, use `min_value`.
+    """
     if str(value).endswith("%"):
         return int(float(value[:-1]) * num_items / 100) or min_value
     return int(value)

@@ -51,7 +51,7 @@ class InventoryManager:
 class VariableManager:
     """Gives plugins access to variables.
 
-    They are supplied by `variables_of(host, play, task)`, where each argument may be None.
+    The variables come from the callback `variables_of(host, play, task)`. Each of its arguments may be None.
     """
 
     def __init__(self, variables_of: Callable[[Any, Any, Any], Any], inventory: Inventory, options: RunOptions) -> None:

@@ -20,7 +20,8 @@ _DEFAULTS = {
     "run_once": False, "throttle": 0, "timeout": 0,
 }  # fmt: skip
 """The values that plugins see for keywords that are not set."""
-_NOT_AS_WRITTEN = ("action", "args", "become_method", "connection", "delay", "poll")
+_OMITTED_FROM_DS = ("action", "args", "become_method", "connection", "delay", "poll")
+"""The fields that `Task.get_ds` does not list as keywords. In Ansible, "ds" is the task's raw data structure."""
 
 
 class Block(SimpleNamespace):
@@ -32,7 +33,7 @@ class Block(SimpleNamespace):
 
 
 class ModelView:
-    """Wraps `source`, an object of pyplay's model. Attributes that are not set on the view are read from `source`."""
+    """Wraps `source`, an object of pyplay's model. Attributes that the wrapper lacks are read from `source`."""
 
     FIELDS: ClassVar[tuple[str, ...]] = ()
     TEMPLATE_ATTRIBUTES = (*INHERITED, "name", "action", "args", "hosts", "tags", "vars", "when")
@@ -184,7 +185,7 @@ class Task(ModelView):
     def get_ds(self) -> dict[str, Any]:
         """Return the task as a mapping, with its inherited keywords."""
         fields = super().get_ds()
-        keywords = {name: fields[name] for name in fields if name not in _NOT_AS_WRITTEN}
+        keywords = {name: fields[name] for name in fields if name not in _OMITTED_FROM_DS}
         return keywords | {self.action: self.args}
 
     def get_name(self, include_role_fqcn: bool = True) -> str:  # noqa: FBT001, FBT002

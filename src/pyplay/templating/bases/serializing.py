@@ -31,9 +31,9 @@ class AnsibleJSONEncoder(json.JSONEncoder):
 def copy_as_plain(value: Any) -> Any:
     """Return a deep copy made of plain dictionaries, lists and strings."""
     if is_map(value):
-        return {copy_as_plain(key): copy_as_plain(member) for key, member in value.items()}
+        return {copy_as_plain(key): copy_as_plain(item) for key, item in value.items()}
     if is_list(value):
-        return [copy_as_plain(member) for member in value]
+        return [copy_as_plain(item) for item in value]
     return str(value) if isinstance(value, str) else value
 
 
@@ -42,6 +42,6 @@ def strip_internal_keys(dirty: Any, exceptions: Any = None) -> Any:
     if is_map(dirty):
         for key in [key for key in dirty if str(key).startswith("_ansible_") and key not in (exceptions or ())]:
             del dirty[key]
-    for member in dirty.values() if is_map(dirty) else dirty if is_list(dirty) else ():
-        strip_internal_keys(member, exceptions)
+    for item in dirty.values() if is_map(dirty) else dirty if is_list(dirty) else ():
+        strip_internal_keys(item, exceptions)
     return dirty

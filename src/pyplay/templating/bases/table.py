@@ -16,6 +16,10 @@ if TYPE_CHECKING:
 
 
 def _members(module: str, *names: str, **renamed: str) -> dict[str, Any]:
+    """Import our `module`, and return the attributes that the `ansible.*` module exports from it, by name.
+
+    `names` are exported unchanged. `renamed` maps Ansible's name of an attribute to ours.
+    """
     loaded = importlib.import_module(f"{__package__}.{module}")
     return {name: getattr(loaded, renamed.get(name, name)) for name in (*names, *renamed)}
 

@@ -37,7 +37,7 @@ class HostGroupVars(BaseVarsPlugin):
     REQUIRES_ENABLED = True
 
     def get_vars(self, loader: Any, path: str, entities: Any, cache: Any = None) -> dict[str, Any]:
-        """Return the variables from `host_vars` or `group_vars` in `path` for the hosts or groups."""
+        """Return the variables of `entities` (hosts or groups), read from `host_vars` or `group_vars` in `path`."""
         del cache
         super().get_vars(loader, path, entities)
         variables: dict[str, Any] = {}
@@ -69,15 +69,16 @@ class VarsLoader(DataLoader):
                 return files_for(folder, name + suffix, suffixes)
         return []
 
-    def load_from_file(self, file_name: Any, cache: Any = None, unsafe: Any = None, *_: Any, **how: Any) -> Any:
+    def load_from_file(self, file_name: Any, cache: Any = None, unsafe: Any = None, *_: Any, **options: Any) -> Any:
         """Return the data of a YAML or JSON file. Raises PlaybookError.
 
-        Its strings are templates only with `trusted_as_template`: the file may have been fetched from a host.
+        The file may have been fetched from a host. So its strings are rendered as templates only if it is encrypted, or
+        if the plugin passes `trusted_as_template=True`.
         """
         del cache, unsafe
         path, vault = self.path_dwim(os.fsdecode(file_name)), self._vault_secrets
         text, secret = read_text(path, vault=vault)
-        if secret or how.get("trusted_as_template"):
+        if secret or options.get("trusted_as_template"):
             return load_text(text, path, vault=vault, secret=secret)
         return mark_trusted(load_text(text, path, vault=vault, trusted=False), Origin(path), Computed)
 

@@ -1,8 +1,8 @@
 """Wrap filters and tests, to prepare their arguments and to translate their errors.
 
 A function receives plain, fully rendered values, unless it is marked `@lazy`. If an argument is undefined, the function
-is not called, and the result is that undefined value. So `missing | upper | default('x')` gives `x`. The same happens
-if the function reads an undefined member of a container.
+is not called, and the result is that undefined value. So `missing | upper | default('x')` gives `x`. The result is also
+undefined if the function reads an undefined *member*, that is, an item of a list or a value of a mapping.
 
 If a function returns an iterator, it is converted to a list, so that `select(…)[0]` works.
 """
@@ -44,7 +44,8 @@ _SHALLOW_FUNCTIONS = frozenset({
     "string",
 })  # fmt: skip
 """The Jinja built-ins that never read a container's members."""
-# These tests read a single key. The other keys are left unrendered: an include_vars result may hold templates there.
+# The tests in this module, such as `failed`, read a single key of a task result. The other keys must not be rendered,
+# because the result of include_vars may hold templates there.
 _RESULT_TESTS = "pyplay.templating.tests.results"
 _JINJA_FUNCTIONS: dict[str, Any] = {
     **vars(jinja_tests)["TESTS"],
@@ -95,7 +96,7 @@ _REARRANGING_FILTERS = frozenset({
 """Filters that only rearrange or select, so trusted strings stay trusted."""
 
 
-DERIVES = frozenset({
+SECRET_DERIVING_FILTERS = frozenset({
     "b64decode", "b64encode", "capitalize", "center", "checksum", "comment", "e", "escape", "first", "forceescape",
     "from_json", "from_yaml", "from_yaml_all", "hash", "indent", "join", "last", "list", "lower", "md5",
     "password_hash", "quote", "random", "regex_escape", "regex_findall", "regex_replace", "regex_search", "replace",
@@ -103,7 +104,7 @@ DERIVES = frozenset({
     "to_json", "to_nice_json", "to_nice_yaml", "to_uuid", "to_yaml", "tojson", "trim", "truncate", "unicode_normalize",
     "upper", "urldecode", "urlencode", "urlize", "urlsplit", "vault", "wordwrap",
 })  # fmt: skip
-"""Filters whose result is secret if an argument is: the result reveals the secret, or can be used in its place.
+"""Filters whose result is secret if an argument is secret, because the result reveals the secret or can replace it.
 
 All filters from plugins are treated this way, too.
 """
@@ -127,7 +128,7 @@ def wrap_function(
     `kind` is "filter" or "test". Values that a filter derives from secrets are added to `secrets`. If the function
     raises, `tolerate` turns the exception into an undefined value that fails when it is used.
     """
-    derives = kind == "filter" and (name in DERIVES or not is_builtin_function(function))
+    derives_secrets = kind == "filter" and (name in SECRET_DERIVING_FILTERS or not is_builtin_function(function))
     is_marked_lazy = is_lazy(function)
     lazy = is_marked_lazy or name in _JINJA_LAZY
     prepare = (
@@ -140,6 +141,7 @@ def wrap_function(
     def call(*args: Any, **kwargs: Any) -> Any:
         try:
             if lazy:
+                # `default` must not hide a vault value that could not be decrypted.
                 if args and type(args[0]) is Sealed and not is_marked_lazy:
                     args[0].fail()
                 return args[0] if args and is_failed(args[0]) else function(*args, **kwargs)
@@ -149,7 +151,7 @@ def wrap_function(
             )
             if isinstance(result, Iterator):
                 result = list(cast("Iterator[Any]", result))
-            if secrets and (derives or (kind == "filter" and _splits_text(name, args, secrets))):
+            if secrets and (derives_secrets or (kind == "filter" and _splits_text(name, args, secrets))):
                 secrets.derive(map(prepare, (*args, *kwargs.values())), result)
             return result  # noqa: TRY300  # the statements above may raise the same error
         except UndefinedUse as error:
@@ -166,16 +168,19 @@ def wrap_function(
 
 
 def _splits_text(name: str, args: tuple[Any, ...], secrets: SecretTexts) -> bool:
-    """Whether the filter `name` rearranges the characters of a string, or receives a secret split into a list."""
+    """Whether a call of the filter `name` could return the characters of a secret in another order.
+
+    It could if it rearranges a string, or if it receives a secret that was split into a list.
+    """
     return (name in _REARRANGING_FILTERS and any(isinstance(arg, str) for arg in args[:2])) or secrets.has_split_secret(
         args
     )
 
 
 def _require_attribute(function: Function) -> Function:
-    """Wrap Jinja's `min`, `max` or `sort` so that a missing `attribute` is undefined in a one-item list, too.
+    """Wrap Jinja's `min`, `max` or `sort` so that it notices a missing `attribute` even in a list of one item.
 
-    Jinja notices the missing attribute only when it compares two items.
+    Jinja itself notices the missing attribute only when it compares two items.
     """
 
     @functools.wraps(function)
@@ -219,7 +224,7 @@ def _argument_preparer(name: str, function: Function) -> Callable[[Any], Any]:
 
     def prepare(arg: Any) -> Any:
         cache: dict[int, tuple[Any, Any]] = {}
-        value: Any = convert(_require_defined(arg), cache)
+        value: Any = convert(_require_defined(arg), cache)  # adds MET_UNDEFINED to `cache` if a member is undefined
         if MET_UNDEFINED in cache:
             member = undefined_member(value, mapping_depth if type(value) is dict else list_depth)
             if member is not None:
@@ -288,7 +293,8 @@ class CallTable(dict[str, Any]):
         if any(function is vars(jinja_filters)["FILTERS"][ordering] for ordering in ("max", "min", "sort")):
             function = _require_attribute(function)
         if not view().is_live and not is_builtin_function(function):
-            from pyplay.templating.compiler.replayed import make_replayable  # noqa: PLC0415  # only plans
+            # only plans and applies need it
+            from pyplay.templating.compiler.replayed import make_replayable  # noqa: PLC0415
 
             function = make_replayable(name, function)
         function = report_external_reads(function, self._on_external_read)

@@ -25,7 +25,7 @@ _LOADERS = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends)
 EMBEDDED = "__render_constant__"
 """The name of the global function that renders a template inside a string constant. See `embed`."""
 SELF = "<self>"
-"""The name of the variable that holds the value of `self` in lifecycle rules.
+"""The name of the variable that holds the value of `self` in the conditions of a task's `lifecycle` keyword.
 
 Everywhere else this variable is unset, and `self` refers to the template, as usual in Jinja.
 """
@@ -40,8 +40,8 @@ class NativeCodeGenerator(CodeGenerator):
     def visit_Template(self, node: nodes.Template, frame: Frame | None = None) -> None:  # noqa: N802  # Jinja's name
         """Generate the Python module for a template.
 
-        Compiling that module takes most of the time, so a template without statements gets a shorter module. It omits
-        Jinja's usual imports, whose names `ScopedTemplate` provides instead.
+        Most of the time goes into compiling that module. So a template without `{% %}` statements gets a shorter
+        module, without Jinja's usual imports. `ScopedTemplate` provides the imported names instead.
         """
         root = Frame(EvalContext(self.environment, self.name))
         if not _has_only_output(node) or self.environment.extensions or not self._declare_functions(node):
@@ -78,7 +78,10 @@ class NativeCodeGenerator(CodeGenerator):
             super().visit_Name(node, frame)
 
     def _declare_functions(self, node: nodes.Template) -> bool:
-        """Declare a template's filters and tests; return whether all of them exist."""
+        """Give each of a template's filters and tests a Python identifier.
+
+        Return False if any of them does not exist.
+        """
         environment, finder = cast("Any", self.environment), DependencyFinderVisitor()
         for part in node.body:
             finder.visit(part)
@@ -106,17 +109,17 @@ class NativeCodeGenerator(CodeGenerator):
         return const
 
     def _output_child_pre(self, node: nodes.Expr, frame: Frame, finalize: Any) -> None:  # noqa: ARG002  # Jinja's
-        """Write the code before an output value: in template files, a check that fails if it is undefined."""
+        """Write the code before an output value. In template files, this opens a call of `require_defined`."""
         if getattr(self.environment, "checks_output", False):
             self.write("environment.require_defined(")
 
     def _output_child_post(self, node: nodes.Expr, frame: Frame, finalize: Any) -> None:  # noqa: ARG002  # Jinja's
-        """Write the code after an output value."""
+        """Close the call that `_output_child_pre` opened."""
         if getattr(self.environment, "checks_output", False):
             self.write(")")
 
     def visit_Getitem(self, node: nodes.Getitem, frame: Frame) -> None:  # noqa: N802  # Jinja's name
-        """Write a subscript. Unlike in Jinja, a slice calls the environment, which tracks slices of secrets."""
+        """Write a subscript. A slice calls `environment.getslice`, so that a slice of a secret is masked, too."""
         if not isinstance(node.arg, nodes.Slice):
             super().visit_Getitem(node, frame)
             return
@@ -158,10 +161,10 @@ def may_load(tree: nodes.Template) -> bool:
 def embed(tree: nodes.Template, text: str, *, everywhere: bool) -> nodes.Template:
     """Rewrite `tree`, parsed from `text`, so that string constants that contain templates are rendered.
 
-    An example is `lookup('file', '{{ dir }}/motd')`. As in ansible-core, this applies only to the arguments of lookups,
-    except in conditions. For those, pass `everywhere`.
+    An example is `lookup('file', '{{ dir }}/motd')`. As in ansible-core, this normally applies only to the arguments of
+    lookups. In conditions it applies to all constants, so callers pass `everywhere=True` for them.
     """
-    if not everywhere and "lookup" not in text and "q" not in text:
+    if not everywhere and "lookup" not in text and "q" not in text:  # "q" also matches "query"
         return tree
     if "{{" not in text and "{%" not in text and "\\" not in text:  # `{` may be written as an escape
         return tree
@@ -182,8 +185,8 @@ def _lookup_calls(tree: nodes.Node) -> list[nodes.Node]:
 def _replace_constants(node: nodes.Node) -> None:
     for name, value in list(node.iter_fields()):
         if isinstance(value, list):
-            members = cast("list[Any]", value)
-            members[:] = [_replace_node(member) if isinstance(member, nodes.Node) else member for member in members]
+            children = cast("list[Any]", value)
+            children[:] = [_replace_node(child) if isinstance(child, nodes.Node) else child for child in children]
         elif isinstance(value, nodes.Node):
             setattr(node, name, _replace_node(value))
 

@@ -22,7 +22,7 @@ _KNOWN_ESCAPES = frozenset("\\'\"abfnrtvxuUN01234567\n")
 
 
 class TemplateLexer(lexer.Lexer):
-    """Jinja's lexer. With `raw`, string literals inside `{{ }}` are raw.
+    """Jinja's lexer. If `raw` is true, backslashes in string literals inside `{{ }}` are not escapes.
 
     In other string literals, a backslash sequence that is not a Python escape is kept as it is, without a warning.
     """

@@ -1,7 +1,7 @@
 """Hide the extra attributes of our own classes from templates.
 
-A string with an origin looks like a plain string, and a lazy container like a list or dict. An undefined value has no
-visible attributes, so `nope.name` is undefined.
+To a template, a `Trusted` string looks like a plain string, and a `LazyList` or `LazyMap` like a list or dict. An
+undefined value has no visible attributes, so `nope.name` is undefined.
 """
 
 from __future__ import annotations
@@ -14,7 +14,10 @@ _OWN_PACKAGE = "pyplay."
 
 
 def is_hidden(value: object, name: str) -> bool:
-    """Whether templates must not see the attribute `name` of `value`. Jinja's sandbox itself refuses `__class__`."""
+    """Whether templates must not see the attribute `name` of `value`.
+
+    Names such as `__class__` are left to Jinja's sandbox, which refuses them with an error.
+    """
     if name[:2] == "__":
         return False
     visible = visible_attributes(type(value))
@@ -22,16 +25,16 @@ def is_hidden(value: object, name: str) -> bool:
 
 
 @cache
-def visible_attributes(kind: type) -> frozenset[str] | None:
-    """Return the attributes that templates may read on instances of `kind`, or None if only Jinja's rules apply."""
-    if not kind.__module__.startswith(_OWN_PACKAGE):
+def visible_attributes(cls: type) -> frozenset[str] | None:
+    """Return the attributes that templates may read on instances of `cls`, or None if only Jinja's rules apply."""
+    if not cls.__module__.startswith(_OWN_PACKAGE):
         return None
-    if names := getattr(kind, "TEMPLATE_ATTRIBUTES", None):  # objects that plugins put into their templates
+    if names := getattr(cls, "TEMPLATE_ATTRIBUTES", None):  # objects that plugins put into their templates
         return frozenset(names)
-    if issubclass(kind, Mapping) and not issubclass(kind, dict):
+    if issubclass(cls, Mapping) and not issubclass(cls, dict):
         return MAPPING_METHODS
     return frozenset(
-        name for base in kind.__mro__ if not base.__module__.startswith(_OWN_PACKAGE) for name in _public_names(base)
+        name for base in cls.__mro__ if not base.__module__.startswith(_OWN_PACKAGE) for name in _public_names(base)
     )
 
 

@@ -1,4 +1,7 @@
-"""Record in a plan the results of third-party filters and tests that may read the time, randomness or the system."""
+"""Make a plan record the results of third-party filters and tests, so that the apply gets the same results.
+
+This is needed only for functions that may read the time, random numbers or the system.
+"""
 
 from __future__ import annotations
 

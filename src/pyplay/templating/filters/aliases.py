@@ -1,6 +1,6 @@
 """Protect `from_yaml` against YAML aliases that expand to huge or recursive data (the "billion laughs" attack).
 
-Parsing such text is cheap. But copying, comparing or printing the result visits each member once for every alias that
+Parsing such text is cheap. But copying, comparing or printing the result visits each item once for every alias that
 leads to it.
 """
 
@@ -11,12 +11,12 @@ from typing import cast
 from pyplay.templating.filters.errors import FilterError
 
 MAX_MEMBERS = 1_000_000
-"""The maximum number of members that aliases may expand to. A longer text is allowed one per character."""
+"""The number of items that aliases may expand to. A text longer than this may expand to one item per character."""
 
 
 def check_aliases(data: object, text: str | bytes) -> None:
-    """Raise FilterError if `data`, read from `text`, has too many members, or contains itself."""
-    # both are str, or both bytes
+    """Raise FilterError if `data`, which was parsed from `text`, expands to too many items or contains itself."""
+    # Without a `*`, the text has no aliases. Pyright cannot see that both operands have the same type.
     if ("*" if isinstance(text, str) else b"*") not in text:  # pyright: ignore[reportOperatorIssue]
         return
     limit = max(MAX_MEMBERS, len(text))

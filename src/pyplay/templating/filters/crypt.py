@@ -94,7 +94,7 @@ def _md5(parts: Iterable[bytes]) -> bytes:
 
 
 def md5_crypt(password: bytes, salt: str) -> str:
-    """Return `$1$…`, the MD5 hash with at most 8 characters of `salt`: for systems that support nothing stronger."""
+    """Return `$1$…`, the MD5 hash with at most 8 characters of `salt`. Use it only where nothing stronger works."""
     salt_bytes = salt.encode()
     alternate = _md5((password, salt_bytes, password))
     parts = [password, b"$1$", salt_bytes, _repeat(alternate, len(password))]
@@ -110,7 +110,10 @@ def md5_crypt(password: bytes, salt: str) -> str:
 
 
 def libcrypt(password: bytes, setting: str) -> str | None:
-    """Return the system crypt(3) hash for `setting`, or None if the library or the scheme is unavailable."""
+    """Hash `password` with the system's crypt(3). Return None if the library or the scheme is unavailable.
+
+    `setting` is the start of the hash, which holds the scheme, the rounds and the salt.
+    """
     import ctypes  # noqa: PLC0415  # rarely used
     import ctypes.util  # noqa: PLC0415
 

@@ -1,4 +1,4 @@
-"""Filters that write a text in another form: Base64, URLs, shell words, UUIDs."""
+"""Filters that encode, decode or quote text: Base64, URLs, shell arguments, UUIDs."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from urllib.parse import SplitResult, unquote_plus, urlsplit
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import short_repr
 
-#: The namespace of Ansible's documentation: the same text produces the same UUID as in Ansible.
+# The default namespace that Ansible documents, so that a text gets the same UUID as in Ansible.
 UUID_NAMESPACE = "361E6D51-FAEC-444A-9079-341386DA8E2E"
 
 _URL_PARTS = ("fragment", "hostname", "netloc", "password", "path", "port", "query", "scheme", "username")

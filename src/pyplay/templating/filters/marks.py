@@ -40,5 +40,5 @@ def python_literal_eval(value: Any) -> Any:
 
 @lazy
 def tag_names(value: Any) -> list[str]:
-    """Return the names of a value's marks."""
+    """Return the names of a value's tags."""
     return sorted(name for name in KINDS if tagged_with(value, name))

@@ -21,7 +21,11 @@ _SALT_CHARACTERS = re.compile(r"[./0-9A-Za-z]*")
 
 @dataclass(frozen=True, slots=True)
 class Scheme:
-    """A password hash scheme, with its limits and defaults (rounds as in passlib)."""
+    """A password hash scheme, with its limits and defaults. The default rounds are those of passlib.
+
+    `rounds` is the allowed range. `exact_salt` says whether the salt must have exactly `salt_length` characters.
+    `idents` are the identifiers that may start a hash, such as the 6 in `$6$`; the first is the default.
+    """
 
     name: str
     salt_length: int
@@ -107,7 +111,7 @@ def _validate_size(scheme: Scheme, size: Any) -> int:
 
 
 def _new_salt(scheme: Scheme, size: int) -> str:
-    if scheme.exact_salt:  # 22 characters carry 128 bits: the last one has only its two high bits
+    if scheme.exact_salt:  # bcrypt's 22 characters encode 128 bits, so only four values are valid for the last one
         return new_salt(scheme.salt_length - 1) + outside.random_source("salt").choice(".Oeu")
     return new_salt(size)
 

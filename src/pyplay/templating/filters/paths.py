@@ -1,6 +1,6 @@
 """Filters on file names. Only `realpath` and `fileglob` read the controller's disk; the rest work on the text."""
 
-# ruff: noqa: PTH122  # names in, names out, unchanged otherwise
+# ruff: noqa: PTH122  # pathlib would normalize the paths
 
 from __future__ import annotations
 

@@ -18,14 +18,19 @@ if TYPE_CHECKING:
 
 def raise_undefined(value: Undefined) -> NoReturn:
     """Raise the error that `value` carries."""
-    value._fail_with_undefined_error()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # the only way
+    value._fail_with_undefined_error()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # Jinja has no public way
 
 
-def note_deprecated(environment: Any, code: str, **words: str) -> None:
-    """Record a deprecated use of a filter that was passed `environment`; see `diagnostics.deprecated`."""
-    owner = getattr(environment, "owner", None)  # a third-party environment has none
+def note_deprecated(environment: Any, code: str, **details: str) -> None:
+    """Record that a filter was used in a deprecated way; see `diagnostics.deprecated`.
+
+    `environment` is the Jinja environment that was passed to the filter. `details` fill the placeholders in the
+    warning's text.
+    """
+    # our `TemplateEnvironment`; missing if a plugin made its own Jinja environment
+    owner = getattr(environment, "owner", None)
     if owner is not None:
-        owner.deprecate(code, **words)
+        owner.deprecate(code, **details)
 
 
 def is_mapping(value: object) -> TypeGuard[Mapping[Any, Any]]:
@@ -39,7 +44,7 @@ def is_listlike(value: object) -> TypeGuard[Sequence[Any]]:
 
 
 def as_list(value: Any) -> list[Any]:
-    """Return the items of `value` as a list: keys of a mapping, characters of a text. Raises FilterError for others."""
+    """Return the items of any iterable as a list, such as a mapping's keys. Raises FilterError for other values."""
     if isinstance(value, list):
         return value  # type: ignore[no-any-return]
     if not isinstance(value, Iterable):

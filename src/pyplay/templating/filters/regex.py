@@ -24,7 +24,7 @@ def compile_pattern(pattern: Any, *, ignorecase: Any = False, multiline: Any = F
         raise FilterError(f"regular expression {short_repr(pattern)}: {error}") from error
 
 
-def regex_replace(  # noqa: PLR0917  # the documented positions
+def regex_replace(  # noqa: PLR0917  # the options may be given by position
     value: Any = "",
     pattern: Any = "",
     replacement: Any = "",

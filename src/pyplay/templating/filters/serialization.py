@@ -88,7 +88,8 @@ def to_json(
         except TypeError:
             if not sort_keys:
                 raise
-            return encoder.encode(_with_text_keys(value))  # keys of several types cannot be compared
+            # keys of mixed types cannot be sorted, so convert them to strings
+            return encoder.encode(_with_text_keys(value))
     except (TypeError, ValueError, RecursionError) as error:
         raise FilterError(f"{error}") from error
 
@@ -114,9 +115,9 @@ def to_nice_json(value: Any, indent: int | str | None = 4, sort_keys: Any = True
 def from_json(value: Any, profile: Any = None, **options: Any) -> Any:
     """Parse a JSON string; `options` are passed to Python's json.loads.
 
-    `profile` is `tagless` (or None) for plain data. With `legacy` and `inventory_legacy`, the format of
-    `ansible-inventory`, `{"__ansible_unsafe": text}` becomes that text. The result is never templated, whatever the
-    profile.
+    `profile` is `tagless` (or None) for plain data. The profiles `legacy` and `inventory_legacy` read the format of
+    `ansible-inventory`, in which `{"__ansible_unsafe": text}` stands for that text. The result is never templated,
+    whatever the profile.
     """
     if not isinstance(value, (str, bytes)):
         raise FilterError(f"needs a string, not {type_name(value)}", help=_already_parsed_hint(value))
@@ -179,12 +180,13 @@ def to_yaml(
     vault_behavior: str | None = "decrypt",
     **options: Any,
 ) -> str:
-    """Return a value as YAML, the innermost collections in flow style. `options` are passed to PyYAML's dump.
+    """Return a value as YAML, with the innermost collections in flow style.
 
-    They are width, canonical, default_style, explicit_start, explicit_end, line_break, encoding, version, tags.
-    `vault_behavior`: vaulted values are written decrypted (`decrypt`), as `<redacted>` (`redact`), or are an error
-    (`fail`); `keep_encrypted` writes those still sealed with the tag `!vault`. Positional arguments are ignored, as in
-    core.
+    `options` are passed to PyYAML's dump: width, canonical, default_style, explicit_start, explicit_end, line_break,
+    encoding, version, tags. Positional arguments are ignored, as in ansible-core.
+
+    `vault_behavior` says how vaulted values are written. `decrypt` writes the plain text, `redact` writes `<redacted>`,
+    and `fail` raises an error. `keep_encrypted` writes inline vault values encrypted, with the tag `!vault`.
     """
     unknown = options.keys() - _YAML_OPTIONS
     if unknown:

@@ -16,7 +16,10 @@ _SIZE = re.compile(r"(\d+(?:\.\d+)?|\.\d+)\s*([A-Za-z]+)?", re.ASCII)
 
 
 def human_readable(size: Any, isbits: Any = False, unit: str | None = None) -> str:  # noqa: FBT002
-    """Return a number of bytes (bits with `isbits`) as text, `1.43 MB`, in the fitting unit or in `unit`."""
+    """Return a number of bytes as text, such as `1.43 MB`.
+
+    The largest unit that fits is used, unless `unit` is given. If `isbits` is true, the number counts bits.
+    """
     if not isinstance(size, (int, float)):
         raise FilterError(
             f"failed on bad input: {short_repr(size)} is not a number", help="size | int | human_readable"
@@ -34,7 +37,8 @@ def human_readable(size: Any, isbits: Any = False, unit: str | None = None) -> s
 def human_to_bytes(size: Any, default_unit: str | None = None, isbits: Any = False) -> int:  # noqa: FBT002
     """Return the number of bytes that a text such as `10K`, `1.5 GB` or `1 megabyte` means (powers of 1024).
 
-    A text without unit is in `default_unit`, or bytes. With `isbits` it reads `10Mb` and `1 megabit`, giving bits.
+    A text without a unit is in `default_unit`, or else in bytes. If `isbits` is true, the text is a size such as `10Mb`
+    or `1 megabit`, and the result is in bits.
     """
     match = _SIZE.fullmatch(str(size))
     if match is None:

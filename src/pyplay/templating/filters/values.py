@@ -30,7 +30,10 @@ def to_bool(environment: Any, value: Any) -> bool:
 
 @lazy
 def ternary(value: Any, true_val: Any, false_val: Any, none_val: Any = None) -> Any:
-    """Return `true_val` or `false_val` by the truth of a value; `none_val`, if given, when the value is None."""
+    """Return `true_val` if a value is true, else `false_val`.
+
+    If the value is None and `none_val` is given, return that.
+    """
     if isinstance(value, Undefined):
         raise_undefined(value)
     chosen = true_val if value else false_val

@@ -19,8 +19,8 @@ _LABEL = "filter_default"
 def vault(value: Any, secret: Any, salt: Any = None, vault_id: str = _LABEL, wrap_object: Any = False) -> Any:  # noqa: FBT002
     """Return a text encrypted with the password `secret`, as Ansible Vault text.
 
-    A `salt` makes the result the same every time; `vault_id` labels it; `wrap_object` returns a vaulted value, which
-    to_yaml can write as `!vault`, instead of text.
+    A `salt` makes the result the same every time. `vault_id` is the label in the header. If `wrap_object` is true, the
+    result is a vaulted value instead of text, which to_yaml can write as `!vault`.
     """
     if not isinstance(value, (str, bytes)):
         raise FilterError(f"needs a string, not {type_name(value)}", help="value | to_json | vault(…)")
@@ -60,7 +60,8 @@ def unvault(environment: Any, value: Any, secret: Any, vault_id: str = _LABEL) -
     if data is None:
         raise FilterError("the password is wrong")
     text = data.decode("utf-8", "surrogateescape")
-    owner = getattr(environment, "owner", None)  # a third-party environment has none
+    # our `TemplateEnvironment`; missing if a plugin made its own Jinja environment
+    owner = getattr(environment, "owner", None)
     if owner is not None:
         owner.secrets.add(text)
     return text

@@ -55,7 +55,7 @@ class TemplarLike(Protocol):
         ...
 
     def resolve(self, value: Any) -> Any:
-        """Render `value` and all its members."""
+        """Render `value`, including everything nested in it."""
         ...
 
     def evaluate(self, expression: str) -> Any:
@@ -67,7 +67,7 @@ class TemplarLike(Protocol):
         ...
 
     def render_native(self, text: str, **options: Any) -> Any:
-        """Render the text of a template file; a single expression returns its value."""
+        """Render the text of a template file. If the text is a single expression, return its value, not a string."""
         ...
 
     def with_vars(self, extra: Mapping[str, Any]) -> TemplarLike:
@@ -100,6 +100,7 @@ class LookupCall:
         read_bytes: Returns the content of a file, decrypted if it is a vault file.
         subdir: The subdirectory that `first_found` searches. It depends on the task's module: `templates` for
             `template`, for example.
+        template: The text of the template that calls the lookup.
     """
 
     templar: TemplarLike
@@ -112,13 +113,13 @@ class LookupCall:
     subdir: str = "files"
     template: str = ""
 
-    def is_written(self, term: object) -> bool:
-        """Whether a user wrote `term`: as the value of a variable, or in quotes in the calling `template`."""
+    def is_user_written(self, term: object) -> bool:
+        """Whether the user wrote `term`, either as the value of a variable or as a string literal in the template."""
         return may_be_evaluated(term) or f"'{term}'" in self.template or f'"{term}"' in self.template
 
-    def deprecate(self, code: str, **words: str) -> None:
+    def deprecate(self, code: str, **details: str) -> None:
         """Record that the call uses the deprecated feature `code`; see `diagnostics.deprecated`."""
-        self.on_warning(deprecated(code, words))
+        self.on_warning(deprecated(code, details))
 
     def find_file(self, subdir: str, name: str) -> str | None:
         """Return the absolute path of the file `name`, or None if it is not found.

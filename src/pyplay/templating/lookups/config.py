@@ -44,7 +44,7 @@ def config(
         raise LookupFailed("lookup 'config': Both plugin_type and plugin_name are needed, or neither")
     if call.settings is None:
         raise LookupFailed("lookup 'config': settings are not available here")
-    from pyplay.source.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # long tables that few playbooks ask for
+    from pyplay.source.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # large, and rarely needed
 
     catalogue = Catalogue(cast("Settings", call.settings), os.environ, outside.getcwd())
     with_origin = boolean(show_origin, "config", "show_origin")

@@ -1,6 +1,6 @@
 """Lookups that read or find files of the controller, in the directories where tasks look for files."""
 
-# ruff: noqa: PTH118  # names as users wrote them
+# ruff: noqa: PTH118  # pathlib would normalize the paths
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def file(terms: Any, call: LookupCall, /, *, lstrip: Any = False, rstrip: Any = 
     texts: list[str] = []
     for term in as_terms(terms):
         path = call.require_file("files", text(term, "file", "a file name"), "file")
-        data = call.read_file(outside.named_by_user(path) if call.is_written(term) else path)
+        data = call.read_file(outside.named_by_user(path) if call.is_user_written(term) else path)
         contents = data.decode("utf-8", "surrogateescape")
         if boolean(lstrip, "file", "lstrip"):
             contents = contents.lstrip()
@@ -74,8 +74,8 @@ _SEPARATORS = {"files": re.compile("[,;]"), "paths": re.compile("[,:;]")}
 class _Search:
     """The state of a `first_found` search.
 
-    `names` are the files to try, in order. `paths` are the directories that apply to names added from now on. With
-    `skip`, finding nothing is not an error.
+    `names` are the files to try, in order. `paths` are the directories that apply to names added from now on. If
+    `skip` is true, finding nothing is not an error.
     """
 
     paths: list[str]
@@ -142,8 +142,8 @@ def _names(value: Any, option: str, call: LookupCall) -> list[str]:
         return []
     parts: list[str] = []
     for item in as_terms(value):
-        words = _SEPARATORS[option].split(text(item, "first_found", "a name"))
-        if len(words) > 1:
+        names = _SEPARATORS[option].split(text(item, "first_found", "a name"))
+        if len(names) > 1:
             call.deprecate("first-found-split", text=str(item), option=option)
-        parts.extend(word.strip() for word in words)
+        parts.extend(name.strip() for name in names)
     return [part for part in parts if part]

@@ -68,7 +68,10 @@ def _certificate_help(reason: object) -> str:
 
 
 def _credentials(url: str, options: Request) -> tuple[str, str | None, str]:
-    """Return the URL without credentials, and the user and password from the options, the URL or netrc."""
+    """Return `(URL without credentials, user, password)`.
+
+    The user and password come from the options, or else from the URL, or else from ~/.netrc.
+    """
     try:
         parts = urlsplit(url)
         host = parts.hostname or ""

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def items(terms: Any, call: LookupCall, /, **unknown: Any) -> list[Any]:
-    """Return the terms, lists among them flattened by one level."""
+    """Return the terms. A term that is a list is replaced by its items."""
     warn_unknown(unknown, "items", call)
     return flatten_once(terms)
 
@@ -137,6 +137,7 @@ def _extract_list(item: Mapping[str, Any], path: list[str], *, skip: bool) -> tu
 
 
 def _handle_missing(item: Mapping[str, Any], path: list[str], non_mapping: Any, *, skip: bool) -> list[Any]:
+    """Handle an `item` that has nothing at `path`: return no children if `skip` is true, or else raise LookupFailed."""
     if skip:
         return []
     dotted = ".".join(path)

@@ -1,6 +1,6 @@
 """The `password` lookup, which generates passwords and stores them in files on the controller."""
 
-# ruff: noqa: PTH118, PTH120, PTH100, PTH111  # names as users wrote them
+# ruff: noqa: PTH118, PTH120, PTH100, PTH111  # pathlib would normalize the paths
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ class PasswordSpec:
 
 @dataclass(frozen=True, slots=True)
 class StoredPassword:
-    """A password file's content: the password and its hash parameters. On disk: `password salt=… ident=…`."""
+    """A password file's content: the password and its hash parameters. The file holds `password salt=… ident=…`."""
 
     password: str
     salt: str | None = None
@@ -74,9 +74,13 @@ def _split_field(line: str, mark: str) -> tuple[str, str | None]:
 def password(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
     """Return the password stored in a file, generating it if the file is missing; `/dev/null` stores nothing.
 
-    `length` (20) and `chars` (characters, or names from Python's string module, such as digits) control how it is
-    generated; `seed` makes it repeatable. `encrypt` returns its hash (sha512_crypt, bcrypt, …; `ident` is bcrypt's
-    variant) and stores the salt with it. Options may follow the path in the term. Only the file's owner can read it.
+    `length` (20) and `chars` control how the password is generated. `chars` holds characters, or names from Python's
+    string module, such as digits. `seed` makes the password repeatable.
+
+    If `encrypt` names a scheme (sha512_crypt, bcrypt, …), the password's hash is returned, and the salt is stored in
+    the file. `ident` selects bcrypt's variant.
+
+    Options may follow the path in the term. Only the file's owner can read the file.
     """
     warn_unknown(options.keys() - _OPTIONS.keys(), "password", call)
     base = _apply_options(PasswordSpec(), {name: value for name, value in options.items() if name in _OPTIONS})
@@ -102,8 +106,8 @@ def _get_password(path: str, spec: PasswordSpec) -> str:
         stored = _add_hash_parameters(StoredPassword(make_password(spec)), spec)
     else:
         os.makedirs(os.path.dirname(os.path.abspath(path)), mode=0o700, exist_ok=True)  # noqa: PTH103
-        with _open_locked(path) as descriptor:
-            stored = _load_or_create(descriptor, spec)
+        with _open_locked(path) as fd:
+            stored = _load_or_create(fd, spec)
     return _hash_password(stored, spec) if spec.encrypt else stored.password
 
 
@@ -111,19 +115,19 @@ def _get_password(path: str, spec: PasswordSpec) -> str:
 def _open_locked(path: str) -> Generator[int]:
     """Open or create the file and lock it, so that concurrent callers get the same password."""
     outside.refuse_special(path)
-    descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NONBLOCK | os.O_CLOEXEC, 0o600)
+    fd = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NONBLOCK | os.O_CLOEXEC, 0o600)
     try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX)
-        yield descriptor
+        fcntl.flock(fd, fcntl.LOCK_EX)
+        yield fd
     finally:
         with contextlib.suppress(OSError):  # closing is not enough if a plugin's process was forked meanwhile
-            fcntl.flock(descriptor, fcntl.LOCK_UN)
-        os.close(descriptor)
+            fcntl.flock(fd, fcntl.LOCK_UN)
+        os.close(fd)
 
 
-def _load_or_create(descriptor: int, spec: PasswordSpec) -> StoredPassword:
+def _load_or_create(fd: int, spec: PasswordSpec) -> StoredPassword:
     """Return the stored password, first generating and saving any requested part that is missing."""
-    with open(descriptor, "r+b", closefd=False) as stream:
+    with open(fd, "r+b", closefd=False) as stream:
         line = outside.read_rest(stream).decode("utf-8", "surrogateescape")
         before = StoredPassword.parse(line) if line.strip("\n") else None
         after = _add_hash_parameters(before or StoredPassword(make_password(spec)), spec)
@@ -132,7 +136,7 @@ def _load_or_create(descriptor: int, spec: PasswordSpec) -> StoredPassword:
             stream.truncate()
             stream.write(after.line().encode("utf-8", "surrogateescape"))
             stream.flush()
-            os.fchmod(descriptor, 0o600)
+            os.fchmod(fd, 0o600)
     return after
 
 
@@ -162,7 +166,10 @@ def make_password(spec: PasswordSpec) -> str:
 
 
 def _characters(chars: tuple[str, ...]) -> str:
-    """Return the characters of the sets named, each once; an unknown name is used as literal characters."""
+    """Return the distinct characters that `chars` allows.
+
+    Each item is the name of a constant in Python's `string` module, or else is taken as literal characters.
+    """
     joined = "".join(str(getattr(string, name, name)) if name.isidentifier() else name for name in chars)
     unique = "".join(dict.fromkeys(joined.replace('"', "").replace("'", "")))
     if not unique:
@@ -171,7 +178,7 @@ def _characters(chars: tuple[str, ...]) -> str:
 
 
 def _parse(term: str) -> tuple[str, dict[str, Any]]:
-    """Return the path, which may contain spaces, and the `key=value` words after it."""
+    """Split a term into its path, which may contain spaces, and the `key=value` options after the path."""
     words = split_args(term)
     first = next(
         (index for index, word in enumerate(words) if word.partition("=")[0] in _OPTIONS and "=" in word), len(words)
@@ -184,7 +191,7 @@ def _parse(term: str) -> tuple[str, dict[str, Any]]:
         options[key] = unquote(value)
     name = " ".join(words[:first])
     stray = next((word for word in words[:first] if "=" in word and "/" not in word), None)
-    if stray is not None:
+    if stray is not None:  # probably a misspelled option, so let `check_known` report it
         options[stray.partition("=")[0]] = ""
     check_known(options, "password", _OPTIONS)
     return unquote(name), options
@@ -209,7 +216,7 @@ def _apply_options(base: PasswordSpec, options: Mapping[str, Any]) -> PasswordSp
 
 
 def _char_sets(value: Any) -> tuple[str, ...]:
-    """Return the names between commas; `,,` is a literal comma."""
+    """Split the value of the `chars` option at commas. `,,` stands for a literal comma."""
     if is_listlike(value):
         return tuple(str(item) for item in value)
     line = str(value)

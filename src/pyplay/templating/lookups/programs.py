@@ -54,7 +54,7 @@ def lines(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
 def _output(command: str, call: LookupCall, lookup: str) -> str:
     """Run `command` by the shell in the playbook's directory."""
     try:
-        process = subprocess.run(  # noqa: S602  # that is what these lookups are for
+        process = subprocess.run(  # noqa: S602  # running shell commands is the purpose of these lookups
             command, shell=True, cwd=call.templar.basedir or None, stdin=subprocess.DEVNULL, capture_output=True,
             check=False,
         )  # fmt: skip

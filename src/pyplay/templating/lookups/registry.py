@@ -45,4 +45,4 @@ For all other lookups, a plan records the result.
 REARRANGING = frozenset(
     {"dict", "indexed_items", "items", "list", "nested", "random_choice", "subelements", "together", "vars"}
 )
-"""Lookups that pass values on unchanged. Values that other lookups derive from a secret are secret too."""
+"""Lookups that pass values on unchanged. For any other lookup, a secret argument makes the result secret, too."""

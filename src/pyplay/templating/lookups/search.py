@@ -5,7 +5,7 @@ directory itself. For a `tasks/` directory, its parent is searched before it.
 Source: https://docs.ansible.com/ansible/latest/playbook_guide/playbook_pathing.html, and observation.
 """
 
-# ruff: noqa: PTH117, PTH118, PTH119, PTH120  # names as users wrote them
+# ruff: noqa: PTH117, PTH118, PTH119, PTH120  # pathlib would normalize the paths
 
 from __future__ import annotations
 
@@ -57,9 +57,10 @@ def find_file(search_path: Sequence[str], basedir: str, subdir: str, name: str) 
 
 
 def find_in_role_tasks(search_path: Sequence[str], basedir: str, name: str) -> str | None:
-    """Return the path of `name` in a role's `tasks/` directory, if the task file is in a subdirectory of it, or None.
+    """Return the path of the file `name` in a role's `tasks/` directory, or None.
 
-    For a task in `tasks/debian/main.yml`, lookups also search `tasks/`, but modules do not.
+    This applies only to task files in a subdirectory. For a task in `tasks/debian/main.yml`, lookups also search
+    `tasks/`, although modules do not.
     Source: observed with ansible-core 2.21.
     """
     for place in search_path:

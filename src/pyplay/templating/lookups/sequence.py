@@ -78,8 +78,8 @@ def _numbers(spec: SequenceSpec) -> list[str]:
     if spec.count is not None:
         if spec.count < 0:
             raise LookupFailed("lookup 'sequence': count is negative")
-        # Same formula as ansible-core. When counting down it yields extra numbers: two with a stride of -1, otherwise
-        # one.
+        # This matches ansible-core, even though it yields too many numbers when counting down: two too many if the
+        # stride is -1, and otherwise one.
         end = start + spec.count * stride - 1
     if end is None:
         raise LookupFailed("lookup 'sequence' must specify count or end", help="for example, end=10")

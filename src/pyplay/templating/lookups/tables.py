@@ -82,11 +82,12 @@ def _contents(name: str, encoding: str, call: LookupCall, lookup: str) -> str:
 
 
 def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
-    """Return the values of keys in `section` (global) of an ini `file` (ansible.ini), or `default` for missing ones.
+    """Return the values of keys in an ini file, or `default` for keys that are missing.
 
-    `type=properties` reads Java properties, which have no sections. `re` treats keys as regular expressions and returns
-    all matches. `case_sensitive`, `allow_no_value` (keys without `=`), `interpolation` (`%(key)s`) and `encoding` are
-    how it is read. Options may be written in the term: `'key section=x file=y.ini'`.
+    `file` (ansible.ini) and `section` (global) say where to look. `type=properties` reads Java properties, which have
+    no sections. `re` treats keys as regular expressions and returns all matches. The options `case_sensitive`,
+    `allow_no_value` (keys without `=`), `interpolation` (`%(key)s`) and `encoding` control how the file is parsed.
+    Options may be written in the term: `'key section=x file=y.ini'`.
     """
     if "allow_none" in options:
         options["allow_no_value"] = options.pop("allow_none")

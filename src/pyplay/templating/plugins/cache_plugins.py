@@ -6,7 +6,7 @@ import threading
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.source.json_cache import SCHEMA, unwrap_payload, wrap_payload
+from pyplay.source.json_cache import SCHEMA_PREFIX, unwrap_payload, wrap_payload
 from pyplay.templating.plugins.containment import as_warning, contain_errors
 from pyplay.templating.plugins.process import PluginProcess
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 class PluginCache:
-    """A cache backed by the plugin `file`, which runs in a process of its own.
+    """A cache backed by the plugin that is defined in `file`. The plugin runs in a process of its own.
 
     The plugin's first failure causes a warning, and nothing is cached after that. `options` are passed to the plugin's
     constructor, and `seconds` is the time limit of each call.
@@ -36,16 +36,16 @@ class PluginCache:
 
     def load(self, key: str) -> Any:
         """Return the value of `key`, or None."""
-        return self._call("get", SCHEMA + key)
+        return self._call("get", SCHEMA_PREFIX + key)
 
     def save(self, key: str, value: Any, /) -> None:
         """Replace the value of `key`."""
-        self._call("set", SCHEMA + key, wrap_payload(value))
+        self._call("set", SCHEMA_PREFIX + key, wrap_payload(value))
 
     def remove(self, key: str) -> None:
         """Remove the value of `key`."""
         if self.load(key) is not None:  # some plugins can only delete what they have read
-            self._call("delete", SCHEMA + key)
+            self._call("delete", SCHEMA_PREFIX + key)
 
     def _call(self, method: str, *args: Any) -> Any:
         with self._lock:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 _LENGTH = struct.Struct("<Q")
 _READ_BYTES = 1 << 16
 _MAX_DESCRIPTORS = 4
-_NOT_SENT = ("obj", "orig_exc", "undefined")  # attributes of exceptions that may refer to anything
+_NOT_SENT = ("obj", "orig_exc", "undefined")  # attributes of exceptions whose values may be impossible to pickle
 
 
 class Channel:
@@ -60,9 +60,9 @@ class Channel:
             if not data:
                 raise EOFError
             self._received += data
-            for descriptor in descriptors:
-                os.set_inheritable(descriptor, False)  # noqa: FBT003
-                self.descriptors.append(descriptor)
+            for fd in descriptors:
+                os.set_inheritable(fd, False)  # noqa: FBT003
+                self.descriptors.append(fd)
 
     def _set_timeout(self, deadline: float | None) -> None:
         if deadline is not None or self.socket.gettimeout() is not None:

@@ -114,7 +114,7 @@ def report_load_errors(file: PluginFile) -> Generator[None]:
 
 
 class ClassPlugins:
-    """The plugins of users and collections. `folders` returns the directories to search for a kind."""
+    """The plugins of users and collections. `folders(kind)` returns the user's directories for that kind of plugin."""
 
     def __init__(
         self,
@@ -129,7 +129,8 @@ class ClassPlugins:
     def find(self, kind: str, name: str, collections: Sequence[str] = ()) -> PluginFile | None:
         """Return the plugin `name`, or None if no user or collection has it. Raises PlaybookError if it was removed.
 
-        A short name is searched in `collections`, then in users' directories, then in its well-known collection.
+        A short name is searched first in `collections`, the value of the play's keyword. Next come the user's plugin
+        directories, and last the collection that `collection_homes` lists for the name.
         """
         name = name.removeprefix(LEGACY_PREFIX)
         if split_name(name):

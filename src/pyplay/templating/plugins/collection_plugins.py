@@ -1,4 +1,4 @@
-"""Find the filters, tests and lookups of collections, by full name or by a short name that nothing else uses.
+"""Find the filters, tests and lookups of collections, by full name or by short name.
 
 The filter NAME is usually in `plugins/filter/NAME.py`, so that file is loaded first. But a file may define several
 filters, so the collection's other files are tried next. The `collections` keyword has no effect here: it applies only
@@ -69,6 +69,7 @@ class CollectionPlugins:
         return self.find(candidates[0]) if candidates else None
 
     def _search(self, collection_name: str, name: str) -> Function | None:
+        """Return the plugin `name` of one collection. Try the file of that name first, then all other files."""
         collection = self._collections.find(collection_name)
         if collection is None:
             return None

@@ -41,25 +41,26 @@ class _Expired(BaseException):
 def contain_errors(file: PluginFile, step: str, seconds: float) -> Generator[None]:
     """Run one `step` of a plugin. Raises AuthorError if it fails, exits, or takes more than `seconds` (0: no limit).
 
-    The working directory and umask are restored afterwards. If the plugin has forked and the child process also
-    returns, the child exits here.
+    The working directory and umask are restored afterwards. If the plugin forks, its child process may also return from
+    the step. That child exits here, so that it does not go on to run pyplay's code.
     """
-    process, directory, umask = os.getpid(), os.getcwd(), os.umask(0o077)  # noqa: PTH109  # called for every event
-    os.umask(umask)
+    # pathlib is slower, and this runs for every callback event
+    pid, directory, umask = os.getpid(), os.getcwd(), os.umask(0o077)  # noqa: PTH109
+    os.umask(umask)  # the umask can only be read by changing it
     try:
         with _time_limit(seconds) if seconds > 0 else nullcontext():
             yield
     except _Expired as error:
         raise timeout_error(file, step, seconds, file.origin_of(error)) from None
     except BaseException as error:
-        if os.getpid() != process:
+        if os.getpid() != pid:
             os._exit(exit_status(error))
         if isinstance(error, AuthorError) and not isinstance(error, AnsibleError):  # it already has a location
             raise
         message = f"the {file.kind} plugin '{file.name}' failed in {step}: {describe_exception(error)}"
         raise PluginError.of("plugin-failed", message, file.origin_of(error)) from None
     finally:
-        if os.getpid() != process:
+        if os.getpid() != pid:
             os._exit(0)
         os.umask(umask)
         with suppress(OSError):
@@ -73,7 +74,7 @@ def timeout_error(file: PluginFile, step: str, seconds: float, origin: Origin) -
 
 
 def as_warning(error: AuthorError, consequence: str = "") -> Diagnostic:
-    """Return a plugin's failure as a warning that ends with its `consequence`."""
+    """Return a plugin's failure as a warning. `consequence`, if given, is appended to the message."""
     diagnostic = error.diagnostics[0]
     message = f"{diagnostic.message.rstrip('.')}; {consequence}" if consequence else diagnostic.message
     return replace(diagnostic, message=message, severity=Severity.WARNING)

@@ -1,8 +1,10 @@
 """Fork a process for plugin code, and let the child call back into the parent.
 
-`fork` returns a `Child` object in the parent, and a `Parent` object in the child. While the parent waits for the
-child's answer in `Child.outcome`, it runs the child's calls on an object of its choice, the *served* object. An
-*outcome* is the pair (return value, exception).
+`fork` returns a `Child` object in the parent, and a `Parent` object in the child. The parent waits for the child's
+answer in `Child.outcome`. An *outcome* is the pair (return value, exception).
+
+While the parent waits, the child can call methods of one object in the parent. The parent passes that object, the
+*served* object, to `Child.outcome`.
 """
 
 from __future__ import annotations
@@ -35,7 +37,7 @@ Outcome = tuple[Any, BaseException | None]
 MAX_PRINTED_BYTES = 1 << 14
 _LOCKING_PACKAGES = ("pyplay.", "jinja2.", "functools")
 _LOCK_NAMES = frozenset({"lock", "_lock", "_wlock"})
-_RETRY_SECONDS, _LONGEST_WAIT = 0.005, 10
+_RETRY_SECONDS, _MAX_WAIT_SECONDS = 0.005, 10
 _PIPE_BYTES = 1 << 16
 _CALL, _NOTIFY, _DONE = range(3)
 
@@ -48,20 +50,20 @@ class Parent:
     """The child's handle on its parent process."""
 
     def __init__(self, channel: Channel) -> None:
-        self._channel, self._process = channel, os.getpid()
+        self._channel, self._pid = channel, os.getpid()
         self._sending, self._receiving = threading.RLock(), threading.Lock()
         # Calls run in a separate thread, where a signal handler cannot raise between a request and its reply.
         self._call_thread = ThreadPoolExecutor(1)
 
     def call(self, method: str, /, *args: Any, **kwargs: Any) -> Any:
         """Call `method` of the parent's served object. Return its result, or raise its exception."""
-        if os.getpid() != self._process:
+        if os.getpid() != self._pid:
             raise AnsibleError("a process forked by a plugin cannot reach the host")
         return unwrap_outcome(self._call_thread.submit(self._exchange, (_CALL, method, args, kwargs)).result())
 
     def tell(self, method: str, /, *args: Any) -> None:
         """Have the parent call `method` of its served object, without waiting for the result."""
-        if os.getpid() == self._process:
+        if os.getpid() == self._pid:
             self._send((_NOTIFY, method, args, {}))
 
     def next_request(self) -> Any:
@@ -76,8 +78,8 @@ class Parent:
             self._send((_DONE, outcome), descriptors)
 
     def end_if_forked(self, error: BaseException | None) -> None:
-        """Exit as Python would after `error`, if this is a process that the plugin has forked."""
-        if os.getpid() != self._process:
+        """If this is a process that the plugin has forked, exit with the status that Python would use after `error`."""
+        if os.getpid() != self._pid:
             os._exit(exit_status(error))
 
     def _send(self, message: Any, descriptors: Sequence[int] = ()) -> None:
@@ -96,16 +98,16 @@ class Child:
     `printed` holds the beginning of the child's output, if `fork` was asked to collect it.
     """
 
-    def __init__(self, process: int, channel: Channel, output: int | None) -> None:
-        self.channel, self._process, self._output = channel, process, output
+    def __init__(self, pid: int, channel: Channel, output: int | None) -> None:
+        self.channel, self._pid, self._output = channel, pid, output
         self.printed = bytearray()
-        self._reap = weakref.finalize(self, _reap, os.getpid(), process, channel, output)
+        self._reap = weakref.finalize(self, _reap, os.getpid(), pid, channel, output)
         self._reap.atexit = False  # the child exits by itself when the parent does
 
     def outcome(self, served: Any, deadline: float | None = None) -> Outcome:
-        """Wait for the child's outcome, running its calls on `served` meanwhile.
+        """Wait for the child's outcome. Meanwhile, run the methods that the child calls on the object `served`.
 
-        Raises ChildEndedError, TimeoutError.
+        Raises ChildEndedError or TimeoutError.
         """
         try:
             while True:
@@ -131,8 +133,11 @@ class Child:
         return ChildEndedError(f"was killed: {signal.strsignal(-code)}" if code < 0 else f"exited with status {code}")
 
     def kill(self) -> None:
-        """Kill the child, and the programs that it has started if it has a session. Any thread may call this."""
-        for target in (self._process, -self._process) if self._reap.alive else ():
+        """Kill the child. If it runs in its own session, also kill the programs that it started.
+
+        Any thread may call this.
+        """
+        for target in (self._pid, -self._pid) if self._reap.alive else ():
             with suppress(ProcessLookupError, PermissionError):
                 os.kill(target, signal.SIGKILL)
 
@@ -158,31 +163,32 @@ class Child:
                 return
 
 
-def _reap(owner: int, process: int, channel: Channel, output: int | None) -> int:
-    if os.getpid() != owner:  # a later fork has inherited the object
+def _reap(parent_pid: int, pid: int, channel: Channel, output: int | None) -> int:
+    """Kill the child `pid`, wait for it and close its files. Return its exit status, or minus the signal number."""
+    if os.getpid() != parent_pid:  # a later fork has inherited the object
         return 0
-    status = 0
+    wait_status = 0
     with suppress(ProcessLookupError, ChildProcessError):
-        os.kill(process, signal.SIGKILL)
-        status = os.waitpid(process, 0)[1]
+        os.kill(pid, signal.SIGKILL)
+        wait_status = os.waitpid(pid, 0)[1]
     channel.socket.close()
     if output is not None:
         os.close(output)
-    return os.waitstatus_to_exitcode(status)
+    return os.waitstatus_to_exitcode(wait_status)
 
 
 def fork(*, session: bool, collect_output: bool = False) -> Child | Parent:
     """Fork. Return a `Child` in the parent process, and a `Parent` in the child. Raises OSError.
 
-    The child exits when its parent does. With `session`, it runs in a new session, without a terminal or standard
-    input, and is killed together with the programs that it starts.
+    The child exits when its parent does. If `session` is true, the child runs in a new session, without a terminal or
+    standard input. It is then killed together with the programs that it starts.
     """
     with suppress(OSError):
         sys.stdout.flush()
     parent_socket, child_socket = socket.socketpair()
     reading, writing = os.pipe() if collect_output else (None, None)
-    process = _fork_between_locks()
-    if process == 0:
+    pid = _fork_when_no_lock_is_held()
+    if pid == 0:
         try:
             _detach(child_socket, writing, session=session)
         except BaseException:  # noqa: BLE001  # the child must not continue in its parent's code
@@ -191,13 +197,17 @@ def fork(*, session: bool, collect_output: bool = False) -> Child | Parent:
     child_socket.close()
     if writing is not None:
         os.close(writing)
-    return Child(process, Channel(parent_socket), reading)
+    return Child(pid, Channel(parent_socket), reading)
 
 
-def _fork_between_locks() -> int:
-    """Fork when no other thread holds a lock that the child may need. Such a lock would stay locked in the child."""
+def _fork_when_no_lock_is_held() -> int:
+    """Fork when no other thread holds a lock that the child may need. Such a lock would stay locked in the child.
+
+    Whether a thread holds a lock is guessed from its stack. Locks in modules where this thread is itself using a lock
+    are ignored, since the other threads are probably waiting for us. After `_MAX_WAIT_SECONDS`, fork anyway.
+    """
     own_modules = {frame.f_globals.get("__name__") for frame, _ in traceback.walk_stack(None) if _may_lock(frame)}
-    end = time.monotonic() + _LONGEST_WAIT
+    end = time.monotonic() + _MAX_WAIT_SECONDS
     while time.monotonic() < end:
         positions = _positions_of_other_threads()
         frames = (frame for top, _ in positions for frame, _ in traceback.walk_stack(top))
@@ -209,13 +219,15 @@ def _fork_between_locks() -> int:
 
 
 def _positions_of_other_threads() -> list[tuple[FrameType, int]]:
-    top_frames = sys._current_frames()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # documented
+    """Return the innermost frame and current instruction of each other thread, to detect whether any has moved on."""
+    # a documented function, despite its underscore
+    top_frames = sys._current_frames()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     del top_frames[threading.get_ident()]
     return [(top, top.f_lasti) for top in top_frames.values()]
 
 
 def _may_lock(frame: FrameType) -> bool:
-    """Whether `frame` is importing, or is a pyplay function that uses a lock."""
+    """Whether `frame` belongs to an import, or to a function in `_LOCKING_PACKAGES` that mentions a lock."""
     return frame.f_code.co_filename.startswith("<frozen importlib") or (
         str(frame.f_globals.get("__name__")).startswith(_LOCKING_PACKAGES)
         and not _LOCK_NAMES.isdisjoint(frame.f_code.co_names)
@@ -241,16 +253,17 @@ def _detach(channel: socket.socket, output: int | None, *, session: bool) -> Non
         os.dup2(output, 2)
         stream = io.TextIOWrapper(io.FileIO(1, "w", closefd=False), "utf-8", "replace", write_through=True)
         sys.stdout = sys.stderr = stream
-    for descriptor in set(map(int, os.listdir("/dev/fd"))) - {0, 1, 2, devnull, channel.fileno()}:  # noqa: PTH208
-        with suppress(OSError):  # the listing's own descriptor is closed by now
-            is_inherited = not session and os.get_inheritable(descriptor)  # from the program that started pyplay
-            if not (is_inherited or stat.S_ISREG(os.fstat(descriptor).st_mode)):
-                os.dup2(devnull, descriptor, inheritable=False)
+    for fd in set(map(int, os.listdir("/dev/fd"))) - {0, 1, 2, devnull, channel.fileno()}:  # noqa: PTH208
+        with suppress(OSError):  # the file descriptor that `listdir` used is already closed
+            is_inherited = not session and os.get_inheritable(fd)  # from the program that started pyplay
+            if not (is_inherited or stat.S_ISREG(os.fstat(fd).st_mode)):
+                os.dup2(devnull, fd, inheritable=False)
     os.register_at_fork(after_in_child=channel.close)
     threading.Thread(target=_end_with_parent, args=(channel.fileno(), session), daemon=True).start()
 
 
 def _end_with_parent(channel: int, session: bool) -> None:  # noqa: FBT001
+    """Wait until the parent's end of the channel closes, then kill this process (or its whole process group)."""
     poll = select.poll()
     poll.register(channel, select.POLLHUP)
     poll.poll()

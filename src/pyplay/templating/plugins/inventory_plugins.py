@@ -94,7 +94,7 @@ class PluginParser:
 
 
 def _with_settings(definitions: Mapping[str, Any], settings: Settings) -> dict[str, Any]:
-    """Return `definitions` with defaults from the inventory cache settings."""
+    """Return `definitions`, with the user's `inventory_cache*` settings as the defaults of the cache options."""
     merged = dict(definitions)
     for name in CACHE_OPTIONS & definitions.keys():
         if f"inventory_{name}" in settings.origins:
@@ -103,9 +103,9 @@ def _with_settings(definitions: Mapping[str, Any], settings: Settings) -> dict[s
 
 
 class InventoryPlugins:
-    """Finds inventory plugins, first in `directories`, then in collections by full name or well-known short name.
+    """Finds inventory plugins, first in `directories` and then in collections.
 
-    `plugin_env` returns the environment into which their files are loaded.
+    `plugin_env` returns the environment into which the plugins' files are loaded.
     """
 
     def __init__(

@@ -41,9 +41,10 @@ def layer_functions(
     builtins: LateFunctions,
     find_short_name: Callable[[str], Callable[..., Any] | None] | None = None,
 ) -> Functions:
-    """Return one mapping in which `user_functions` override `builtins`, except under `ansible.builtin.` names.
+    """Return one mapping in which `user_functions` override `builtins`.
 
-    A short name that is in neither is passed to `find_short_name`.
+    A name that starts with `ansible.builtin.` always refers to the built-in function. A short name that is in neither
+    mapping is passed to `find_short_name`.
     """
     layers: list[Functions] = [
         builtins.with_prefix(BUILTIN_PREFIX),
@@ -58,5 +59,5 @@ def layer_functions(
 def all_lookups(
     user_functions: Functions | None = None, find_short_name: Callable[[str], Callable[..., Any] | None] | None = None
 ) -> Functions:
-    """Return the mapping of all lookups: the user's over the built-in ones. See `layer_functions`."""
+    """Return the mapping of all lookups, in which the user's override the built-in ones. See `layer_functions`."""
     return layer_functions(user_functions, LOOKUPS, find_short_name)

@@ -46,8 +46,8 @@ class WithDescriptors(NamedTuple):
 class PluginProcess:
     """A forked process that runs one plugin. Raises PluginLostError if the process cannot be started.
 
-    In the child, `make(parent)` creates the object whose methods `call` invokes. That object can use `parent.call` and
-    `parent.tell` to call methods of `served` in the parent; `served` must have a `warning` method.
+    In the child, `make(parent)` creates the object whose methods `call` invokes. That object can call back into the
+    parent with `parent.call` and `parent.tell`. These run methods of `self.served`, which must have a `warning` method.
 
     `session` is passed to `forking.fork`. The plugin's standard output is redirected to standard error, unless
     `may_print` is true. Calls must not overlap.
@@ -57,7 +57,7 @@ class PluginProcess:
         self, file: PluginFile, plugin_env: PluginEnvironment, make: Callable[[Parent], Any], *,
         session: bool = False, may_print: bool = False,
     ) -> None:  # fmt: skip
-        self._file, self._owner, self._is_busy = file, os.getpid(), False
+        self._file, self._parent_pid, self._is_busy = file, os.getpid(), False
         self.served: Any = plugin_env.display
         try:
             side = fork(session=session)
@@ -70,8 +70,11 @@ class PluginProcess:
 
     @property
     def alive(self) -> bool:
-        """Whether the process accepts calls. It is false in a fork of the owner, which must start its own."""
-        return self._alive and os.getpid() == self._owner
+        """Whether the plugin's process accepts calls.
+
+        This is false in any later fork of the parent, such as a worker. A fork must start a plugin process of its own.
+        """
+        return self._alive and os.getpid() == self._parent_pid
 
     def call(self, step: str, method: str, *args: Any, seconds: float = 0) -> Any:
         """Call `method` in the plugin's process. Return its result, or raise its exception.
@@ -104,7 +107,7 @@ class PluginProcess:
         self._child.kill()
 
     def close(self, seconds: float) -> None:
-        """Give the plugin's threads and exit handlers up to `seconds` (0: no limit), and end the process."""
+        """Wait up to `seconds` (0: no limit) for the plugin's threads and exit handlers, then end the process."""
         if self.alive and self._finish_interrupted_call():
             self._alive = False
             deadline = time.monotonic() + seconds if seconds > 0 else None
@@ -144,7 +147,7 @@ def _run_child(
         if not session:  # the parent also receives these signals, and still calls the plugin afterwards
             for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
                 signal.signal(number, _ignore)
-        outside.view().take_records()
+        outside.view().take_records()  # discard a plan's records that were inherited from the parent
         target = make(parent)  # kept alive: ansible-core does not run plugins' destructors either
         _serve(parent, target, file)
         _finish()
@@ -172,15 +175,15 @@ def _serve(parent: Parent, target: Any, file: PluginFile) -> None:
             reason = describe_exception(send_error)
             message = f"the {file.kind} plugin '{file.name}' returned something that is not data: {reason}"
             parent.answer(((None, None), PluginError.of("plugin-failed", message, Origin(file.path))))
-        for descriptor in descriptors:
-            os.close(descriptor)
+        for fd in descriptors:
+            os.close(fd)
 
 
 def _finish() -> None:
     """Do what Python does at its exit: wait for threads, run exit handlers, and flush files."""
     threading._shutdown()  # noqa: SLF001  # pyright: ignore[reportAttributeAccessIssue, reportUnknownMemberType]
     atexit._run_exitfuncs()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
-    # gc.freeze() has hidden the parent's files
+    # This finds only the plugin's files, because `fork` called gc.freeze() on the parent's objects.
     files = [candidate for candidate in gc.get_objects() if issubclass(type(candidate), io.IOBase)]
     for file in (*files, sys.stdout):
         attempt(file.flush)

@@ -26,13 +26,18 @@ def standard_environment(
     kind: type[TemplateEnvironment] = TemplateEnvironment,
     **services: Any,
 ) -> TemplateEnvironment:
-    """Return the template environment of a run, as an instance of the class `kind`.
+    """Return the template environment of a run.
 
-    `filters`, `tests` and `lookups` are the user's own plugins (see `user_plugins`). They override pyplay's, which
-    override Jinja's. These mappings may grow during the run, when a role is included. `short_name_finders` holds, for
-    each kind of plugin, a function that searches the collections for a short name that is otherwise unknown.
-    `guard_lookups` receives the mapping of all lookups and returns a wrapped one. `services` are passed on to the
-    constructor of `kind`.
+    Args:
+        settings: The run's settings.
+        filters: The user's own filters (see `user_plugins`). They override pyplay's, which override Jinja's.
+            The mapping may grow during the run, when a role is included.
+        tests: The user's tests, in the same form.
+        lookups: The user's lookups, in the same form.
+        short_name_finders: For each kind of plugin, a function that searches the collections for a short name.
+        guard_lookups: Receives the mapping of all lookups, and returns a wrapped one to use instead.
+        kind: The class of the environment.
+        **services: Passed on to the constructor of that class.
     """
     every_lookup = all_lookups(lookups, (short_name_finders or {}).get("lookup"))
     return kind(

@@ -4,12 +4,12 @@ A user's plugins are found next to playbooks, in roles, and in the directories t
 directories win, and all of them override the built-ins. Filter and test files are loaded when the first filter or test
 is needed, and a lookup file when that lookup is first called.
 
-Plugins of collections are found by their full name, or by a short name that nothing else uses (see
+Plugins of collections are found by their full name, or by their short name if no other plugin has that name (see
 `collection_plugins`).
 Source: the Ansible documentation, "Adding modules and plugins locally" and "Developing plugins".
 """
 
-# ruff: noqa: PTH118  # names as users wrote them
+# ruff: noqa: PTH118  # pathlib would normalize the paths
 
 from __future__ import annotations
 
@@ -64,7 +64,10 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         self._lock = threading.RLock()
 
     def add_directory(self, directory: str, *, last: bool = False) -> None:
-        """Search `directory` after those added so far. With `last`, it also comes after those added later."""
+        """Search `directory` after the directories added so far.
+
+        If `last` is true, it is also searched after those that are added later.
+        """
         with self._lock:
             if directory not in self._directories and outside.is_dir(directory):
                 self._directories.append(directory)
@@ -110,14 +113,20 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
                 self._functions.setdefault(str(function_name), function)
 
     def load_file(self, path: str, name: str) -> Mapping[str, Callable[..., Any]]:
-        """Load the file at `path` as the module `name`, and return its plugins. A broken file has none."""
+        """Load the file at `path` as the module `name`, and return its plugins.
+
+        A broken file gives an empty mapping.
+        """
         if self.kind == "lookup":
             stem = name.rpartition(".")[2]
             return {stem: self._late_lookup(name, path)}
         return self._load_functions(name, path)
 
     def _load_functions(self, name: str, path: str) -> Mapping[str, Callable[..., Any]]:
-        """Return the filters or tests defined in the file at `path`. If the file is broken, warn and return none."""
+        """Return the filters or tests that the file at `path` defines.
+
+        If it is broken, warn and return an empty dict.
+        """
         try:
             module = self._plugin_env().load(path, name, name.rpartition(".")[0])
             cls: Any = getattr(module, f"{self.kind.title()}Module", None)
@@ -183,8 +192,8 @@ class LateLookup:
 
 def _plugin_name(module: str) -> str:
     """Return the name that playbooks use for a module: `ns.coll.x` for `ansible_collections.ns.coll.plugins.kind.x`."""
-    words = module.split(".")
-    return ".".join([*words[1:3], *words[5:]]) if words[0] == COLLECTIONS_PACKAGE else words[-1]
+    parts = module.split(".")
+    return ".".join([*parts[1:3], *parts[5:]]) if parts[0] == COLLECTIONS_PACKAGE else parts[-1]
 
 
 def _error_line(error: BaseException, path: str) -> int:
@@ -218,7 +227,11 @@ class UserPlugins:
         owns_process: bool = False,
         options: RunOptions | None = None,
     ) -> None:
-        """With `owns_process`, `import ansible` gives our shims in the whole process, not only in plugin files."""
+        """Set up the plugin tables. No plugin is loaded yet.
+
+        Normally only plugin files see our replacements for the `ansible.*` modules (see `shims`). If `owns_process` is
+        true, all code in the process sees them, including the libraries that plugins use.
+        """
         self._settings, self._owns_process, self._options = settings, owns_process, options
         self._lock = threading.RLock()
         has_collections_path = getattr(settings, "collections_path", None) is not None
@@ -258,11 +271,11 @@ class UserPlugins:
 
     @property
     def short_name_finders(self) -> dict[str, Callable[[str], Callable[..., Any] | None]]:
-        """The functions, by kind, that resolve otherwise unused short names to collection plugins."""
+        """For each kind of plugin, the function that searches the collections for a short name."""
         return {table.kind: table.find_short for table in self._tables()}
 
     def inventory_plugin(self, name: str) -> PluginParser | None:
-        """Return the parser of the user's or a collection's inventory plugin of this name. Raises AuthorError."""
+        """Return a parser for the inventory plugin `name` of a user or collection, or None. Raises AuthorError."""
         if self._inventory is None:
             from pyplay.templating.plugins.inventory_plugins import InventoryPlugins  # noqa: PLC0415  # only where it is needed
 
@@ -346,11 +359,15 @@ class UserPlugins:
                 yield from dict.fromkeys([*table, *_builtin_functions(kind)])
 
     def builtin_path(self, kind: str, name: str) -> str | None:
-        """Return the file of the built-in plugin of `kind` with this short name, or None."""
+        """Return a path for the built-in plugin of `kind` with the short name `name`, or None.
+
+        The path is only nominal, such as `filter/bool.py`. For a module that is not built in, the user's `library`
+        directories are searched for a real file.
+        """
         is_built_in = name in _builtin_functions(kind) if kind in KINDS else kind == "module" and is_builtin(name)
         if kind == "module" and not is_built_in:
             folders = [
-                *(f"{home}/library" for home in list(self._base_directories)),
+                *(f"{directory}/library" for directory in list(self._base_directories)),
                 *getattr(self._settings, "library", ()),
             ]
             return next(filter(outside.is_file, (f"{folder}/{name}.py" for folder in folders)), None)
@@ -358,7 +375,8 @@ class UserPlugins:
 
 
 def _builtin_functions(kind: str) -> LateFunctions:
-    from pyplay.templating.filters.registry import FILTERS  # noqa: PLC0415  # only for plugins that ask
+    # only needed if a plugin loads other plugins
+    from pyplay.templating.filters.registry import FILTERS  # noqa: PLC0415
     from pyplay.templating.lookups.registry import LOOKUPS  # noqa: PLC0415
     from pyplay.templating.tests.registry import TESTS  # noqa: PLC0415
 

@@ -42,7 +42,10 @@ _DECRYPTING = frozenset({"community.sops.sops"})
 
 
 class _Plugin:
-    """One vars plugin, running in a process that is restarted if it has ended. Its methods raise AuthorError."""
+    """One vars plugin, which runs in a process of its own. The process is restarted if it has ended.
+
+    The methods raise AuthorError.
+    """
 
     def __init__(self, classes: ClassPlugins, file: PluginFile, settings: Settings, vault: VaultSecrets | None) -> None:
         self.file, self._seconds = file, settings.plugin_timeout
@@ -58,12 +61,15 @@ class _Plugin:
         return self
 
     def ask(self, directory: str, entity: Host | Group, inventory: Inventory) -> Any:
-        """Return the variables of a host or group. The process gets a copy of `inventory` whenever that changes."""
+        """Return the plugin's variables for a host or group.
+
+        If `inventory` has changed since the last call, a copy is first sent to the plugin's process.
+        """
         version, step = (id(inventory), id(inventory.sources), inventory.version), f"get_vars for '{entity}'"
         self._server.inventory = inventory
         if version != self._version and self._process is not None and self._process.alive:
             try:
-                self._call(step, "follow", inventory)
+                self._call(step, "set_inventory", inventory)
             # the inventory may not be picklable; a newly forked process inherits it instead
             except Exception:  # noqa: BLE001
                 self.close()
@@ -92,7 +98,7 @@ class _VarsServer:
     def _instance(self) -> Any:
         return self._classes.load(self._file).create()
 
-    def follow(self, inventory: Inventory) -> None:
+    def set_inventory(self, inventory: Inventory) -> None:
         self.inventory = inventory
 
     def must_be_enabled(self) -> bool:
@@ -136,7 +142,10 @@ class _PluginVars:
 
 
 class VarsPlugins:
-    """The vars plugins in `folders` and those that are enabled. Raises AuthorError if one cannot be loaded."""
+    """The vars plugins of a run: those in the directories `folders`, and those that `vars_plugins_enabled` names.
+
+    Raises AuthorError if a plugin cannot be loaded.
+    """
 
     def __init__(
         self, plugins: UserPlugins, folders: Sequence[str], settings: Settings, *,
@@ -144,7 +153,8 @@ class VarsPlugins:
     ) -> None:  # fmt: skip
         self._classes, self._display, self._settings = plugins.classes, plugins.plugin_env().display, settings
         self._vault, self._lock = vault, threading.RLock()
-        self._order = list(self._select_plugins(folders, on_warning))  # None means host_group_vars
+        # lowest precedence first; None stands for the built-in host_group_vars
+        self._order = list(self._select_plugins(folders, on_warning))
         self._vars_cache: dict[tuple[str, str], _PluginVars] = {}
         self._sources: list[str] | None = None
         self._directories: list[str] = []
@@ -183,8 +193,8 @@ class VarsPlugins:
     ) -> list[VarsSource]:
         """Return the sources of variables for `directories`, lowest precedence first.
 
-        They are the plugins of stage `task`, and the `group_vars` and `host_vars` in `files`. The latter take the
-        position of the `host_group_vars` plugin.
+        The sources are the plugins of stage `task`, and the `group_vars` and `host_vars` in `files`. Those files have
+        the precedence of the `host_group_vars` plugin.
         """
         self._sync_inventory(inventory)
         sources: list[VarsSource] = []
@@ -197,7 +207,7 @@ class VarsPlugins:
         return sources
 
     def _sync_inventory(self, inventory: Inventory) -> None:
-        """Clear the cached variables if the inventory was reloaded, which shows in a new `sources` list."""
+        """Clear the cached variables if the inventory was reloaded. A reload replaces the list `inventory.sources`."""
         if inventory.sources is not self._sources:
             paths = [Path(source) for source in inventory.sources if source.startswith("/")]
             self._directories = list(
@@ -233,7 +243,7 @@ class VarsPlugins:
                 on_warning(Diagnostic("vars-plugin", message, help=hint, severity=Severity.WARNING))
 
     def _start(self, file: PluginFile, *, enabled: bool) -> _Plugin | None:
-        """Start the plugin and return it, or return None if it requires enabling and is not `enabled`."""
+        """Start the plugin and return it. Return None if it sets `REQUIRES_ENABLED` and `enabled` is false."""
         plugin = _Plugin(self._classes, file, self._settings, self._vault)
         if enabled or not plugin.must_be_enabled:
             return plugin.create()
@@ -243,7 +253,7 @@ class VarsPlugins:
 
 def _mark_secret(value: Any) -> Any:
     if is_map(value):
-        return {key: _mark_secret(member) for key, member in value.items()}
+        return {key: _mark_secret(item) for key, item in value.items()}
     if is_list(value):
-        return [_mark_secret(member) for member in value]
+        return [_mark_secret(item) for item in value]
     return Secret(value) if isinstance(value, str) else value

@@ -76,6 +76,7 @@ def _embedded_base64_forms(raw: bytes) -> set[str]:
     forms: set[str] = set()
     for offset in range(3):
         whole = base64.b64encode(bytes(offset) + raw).decode().rstrip("=")
+        # Each base64 character holds 6 bits. Keep the characters whose bits all come from `raw`.
         inner = whole[-(-offset * 8 // 6) : (offset + len(raw)) * 8 // 6]
         forms |= {inner, inner.replace("+", "-").replace("/", "_")} if len(inner) >= 2 * MIN_LENGTH else set()
     return forms

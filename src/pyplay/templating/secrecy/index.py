@@ -28,7 +28,7 @@ class SecretIndex:
         self._sizes: dict[str, tuple[int, ...]] = {}  # first characters -> piece lengths, longest first
 
     def add(self, text: str, *, is_word: bool) -> None:
-        """Add the secret `text`. With `is_word`, it matches only as a whole word."""
+        """Add the secret `text`. If `is_word` is true, it matches only as a whole word."""
         is_long = len(text) > _LONG_SECRET_LENGTH
         for form in (text,) if is_word or is_long else forms_of(text):
             size = min(len(form), _LARGE_PIECE_LENGTH if is_long else _PIECE_LENGTH)

@@ -32,10 +32,9 @@ class SecretPair(str):
 def is_short(value: Any) -> bool:
     """Whether `value` is too short to search for, or a list of such values."""
     if isinstance(value, list):
-        members = (
-            list[Any].copy(cast("Any", value)) if list[Any].__len__(cast("Any", value)) <= _MAX_LIST_LENGTH else []
-        )
-        return bool(members) and all(not isinstance(member, list) and is_short(member) for member in members)
+        # Call the methods of `list` itself, because a subclass may render its items or raise on access.
+        items = list[Any].copy(cast("Any", value)) if list[Any].__len__(cast("Any", value)) <= _MAX_LIST_LENGTH else []
+        return bool(items) and all(not isinstance(item, list) and is_short(item) for item in items)
     if isinstance(value, str):
         return 0 < len(value) < MIN_LENGTH
     return isinstance(value, bool) or (
@@ -44,7 +43,10 @@ def is_short(value: Any) -> bool:
 
 
 def pair_of(name: Any, value: Any) -> SecretPair | None:
-    """Return the `SecretPair` for `name` (a variable, key or path) and `value`, or None if it cannot be masked so."""
+    """Return the `SecretPair` for `name` (a variable, key or path) and `value`.
+
+    Return None if `value` is not short, or if `name` must never be masked.
+    """
     if not isinstance(name, str) or not (is_short(value) or (name == MESSAGE and isinstance(value, str))):
         return None
     last = last_name(name)
@@ -58,12 +60,15 @@ def last_name(path: str) -> str:
 
 def _plain(value: Any) -> Any:
     if isinstance(value, list):
-        return [_plain(member) for member in list[Any].copy(cast("Any", value))]
+        return [_plain(item) for item in list[Any].copy(cast("Any", value))]
     return value if isinstance(value, bool) else str.__str__(value) if isinstance(value, str) else as_plain(value)
 
 
 def is_from_vault(raw: Any, origin: Origin | None) -> bool:
-    """Whether the unrendered value `raw` was encrypted, inline or as part of a file. `origin` is that of its key."""
+    """Whether the unrendered value `raw` was encrypted, either inline or as part of a file.
+
+    `origin` is the origin of the key that holds the value.
+    """
     return isinstance(raw, VaultText) or (origin is not None and isinstance(origin.path, VaultPath))
 
 

@@ -1,4 +1,7 @@
-"""`ansible.context.CLIARGS`. Source of the names: observed with ansible-core 2.21."""
+"""Build `ansible.context.CLIARGS`, through which plugins read the command-line options.
+
+Source: the keys were observed with ansible-core 2.21.
+"""
 
 from __future__ import annotations
 

@@ -38,7 +38,11 @@ class PluginConfig:
     def get_configuration_definition(
         self, name: str, plugin_type: str | None = None, plugin_name: str | None = None
     ) -> Any:
-        """Return the definition of one option, or without `plugin_name`, the definitions of the plugin `name`."""
+        """Return the definition of the option `name` of a plugin.
+
+        If `plugin_type` is given without `plugin_name`, then `name` is the plugin, and all its definitions are
+        returned.
+        """
         if plugin_type is not None and plugin_name is None:
             return self.get_configuration_definitions(plugin_type, name)
         return self.get_configuration_definitions(plugin_type, plugin_name).get(name)
@@ -86,7 +90,7 @@ class PluginConfig:
         return PluginOptions(definitions, lambda: self._ini, direct=direct, variables=variables)
 
     def _setting(self, name: str) -> tuple[Any, str]:
-        from pyplay.source.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # long tables that few plugins ask for
+        from pyplay.source.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # large, and rarely needed
 
         if self._settings is None:
             raise AnsibleError("settings are not available here")

@@ -1,4 +1,4 @@
-"""`ansible.constants`: settings by Ansible's names for them, and `config`."""
+"""Our `ansible.constants`, which holds the settings under their Ansible names, and the object `config`."""
 
 from __future__ import annotations
 

@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 
 
 def _at_level(level: int) -> Callable[..., None]:
+    """Return the method that writes a message at verbosity `level` or higher: `v` for 1, `vv` for 2, and so on."""
+
     def write(self: Display, msg: Any, host: Any = None) -> None:
         self.verbose(msg, host=host, caplevel=level - 1)
 
@@ -62,8 +64,8 @@ class Display:
         self.display(f"\n{title} {'*' * max(3, self.columns - text_width(title))}", color=color)
 
     def prompt(self, msg: Any, private: bool = False) -> str:  # noqa: FBT001, FBT002
-        """Ask the user for a line, which is not shown if it is `private`."""
-        import getpass  # noqa: PLC0415  # few plugins ask
+        """Ask the user for a line. If `private` is true, the input is not echoed."""
+        import getpass  # noqa: PLC0415  # few plugins prompt
 
         return (getpass.getpass if private else input)(str(msg))
 

@@ -26,7 +26,10 @@ _CACHE: dict[str, Any] = {
     "cache_connection": {},
     "cache_prefix": {"default": "ansible_inventory_"},
 }
-"""The options of the `inventory_cache` fragment. Unless the source sets one, the setting `inventory_<name>` does."""
+"""The options of the `inventory_cache` fragment.
+
+If an inventory file does not set one of them, its value comes from the setting `inventory_<name>`.
+"""
 CACHE_OPTIONS = frozenset(_CACHE)
 _CONSTRUCTED: dict[str, Any] = {
     "strict": {"type": "bool", "default": False},
@@ -69,14 +72,14 @@ class PluginDocumentation:
         return self._fragments[name]
 
     def _read_fragment(self, name: str) -> Mapping[str, Any]:
-        words = name.split(".")
+        name_parts = name.split(".")
         parts = split_name(name)
         collection = self._collections.find(parts[0]) if parts and self._collections is not None else None
         if parts is None or collection is None:
-            from pyplay.source.config.fragments import builtin_fragment  # noqa: PLC0415  # long tables
+            from pyplay.source.config.fragments import builtin_fragment  # noqa: PLC0415  # large, and rarely needed
 
             return builtin_fragment(name) or {}
-        stem, variable = words[2], ".".join(words[3:])
+        stem, variable = name_parts[2], ".".join(name_parts[3:])
         path = os.path.join(collection.directory("doc_fragments"), f"{stem}.py")  # noqa: PTH118  # str paths
         try:
             module = self._importer.load(path, f"{COLLECTIONS_PACKAGE}.{parts[0]}.plugins.doc_fragments.{stem}")

@@ -6,7 +6,7 @@ real ansible is installed.
 Source: the Python language reference, "The import statement".
 """
 
-# ruff: noqa: PTH118, PTH119  # names as users wrote them
+# ruff: noqa: PTH118, PTH119  # pathlib would normalize the paths
 
 from __future__ import annotations
 
@@ -135,7 +135,7 @@ class Importer:
         if imported is not None:
             return imported
         parent, _, last = name.rpartition(".")
-        owner = self.module(parent) if parent else None
+        parent_module = self.module(parent) if parent else None
         module = self._make(name)
         self._modules[name] = module
         try:
@@ -143,8 +143,8 @@ class Importer:
         except BaseException:
             del self._modules[name]
             raise
-        if owner is not None:
-            setattr(owner, last, module)
+        if parent_module is not None:
+            setattr(parent_module, last, module)
         return module
 
     def _submodule(self, package: str, name: str) -> None:
@@ -163,6 +163,10 @@ class Importer:
         return module
 
     def _fill(self, name: str, module: ModuleType) -> None:
+        """Give the empty `module` its contents, from a shim, a source file or a directory.
+
+        Raises ModuleNotFoundError.
+        """
         contents = self.provided.get(name)
         if contents is not None:
             module.__dict__.update(
@@ -197,9 +201,10 @@ class Importer:
         raise ModuleNotFoundError(f"{message}; available: {available}" if available else message, name=name)
 
     def _shipped_members(self, name: str) -> Callable[[str], Any] | None:
-        """Return a module `__getattr__` that takes missing members from our host-side module of the same name.
+        """Return a `__getattr__` function for the shim `name`, or None if it needs none.
 
-        Return None unless `name` is an `ansible.module_utils` module that we ship.
+        Some shims in `ansible.module_utils` have a counterpart that we ship to hosts. The function loads that
+        counterpart on demand, and takes from it any attribute that the shim lacks.
         """
         stem = os.path.join(_SHIPPED_MODULE_UTILS, name.removeprefix(_UTILS).replace(".", os.sep))
         path = next(
@@ -245,13 +250,13 @@ class Importer:
         if name.startswith(_UTILS):
             rest = name.removeprefix(_UTILS).replace(".", os.sep)
             return [os.path.join(directory, rest) for directory in (*self.module_utils, _SHIPPED_MODULE_UTILS)]
-        words = name.split(".")
-        if words[0] != COLLECTIONS_PACKAGE or self.collections is None:
+        parts = name.split(".")
+        if parts[0] != COLLECTIONS_PACKAGE or self.collections is None:
             return []
-        if len(words) < 3:
-            return [os.path.join(root, *words[1:]) for root in self.collections.roots]
-        collection = self.collections.find(".".join(words[1:3]))
-        return [os.path.join(collection.path, *words[3:])] if collection is not None else []
+        if len(parts) < 3:
+            return [os.path.join(root, *parts[1:]) for root in self.collections.roots]
+        collection = self.collections.find(".".join(parts[1:3]))
+        return [os.path.join(collection.path, *parts[3:])] if collection is not None else []
 
 
 def _importlib_member(member: str) -> Any:

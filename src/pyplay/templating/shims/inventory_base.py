@@ -78,7 +78,7 @@ class EarlierVars(dict[str, Any]):
             self[key] = value
 
     def setdefault(self, key: str, default: Any = None) -> Any:
-        """Return a variable, set to `default` if there is none."""
+        """Return the variable `key`, first setting it to `default` if it is missing."""
         if key not in self:
             self[key] = default
         return self[key]
@@ -107,7 +107,7 @@ class PluginHosts(Mapping[str, PluginHost]):
 
 
 class InventoryData:
-    """`ansible.inventory.data.InventoryData`: a plugin's additions go to `fragment`."""
+    """Our `ansible.inventory.data.InventoryData`. Whatever a plugin adds is written to `fragment`."""
 
     def __init__(self, fragment: Fragment, context: ParseContext) -> None:
         self._fragment, self._context = fragment, context
@@ -230,7 +230,7 @@ class BaseInventoryPlugin(AnsiblePlugin):
         self._fragment: Any = None
 
     def parse(self, inventory: Any, loader: Any, path: Any, cache: bool = True) -> None:  # noqa: FBT001, FBT002
-        """Begin to read a source: plugins call this first."""
+        """Prepare to read an inventory source. Plugins call this at the start of their own `parse`."""
         del cache, path
         self.inventory, self.loader = inventory, loader
         self.templar = InventoryTemplar(self._context)
@@ -398,20 +398,20 @@ class Constructable:
     def _add_host_to_composed_groups(
         self, groups: Any, variables: Any, host: str, strict: bool = False, fetch_hostvars: bool = True  # noqa: FBT001, FBT002
     ) -> None:  # fmt: skip
-        seen = self._variables_for(host, variables, fetch_hostvars)
-        self._constructor(strict, groups=groups or {}).conditional_groups(host, seen)
+        host_variables = self._variables_for(host, variables, fetch_hostvars)
+        self._constructor(strict, groups=groups or {}).conditional_groups(host, host_variables)
 
     def _add_host_to_keyed_groups(
         self, keys: Any, variables: Any, host: str, strict: bool = False, fetch_hostvars: bool = True  # noqa: FBT001, FBT002
     ) -> None:  # fmt: skip
-        seen = self._variables_for(host, variables, fetch_hostvars)
+        host_variables = self._variables_for(host, variables, fetch_hostvars)
         constructor = self._constructor(strict, keyed_groups=list(keys or ()))
         for entry in constructor.entries():
-            constructor.keyed_group(host, entry, seen)
+            constructor.keyed_group(host, entry, host_variables)
 
 
 def detect_range(line: str | None = None) -> bool:
-    """Whether a name holds a range, `web[1:3]`."""
+    """Whether a host name contains a range, as `web[1:3]` does."""
     return bool(line) and "[" in str(line) and ":" in str(line) and "]" in str(line)
 
 

@@ -43,7 +43,8 @@ class InventoryCache(MutableMapping[str, Any]):
         """Return the cached result for `key`. Raises KeyError."""
         if key not in self._values:
             cached = self._backend.load(key) if self._backend is not None else None
-            # An entry marked CHECKED holds cached facts, of a host whose name happens to equal the key.
+            # The fact cache may share this storage. An entry with the key CHECKED holds the facts of a host whose name
+            # happens to equal `key`, so it must not be used as an inventory.
             if cached is None or (is_map(cached) and CHECKED in cached):
                 raise KeyError(key)
             self._values[key] = cached
@@ -54,7 +55,7 @@ class InventoryCache(MutableMapping[str, Any]):
         self._unsaved_keys.add(key)
 
     def __delitem__(self, key: str) -> None:
-        self[key]
+        self[key]  # loads the entry, or raises KeyError
         del self._values[key]
         self._unsaved_keys.discard(key)
         if self._backend is not None:

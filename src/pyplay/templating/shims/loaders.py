@@ -1,4 +1,4 @@
-"""`ansible.plugins.loader`: plugins of every kind by name, for plugins that call others or list them."""
+"""Our `ansible.plugins.loader`, with which a plugin finds, lists and calls other plugins."""
 
 from __future__ import annotations
 
@@ -109,11 +109,14 @@ class PluginLoader:
     __contains__ = has_plugin
 
     def get(self, name: str, *args: Any, class_only: bool = False, **kwargs: Any) -> Any:
-        """Return a plugin object, or None if there is none. Lookups need the caller's loader or templar."""
+        """Return a plugin object, or None if there is no such plugin.
+
+        To get a lookup, the calling plugin must pass its own loader or templar among the arguments.
+        """
         if self.type == "action":
             return self._action(name, args, kwargs, class_only=class_only)
         if self.type == "connection" and short_name(name) == "local":
-            from pyplay.templating.task_bases.connection_programs import Local  # noqa: PLC0415  # few plugins ask
+            from pyplay.templating.task_bases.connection_programs import Local  # noqa: PLC0415  # rarely needed
 
             return Local if class_only else Local(*args, **kwargs)
         function = self._function(name)
@@ -161,7 +164,7 @@ class PluginLoader:
 
 
 def _call_of(argument: Any) -> Any:
-    """Return the lookup call that the loader or templar `argument` belongs to, or None."""
+    """Return the `LookupCall` behind `argument`, which may be a plugin's loader or templar. Otherwise return None."""
     return getattr(argument, "_call", None) or getattr(getattr(argument, "_loader", None), "_call", None)
 
 

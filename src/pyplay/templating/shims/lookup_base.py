@@ -1,10 +1,9 @@
 """The classes that lookup plugins need, and the adapter that runs such a plugin as one of our lookup functions.
 
-`DataLoader`, `PluginTemplar` and `AnsiblePlugin`, the base of all plugin classes, are used by other kinds of plugin,
-too.
+Other kinds of plugin also use three of these classes: `DataLoader`, `PluginTemplar` and `AnsiblePlugin`.
 """
 
-# ruff: noqa: PTH118  # names as users wrote them
+# ruff: noqa: PTH118  # pathlib would normalize the paths
 
 from __future__ import annotations
 
@@ -112,11 +111,11 @@ class DataLoader:
         from pyplay.templating.shims.errors import AnsibleParserError  # noqa: PLC0415
 
         try:
-            return self._parsed(data)
+            return self._parse(data)
         except (yaml.YAMLError, PyplayError) as error:
             raise AnsibleParserError(str(error)) from error
 
-    def _parsed(self, data: Any) -> Any:
+    def _parse(self, data: Any) -> Any:
         return load_text(str.__str__(data), "<plugin>") if may_be_evaluated(data) else yaml.safe_load(data)
 
     def is_executable(self, path: str) -> bool:
@@ -158,7 +157,7 @@ class PluginTemplar:
     """`ansible.template.Templar`, as lookups use it, wrapping a pyplay templar."""
 
     def __new__(cls, *args: Any, **kwargs: Any) -> Any:
-        """Create an instance of the loader's `templar_class` if it has one, as the loader of action plugins does."""
+        """Create the instance. If the loader has a `templar_class`, as the loader of action plugins does, use that."""
         loader = args[0] if args else kwargs.get("loader")
         return object.__new__(getattr(loader, "templar_class", cls))
 
@@ -200,7 +199,7 @@ class PluginTemplar:
 
     @contextmanager
     def set_temporary_context(self, **context: Any) -> Generator[None]:
-        """Use other variables within the context."""
+        """Use the keyword argument `available_variables` as the variables while the `with` block runs."""
         before = self._variables, self._templar
         if context.get("available_variables") is not None:
             self.available_variables = context["available_variables"]
@@ -217,7 +216,7 @@ class PluginTemplar:
         return copy
 
     def template(self, variable: Any, *_: Any, fail_on_undefined: bool = True, **__: Any) -> Any:
-        """Render a value and all its members. Only trusted strings are templates.
+        """Render a value and everything nested in it. Only strings that the user wrote are templates.
 
         If rendering fails and `fail_on_undefined` is false, the value is returned unchanged.
         """
@@ -261,7 +260,7 @@ class AnsiblePlugin:
     def set_options(
         self, task_keys: Any = None, var_options: Any = None, direct: Mapping[str, Any] | None = None
     ) -> None:
-        """Set options. Direct ones override variables, the environment, the ini file and defaults."""
+        """Set the options. Those in `direct` override variables, the environment, the ini file and the defaults."""
         self._table().use(direct or {}, var_options if var_options is not None else {}, task_keys or {})
         if self._display is not None:
             for deprecation in self._table().deprecations():
@@ -392,7 +391,7 @@ class PluginLookup:
 def as_lookup(module: Any, name: str, full_name: str, definitions: Mapping[str, Any]) -> PluginLookup:
     """Return the `LookupModule` class of a plugin's `module` as a `PluginLookup`.
 
-    Raises AnsibleError if it is missing.
+    Raises AnsibleError if the module has no such class.
     """
     cls = getattr(module, "LookupModule", None)
     if cls is None:

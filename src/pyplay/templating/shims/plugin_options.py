@@ -63,8 +63,14 @@ def ensure_type(value: Any, value_type: str | None, *_: Any, **__: Any) -> Any:
 class PluginOptions:
     """The option values of one plugin instance. `definitions` come from the plugin's DOCUMENTATION.
 
-    A value is taken from the first of these that has one: `direct` (the arguments of the call), `variables`, task
-    `keywords`, the environment, the `ini` file, the default.
+    An option's value comes from the first of these sources that sets it:
+
+    1. `direct`, the arguments of the call
+    2. `variables`
+    3. `keywords`, the task's keywords
+    4. the environment
+    5. the configuration file, which `ini()` returns
+    6. the option's default
     """
 
     def __init__(
@@ -130,8 +136,8 @@ class PluginOptions:
             return None, origin
         value = _convert(name, value, definition)
         choices: Any = definition.get("choices")
-        members = list(value) if is_listlike(value) else [value]
-        if choices and not all(item in choices for item in members):
+        items = list(value) if is_listlike(value) else [value]
+        if choices and not all(item in choices for item in items):
             raise AnsibleError(
                 f"Invalid value {short_repr(value)} for the option {name}",
                 help_text=f"it must be one of {', '.join(map(str, choices))}",

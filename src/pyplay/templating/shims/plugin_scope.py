@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 def with_plugin_variables(templar: Any, variables: Mapping[str, Any], *, only: bool = False) -> Any:
-    """Return a templar in which `variables` take precedence. With `only`, all other variables are hidden."""
+    """Return a templar in which `variables` take precedence. If `only` is true, all other variables are hidden."""
     return templar.with_scope(_PluginScope(variables, templar.scope, only=only))
 
 

@@ -294,5 +294,5 @@ def _do_encrypt(
 def _random_password(length: int = 20, chars: str | None = None, seed: Any = None) -> str:
     from pyplay.templating.lookups.password import PasswordSpec, make_password  # noqa: PLC0415
 
-    wish = PasswordSpec(length, seed=None if seed is None else str(seed))
-    return make_password(wish if chars is None else PasswordSpec(length, (chars,), seed=wish.seed))
+    spec = PasswordSpec(length, seed=None if seed is None else str(seed))
+    return make_password(spec if chars is None else PasswordSpec(length, (chars,), seed=spec.seed))

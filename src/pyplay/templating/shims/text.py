@@ -1,4 +1,4 @@
-"""`ansible.module_utils.common.text.converters`: between text and bytes."""
+"""Our `ansible.module_utils.common.text.converters`, which converts between text and bytes."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from typing import Any
 
 from pyplay.templating.filters.serialization import to_json
 
-_COMPOSED = (None, "surrogate_or_replace", "surrogate_or_strict", "surrogate_then_replace")
+_SURROGATE_HANDLERS = (None, "surrogate_or_replace", "surrogate_or_strict", "surrogate_then_replace")
 
 
 def _errors(errors: str | None) -> str:
-    return "surrogateescape" if errors in _COMPOSED else str(errors)
+    return "surrogateescape" if errors in _SURROGATE_HANDLERS else str(errors)
 
 
 def to_bytes(obj: Any, encoding: str = "utf-8", errors: str | None = None, nonstring: str = "simplerepr") -> Any:

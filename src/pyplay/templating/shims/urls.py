@@ -49,7 +49,10 @@ def open_url(  # noqa: PLR0917  # Ansible's signature
     ca_path: str | None = None,
     **options: Any,
 ) -> Any:  # fmt: skip
-    """Return the open response of a URL. Raises HTTPError, URLError; ValueError for options not available here."""
+    """Open a URL and return the response.
+
+    Raises HTTPError or URLError if the request fails, and ValueError for an option that pyplay does not support.
+    """
     unsupported_options = {
         "follow_redirects": follow_redirects not in {"urllib2", "all", "safe", "yes"},
         "use_gssapi": use_gssapi,

@@ -24,8 +24,8 @@ BOOLEANS_FALSE = frozenset(("n", "no", "off", "0", "false", "f", 0, 0.0, False))
 BOOLEANS = BOOLEANS_TRUE | BOOLEANS_FALSE
 
 
-def boolean(value: Any, strict: bool = True) -> bool:  # noqa: FBT001, FBT002  # its known signature
-    """Convert a string or number to a boolean. If `strict`, raises TypeError for unrecognized values."""
+def boolean(value: Any, strict: bool = True) -> bool:  # noqa: FBT001, FBT002  # Ansible's signature
+    """Convert a string or number to a boolean. An unrecognized value raises TypeError, unless `strict` is false."""
     plain = value.lower().strip() if isinstance(value, str) else value
     if isinstance(plain, Hashable):
         if plain in BOOLEANS_TRUE:
@@ -43,12 +43,12 @@ def is_string(seq: object) -> bool:
 
 
 def is_iterable(seq: object, include_strings: bool = False) -> bool:  # noqa: FBT001, FBT002
-    """Whether a value has items; text only if `include_strings`."""
+    """Whether a value is iterable. Strings and bytes count only if `include_strings` is true."""
     return isinstance(seq, Iterable) and (include_strings or not isinstance(seq, (str, bytes)))
 
 
 def is_sequence(seq: object, include_strings: bool = False) -> bool:  # noqa: FBT001, FBT002
-    """Whether a value is a list or tuple; text only if `include_strings`."""
+    """Whether a value is a sequence, such as a list. Strings and bytes count only if `include_strings` is true."""
     return isinstance(seq, Sequence) and (include_strings or not isinstance(seq, (str, bytes)))
 
 
@@ -82,7 +82,7 @@ def merge_hash(x: Any, y: Any, recursive: bool = True, list_merge: str = "replac
 
 
 def combine_vars(a: Any, b: Any, merge: bool | None = None) -> dict[str, Any]:  # noqa: FBT001
-    """Return the variables `a` updated with `b`. With `merge`, nested mappings are merged."""
+    """Return the variables `a` updated with `b`. If `merge` is true, nested mappings are merged."""
     return merge_hash(a, b, recursive=bool(merge))
 
 
@@ -97,7 +97,10 @@ def dict_merge(base: Mapping[str, Any], other: Mapping[str, Any]) -> dict[str, A
 
 
 def recursive_diff(dict1: Mapping[Any, Any], dict2: Mapping[Any, Any]) -> tuple[dict[Any, Any], dict[Any, Any]] | None:
-    """Return the entries that are unique to, or differ in, each of two mappings; None if they are equal."""
+    """Compare two mappings. Return None if they are equal.
+
+    Otherwise return two dicts, one for each mapping, with the entries that are missing or different in the other.
+    """
     left = {key: value for key, value in dict1.items() if key not in dict2}
     right = {key: value for key, value in dict2.items() if key not in dict1}
     for key in dict1.keys() & dict2.keys():
@@ -184,14 +187,14 @@ def native_type_name(value: Any, /) -> str:
     return value_type.__name__
 
 
-def transform_to_native_types(value: Any, redact: bool = True) -> Any:  # noqa: FBT001, FBT002  # its known signature
-    """Return a value as plain data; vault values are redacted if `redact`."""
+def transform_to_native_types(value: Any, redact: bool = True) -> Any:  # noqa: FBT001, FBT002  # Ansible's signature
+    """Return a value as plain data. If `redact` is true, vault values are replaced with `<redacted>`."""
     if isinstance(value, (DecryptedText, VaultText)) and redact:
         return "<redacted>"
     if isinstance(value, Mapping):
         return {transform_to_native_types(k, redact): transform_to_native_types(v, redact) for k, v in value.items()}  # type: ignore[misc]
     if isinstance(value, (list, tuple)):
-        return [transform_to_native_types(member, redact) for member in value]  # type: ignore[misc]
+        return [transform_to_native_types(item, redact) for item in value]  # type: ignore[misc]
     return plain(value)
 
 

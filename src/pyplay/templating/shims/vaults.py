@@ -37,7 +37,11 @@ class VaultSecret:
 
 
 class VaultLib:
-    """Encrypts and decrypts with `secrets`, pairs of vault id and secret. `on_secret` gets each decrypted text."""
+    """Encrypts and decrypts vault data.
+
+    `secrets` holds pairs of a vault id and a `VaultSecret`. `on_secret` is called with each decrypted text, so that it
+    can be masked.
+    """
 
     def __init__(self, secrets: Any = None, on_secret: Callable[[str], object] = str) -> None:
         self.secrets: list[Any] = list(secrets or ())

@@ -10,7 +10,7 @@ from pyplay.templating.tests.versions import parse_loose, parse_semver, parse_st
 
 @total_ordering
 class LooseVersion:
-    """Numbers and words, compared one by one."""
+    """A version made of any numbers and words, which are compared one by one."""
 
     parse: ClassVar[Any] = staticmethod(parse_loose)
 
@@ -38,13 +38,13 @@ class LooseVersion:
 
 
 class StrictVersion(LooseVersion):
-    """`1.2`, `1.2.3` or `1.2.3a4`."""
+    """A version of the form `1.2`, `1.2.3` or `1.2.3a4`."""
 
     parse: ClassVar[Any] = staticmethod(parse_strict)
 
 
 class SemanticVersion(LooseVersion):
-    """`1.2.3-rc.1+build`."""
+    """A semantic version, such as `1.2.3-rc.1+build`."""
 
     parse: ClassVar[Any] = staticmethod(parse_semver)
 

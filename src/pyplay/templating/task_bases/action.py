@@ -39,7 +39,7 @@ _LAYERS = {VariableLayer.CACHEABLE_FACT: "facts", VariableLayer.INCLUDE_VARS: "i
 
 
 class ActionBase(AnsiblePlugin):
-    """Plugins define `run(tmp, task_vars)`, which returns the task's result."""
+    """The base class of action plugins. They define `run(tmp, task_vars)`, which returns the task's result."""
 
     TRANSFERS_FILES = False
     BYPASS_HOST_LOOP = False
@@ -60,7 +60,11 @@ class ActionBase(AnsiblePlugin):
         self._display = self.__host.plugin_env.display
 
     def __setattr__(self, name: str, value: Any) -> None:
-        """Set an attribute. If a running plugin turns off `_supports_check_mode`, a plan stops it at that point."""
+        """Set an attribute.
+
+        Some plugins turn off `_supports_check_mode` only once they are running. If a plan is being made, such a plugin
+        is stopped at that point.
+        """
         super().__setattr__(name, value)
         if name == "_supports_check_mode" and not value and "_connection" in vars(self):
             self._connection.pyplay_host.stop_plan("it does not support check mode")
@@ -198,8 +202,8 @@ class ActionBase(AnsiblePlugin):
     def _execute_remote_stat(
         self, path: str, all_vars: Any = None, follow: bool = False, tmp: Any = None, checksum: bool = True
     ) -> dict[str, Any]:
-        status = self.__host.read("stat", {"path": path, "follow": follow, "get_checksum": checksum})["stat"]
-        return {"checksum": "" if status["exists"] else "1", **status}
+        stat_result = self.__host.read("stat", {"path": path, "follow": follow, "get_checksum": checksum})["stat"]
+        return {"checksum": "" if stat_result["exists"] else "1", **stat_result}
 
     def _remote_file_exists(self, path: str) -> bool:
         return self.__shell_output(f"{self._connection._shell.exists(path)} && echo yes || :") == "yes"
@@ -220,12 +224,12 @@ class ActionBase(AnsiblePlugin):
         self, destination: str, source: str, task_vars: Any = None, content: Any = None, source_file: bool = True
     ) -> dict[str, Any]:
         limit = self.__host.plugin_env.config.get_config_value("MAX_FILE_SIZE_FOR_DIFF")
-        status = self._execute_remote_stat(destination, follow=True, checksum=False)
+        stat_result = self._execute_remote_stat(destination, follow=True, checksum=False)
         after = Path(source).read_bytes() if source_file else to_bytes(source)
-        for side, size in (("dst", status.get("size", 0)), ("src", len(after))):
+        for side, size in (("dst", stat_result.get("size", 0)), ("src", len(after))):
             if 0 < limit < size:
                 return {f"{side}_larger": limit}
-        encoded = self.__host.read("slurp", {"src": destination})["content"] if status.get("isreg") else ""
+        encoded = self.__host.read("slurp", {"src": destination})["content"] if stat_result.get("isreg") else ""
         before = base64.b64decode(encoded)
         if b"\0" in before + after:
             return {"dst_binary" if b"\0" in before else "src_binary": 1}
@@ -255,7 +259,7 @@ class ActionBase(AnsiblePlugin):
         return remote_path
 
     def _fixup_perms2(self, remote_paths: Sequence[str], remote_user: Any = None, execute: bool = True) -> Any:
-        """Make files executable. Temporary files belong to the task's user already."""
+        """Make the files executable. Their owner needs no fixing, because the task's user created them."""
         if execute:
             self.__host.make_executable(remote_paths)
         return remote_paths

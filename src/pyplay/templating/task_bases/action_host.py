@@ -21,11 +21,14 @@ class ActionHost(Protocol):
         ...
 
     def module(self, task: Any, name: str, args: Mapping[str, Any], *, background: bool, lenient: bool) -> Any:
-        """Run a module and return its result. `lenient` drops the options that the module does not have."""
+        """Run a module and return its result. If `lenient` is true, options that the module lacks are dropped."""
         ...
 
     def program(self, name: str, args: Mapping[str, Any], python: str) -> tuple[str, bytes, str]:
-        """Return a module's style, a standalone program that runs it with `args`, and the path of its file."""
+        """Build a standalone program that runs the module `name` with `args`.
+
+        Return `(module style, program, path of the module's file)`. The style is Ansible's term, such as "new".
+        """
         ...
 
     def builtin(self, task: Any, name: str, variables: Mapping[str, Any] | None) -> Any:

@@ -43,12 +43,12 @@ class BecomeBase(AnsiblePlugin):
     def _build_success_command(self, cmd: str, shell: Any, noexe: bool = False) -> str:
         """Return a shell command that prints the success marker and then runs `cmd`.
 
-        With `noexe`, return only the quoted argument, without the leading `/bin/sh -c`.
+        If `noexe` is true, return only the quoted argument, without the leading `/bin/sh -c`.
         """
         if not (cmd and shell and self.success):
             return cmd
-        word = shlex.quote(f"echo {self.success} ; {cmd}")
-        return word if noexe else f"{shell.executable} -c {word}"
+        argument = shlex.quote(f"echo {self.success} ; {cmd}")
+        return argument if noexe else f"{shell.executable} -c {argument}"
 
     def expect_prompt(self) -> bool:
         """Whether the plugin has a prompt to wait for, and a password to answer it with."""

@@ -23,13 +23,14 @@ class Sudo(BecomeBase):
         super().build_become_command(cmd, shell)
         if not cmd:
             return cmd
-        words = shlex.split(self._value("become_flags"))
+        args = shlex.split(self._value("become_flags"))
         if self._value("become_pass"):
             self.prompt = f"[pyplay become {self._id}] password:"
-            words = [word.replace("n", "") if re.fullmatch(r"-[A-Za-z]+", word) else word for word in words]
-            words = [*(word for word in words if word not in ("-", "--non-interactive")), "-p", self.prompt]
-        words += ["-u", self._value("become_user") or "root"]
-        line = f"{self._value('become_exe') or 'sudo'} {shlex.join(words)} {self._build_success_command(cmd, shell)}"
+            # Remove -n (non-interactive), which would keep sudo from asking for the password.
+            args = [arg.replace("n", "") if re.fullmatch(r"-[A-Za-z]+", arg) else arg for arg in args]
+            args = [*(arg for arg in args if arg not in ("-", "--non-interactive")), "-p", self.prompt]
+        args += ["-u", self._value("become_user") or "root"]
+        line = f"{self._value('become_exe') or 'sudo'} {shlex.join(args)} {self._build_success_command(cmd, shell)}"
         directory = self._value("sudo_chdir")
         return f"cd {shlex.quote(directory)} && {line}" if directory else line
 

@@ -30,7 +30,10 @@ def ensure_connect(method: Callable[..., Any]) -> Callable[..., Any]:
 
 
 class ConnectionBase(AnsiblePlugin):
-    """Plugins define `_connect`, `exec_command`, `put_file`, `fetch_file` and `close`."""
+    """The base class of connection plugins.
+
+    They define `_connect`, `exec_command`, `put_file`, `fetch_file` and `close`.
+    """
 
     transport = ""
     has_pipelining = False

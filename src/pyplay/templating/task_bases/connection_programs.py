@@ -53,7 +53,10 @@ class _Program(ConnectionBase):
         return out
 
     def __await_prompt(self, child: Any) -> tuple[bytes, bytes, bytes]:
-        """Return stdout and stderr up to the become prompt, and the reply to it, which is empty without a prompt."""
+        """Read the output until the become prompt appears. Return `(stdout, stderr, reply)`.
+
+        The reply is the password line to send, or empty if there was no prompt.
+        """
         output = {child.stdout: b"", child.stderr: b""}
         while not any(map(self.become.check_password_prompt, output.values())):
             ready, _, _ = select.select(output, [], [], self._play_context.timeout)

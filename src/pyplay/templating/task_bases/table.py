@@ -33,6 +33,10 @@ def task_modules() -> dict[str, Callable[[], Mapping[str, Any]]]:
 
 
 def _members(file: str, *names: str, **renamed: str) -> Callable[[], Mapping[str, Any]]:
+    """Return a function that imports our module `file` and returns the attributes to export, by name.
+
+    `names` are exported unchanged. `renamed` maps Ansible's name of an attribute to ours.
+    """
     pairs = [*zip(names, names, strict=True), *renamed.items()]
     return lambda: {
         ansible_name: getattr(import_module(f"{__package__}.{file}"), own_name) for ansible_name, own_name in pairs

@@ -1,6 +1,6 @@
 """Tests on paths of the controller's disk."""
 
-# ruff: noqa: PTH117, PTH121  # names as users wrote them
+# ruff: noqa: PTH117, PTH121  # pathlib would normalize the paths
 
 from __future__ import annotations
 

@@ -26,7 +26,10 @@ KINDS: dict[str, tuple[type, ...]] = {
 
 @lazy
 def tagged_with(value: Any, name: str) -> bool:
-    """Whether a value is marked: TrustedAsTemplate (a user's text), Origin (its place is known), VaultedValue."""
+    """Whether a value has the tag `name`.
+
+    The tags are TrustedAsTemplate (the user wrote the value), Origin (its location is known) and VaultedValue.
+    """
     if isinstance(value, Undefined):
         raise_undefined(value)
     kinds = KINDS.get(str(name))
@@ -37,5 +40,5 @@ def tagged_with(value: Any, name: str) -> bool:
 
 @lazy
 def tagged(value: Any) -> bool:
-    """Whether a value has any mark."""
+    """Whether a value has any tag."""
     return any(tagged_with(value, name) for name in KINDS)

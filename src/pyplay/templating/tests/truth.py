@@ -8,11 +8,14 @@ from pyplay.source.booleans import read_boolean
 
 
 def truthy(value: Any, convert_bool: Any = False) -> bool:  # noqa: FBT002
-    """Whether a value is true: not empty, not zero. With `convert_bool` the words no, off, false, … are not."""
+    """Whether a value is true: not empty and not zero.
+
+    If `convert_bool` is true, words such as no and off are false.
+    """
     word_value = read_boolean(value) if convert_bool and isinstance(value, str) else None
     return bool(value) if word_value is None else word_value
 
 
 def falsy(value: Any, convert_bool: Any = False) -> bool:  # noqa: FBT002
-    """Whether a value is not true: empty or zero. With `convert_bool` the words no, off, false, … count too."""
+    """Whether a value is false: empty or zero. If `convert_bool` is true, words such as no and off are false, too."""
     return not truthy(value, convert_bool)

@@ -32,12 +32,15 @@ def _split(value: Any, schemes: Any) -> SplitResult | None:
 
 
 def uri(value: Any, schemes: Sequence[str] | None = None) -> bool:
-    """Whether a text can be a URI, absolute or relative; with `schemes`, one of these schemes."""
+    """Whether a text is a valid URI, absolute or relative. If `schemes` is given, its scheme must be one of them."""
     return _split(value, schemes) is not None
 
 
 def url(value: Any, schemes: Sequence[str] | None = None) -> bool:
-    """Whether a text is a URL: scheme and host, or a `file:` path; with `schemes`, one of these schemes."""
+    """Whether a text is a URL with a scheme and a host, or a `file:` path.
+
+    If `schemes` is given, its scheme must be one of them.
+    """
     parts = _split(value, schemes)
     return bool(parts and parts.scheme and (parts.netloc or (parts.scheme == "file" and parts.path)))
 

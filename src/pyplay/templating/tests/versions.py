@@ -29,8 +29,9 @@ def version(
 ) -> bool:
     """Compare a version with `version`, using `operator` (==, <, ge, …).
 
-    `version_type`: loose (the default: numbers and words, compared one by one), strict (1.2.3a4), semver (or semantic;
-    semver.org), pep440 (Python's). `strict` is the older word for version_type='strict'.
+    `version_type` selects the format: loose (the default), strict (1.2.3a4), semver or semantic (semver.org), or pep440
+    (Python's). Loose versions are any numbers and words, compared one by one. The option `strict` is the older spelling
+    of version_type='strict'.
     """
     if strict is not None and version_type is not None:
         raise FilterError("strict and version_type are mutually exclusive", help="use only version_type")
@@ -66,7 +67,7 @@ _STRICT = late_pattern(r"(\d+)\.(\d+)(?:\.(\d+))?(?:([ab])(\d+))?", re.ASCII)
 
 
 def parse_strict(text: str) -> tuple[Any, ...]:
-    """Return `1.2`, `1.2.3` or `1.2.3a4` in comparable form; a release is newer than its a and b versions."""
+    """Return a sort key for `1.2`, `1.2.3` or `1.2.3a4`. A release gets the stage "z", so it sorts after a and b."""
     match = _STRICT.fullmatch(text)
     if match is None:
         raise FilterError(
@@ -86,7 +87,11 @@ _SEMVER = late_pattern(
 
 
 def parse_semver(text: str) -> tuple[Any, ...]:
-    """Return a semantic version in comparable form; build data does not count. Source: semver.org 2.0.0, §9 to §11."""
+    """Return a sort key for a semantic version. Build metadata is ignored.
+
+    A release sorts after its pre-releases. Within a pre-release, numbers sort before words.
+    Source: semver.org 2.0.0, §9 to §11.
+    """
     match = _SEMVER.fullmatch(text)
     if match is None:
         raise FilterError(
@@ -131,7 +136,7 @@ _FIRST, _LAST = _Extreme(-1), _Extreme(1)
 
 
 def parse_pep440(text: str) -> tuple[Any, ...]:
-    """Return a Python version in comparable form. Source: PEP 440, "Summary of permitted suffixes"."""
+    """Return a sort key for a Python version. Source: PEP 440, "Summary of permitted suffixes"."""
     match = _PEP440.fullmatch(text.strip().lower())
     if match is None:
         raise FilterError(

@@ -1,6 +1,6 @@
-"""Call filters and tests with arguments that may be unknown.
+"""Call filters and tests with arguments that may be *unknown*: values that a plan cannot know before the apply.
 
-The result is unknown, unless the known parts of the arguments are enough to compute it.
+The result is unknown, too, unless the known parts of the arguments are enough to compute it.
 """
 
 from __future__ import annotations
@@ -30,10 +30,10 @@ _SAFE_WITH_UNKNOWN_MEMBERS = frozenset({
     "product", "reject", "rejectattr", "reverse", "select", "selectattr", "sequence", "zip", "zip_longest",
     *_CHOOSING_FILTERS, *_EXISTENCE_CHECKS, *_RESULT_TESTS,
 })  # fmt: skip
-"""Functions whose result is valid even if a container argument has unknown members.
+"""Functions whose result is valid even if a list or mapping among their arguments has unknown items.
 
-They either pass members through or raise when they use an unknown one. Any other function might check a member's type,
-and so return a wrong result without raising.
+These functions either pass items through, or raise when they use an unknown one. Any other function might check an
+item's type, and so return a wrong result without raising.
 """
 
 
@@ -56,7 +56,8 @@ def _propagate_unknowns(name: str, function: Callable[..., Any]) -> Callable[...
         unknown = first_unknown((subject,) if name in _CHOOSING_FILTERS else (*args, *options.values()))
         if unknown is not None:
             return unknown.derived()
-        result = attempt_call(function, args, options)  # this renders lazy members, so they are searched afterwards
+        # Call first, because the call renders the items of lazy containers, which may turn out to be unknown.
+        result = attempt_call(function, args, options)
         if name not in _SAFE_WITH_UNKNOWN_MEMBERS or (name == "combine" and options):
             unknown = unknown_in((args, options))
         return result if unknown is None else unknown.derived()
@@ -70,7 +71,7 @@ def first_unknown(values: Iterable[Any]) -> Unknown | None:
 
 
 def attempt_call(function: Callable[..., Any], args: Sequence[Any], options: Mapping[str, Any]) -> Any:
-    """Return what `function` returns, or an unknown if it fails with an unknown among its arguments."""
+    """Call `function` and return its result. If it fails and an argument contains an unknown, return an unknown."""
     try:
         result = function(*args, **options)
     except UnknownUseError as use:

@@ -1,5 +1,7 @@
 """The template environment of a plan, in which using an unknown value gives another unknown instead of an error.
 
+An *unknown* is a value that is known only after apply, such as a registered result; see `value.Unknown`.
+
 Only the smallest enclosing expression becomes unknown: in `[1, x + 1]`, the first item stays known. `and` and `or` use
 three-valued logic, so `unknown or true` is true. If `{% if %}` or `{% for %}` depends on an unknown, the output is
 unknown from that point on.
@@ -31,7 +33,8 @@ if TYPE_CHECKING:
 _OPERATORS = (nodes.BinExpr, nodes.UnaryExpr, nodes.Compare, nodes.Concat, nodes.CondExpr, nodes.Getitem, nodes.Dict)
 _MUTATORS = frozenset({"add", "append", "clear", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"})
 """Methods that change their container. If such a call depends on an unknown, the rest of the output is unknown."""
-_NEVER_IN_RESULTS = ("skipped", "unreachable", "skip_reason")  # for a task that is certain to run
+# keys that the result lacks if its task is certain to run
+_NEVER_IN_RESULTS = ("skipped", "unreachable", "skip_reason")
 
 
 class _CodeGenerator(NativeCodeGenerator):
@@ -90,7 +93,11 @@ class _JinjaEnvironment(JinjaEnvironment):
 
     @staticmethod
     def logic(left: Any, right: Callable[[], Any], *, decisive: bool) -> Any:
-        """Evaluate `left or right()` if `decisive` is True, and `left and right()` if it is False."""
+        """Evaluate `left or right()` if `decisive` is True, and `left and right()` if it is False.
+
+        `decisive` is the value that decides the result by itself. So if `left` is unknown but `right()` returns that
+        value, the result is still known.
+        """
         if not isinstance(left, Unknown):
             return left if bool(left) is decisive else right()
         try:
@@ -113,12 +120,15 @@ class _JinjaEnvironment(JinjaEnvironment):
         return obj[argument]
 
     def call(self, context: Any, obj: Any, /, *args: Any, **kwargs: Any) -> Any:
-        """Call a function or method. Only macros and containers take unknown arguments."""
+        """Call a function or method. If an argument is unknown, return an unknown without making the call.
+
+        Macros, `namespace`, `dict` and the methods of lists and dicts are called anyway, since they can hold unknowns.
+        """
         if _is_container_method(obj) and obj.__name__ in _MUTATORS:
             return super().call(context, obj, *args, **kwargs)
         if isinstance(obj, Macro) or obj is Namespace or obj is dict or _is_container_method(obj):
             return attempt_call(partial(super().call, context, obj), args, kwargs)
-        options = [value for name, value in kwargs.items() if name not in ("_loop_vars", "_block_vars")]  # Jinja's
+        options = [value for name, value in kwargs.items() if name not in ("_loop_vars", "_block_vars")]  # from Jinja
         unknown = unknown_in((obj, args, options))
         return attempt_call(partial(super().call, context, obj), args, kwargs) if unknown is None else unknown.derived()
 
@@ -131,7 +141,10 @@ class _Compiled(Compiled):
     __slots__ = ()
 
     def parts(self, templar: Renderer) -> Iterator[Any]:
-        """Render the template. If any part is unknown, merge all into one unknown that shows the known text."""
+        """Render the template.
+
+        If any output part is unknown, join all parts into one unknown that shows the known text.
+        """
         parts: list[Any] = []
         try:
             parts.extend(super().parts(templar))

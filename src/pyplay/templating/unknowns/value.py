@@ -26,7 +26,8 @@ class Unknown(Placeholder):
         reason: What it represents, as a noun phrase: "the result of 'Read the version'".
         decided_by: The task that would make it known if plans were allowed to run that task.
         defined: Whether the value is certain to exist. If not, even `is defined` is unknown.
-        members: For the result of a task that is certain to run, the keys that it will have; otherwise None.
+        members: The keys that the value will have, with their possibly unknown values. It is None unless the value is
+            the result of a task that is certain to run.
         text: How a plan displays the value, including any known parts: "/opt/app-(known after apply)".
     """
 
@@ -45,7 +46,7 @@ class Unknown(Placeholder):
         self.defined = defined or members is not None
 
     def derived(self, **shape: Any) -> Unknown:
-        """Return another unknown with the same cause. `shape` holds keyword arguments for the constructor."""
+        """Return another unknown with the same cause. `shape` may set `defined`, `members` and `text`."""
         return Unknown(self.reason, self.decided_by, **shape)
 
     def __getitem__(self, key: Any) -> Any:
@@ -58,7 +59,7 @@ class Unknown(Placeholder):
         return not isinstance(member, Unknown) or member.defined or self.refuse()
 
     def __eq__(self, other: object) -> bool:
-        return other is not OMIT and self.refuse()  # containers are searched for `omit` by equality
+        return other is not OMIT and self.refuse()  # `OMIT in some_list` compares every item, and must not raise
 
     def refuse(self, *_: Any, **__: Any) -> NoReturn:
         """Raise UnknownUseError."""
@@ -71,7 +72,10 @@ class Unknown(Placeholder):
 
 
 class UnknownUseError(TemplateError):
-    """An operation needed the value of `unknown`. This is not a failure: the plan marks the task as undecided."""
+    """An operation needed the value of `unknown`.
+
+    This is not a failure. The plan marks the task as *undecided*, which means that its effect cannot be predicted.
+    """
 
     def __init__(self, unknown: Unknown) -> None:
         self.unknown = unknown
@@ -82,14 +86,17 @@ class UnknownUseError(TemplateError):
         del origin
         return self
 
-    def with_prefix(self, lead: str) -> Self:
+    def with_prefix(self, prefix: str) -> Self:
         """Return the error unchanged."""
-        del lead
+        del prefix
         return self
 
 
 def unknown_in(value: Any) -> Unknown | None:
-    """Return `value` if it is unknown, else an unknown member at any depth, or None. Lazy members are not rendered."""
+    """Return `value` if it is unknown, or else any unknown nested in it. Return None if there is none.
+
+    Items of lazy containers that have not been rendered yet are not rendered here.
+    """
     pending, seen = [value], set[int]()
     while pending:
         current: Any = pending.pop()
