@@ -28,7 +28,7 @@ def expand_options(args: Sequence[str], parameters: Sequence[click.Parameter]) -
             yield word
             yield from words
             return
-        # replaced by its expansion
+        # The loop variable is overwritten on purpose: only its expansion is needed from here on.
         word = _expand_long(word, options) if word.startswith("--") else _expand_short(word, options)  # noqa: PLW2901
         yield word
         if _is_followed_by_value(word, options):

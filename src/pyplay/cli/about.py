@@ -33,7 +33,7 @@ def ansible_version_text(program: Program) -> str:
     """Return the `--version` text in the format of ansible-core's `program`.
 
     Tools that wrap Ansible parse the first line, `config file`, `executable location`, and the interpreter at the end
-    of `python version`. Source: observed with ansible-core 2.21. Only the last line is added by pyplay.
+    of `python version`. pyplay adds only the last line. Source: observed with ansible-core 2.21.
     """
     from pyplay.source.settings import load_settings  # noqa: PLC0415  # only this format needs the settings
 

@@ -1,7 +1,14 @@
 """Dispatch to the command, and turn any exception into a message and an exit code.
 
-The exit codes are ansible-core's: 0 for success, 1 for an error, 2 for failed hosts or wrong usage, 4 for unreachable
-hosts or a playbook that cannot be parsed, 5 for invalid options, 99 for an interrupt, and 250 for a bug in pyplay.
+The exit codes are the same as ansible-core's:
+
+- 0: success
+- 1: an error
+- 2: failed hosts, or wrong usage
+- 4: unreachable hosts, or a playbook that cannot be parsed
+- 5: invalid options
+- 99: an interrupt
+- 250: a bug in pyplay
 """
 
 from __future__ import annotations
@@ -35,9 +42,7 @@ BUG = 250
 
 
 def run_command(argv: list[str], zygote: Zygote | None = None) -> int:
-    """Run the command line `argv`, whose first element is the program's name.
-
-    Flush the output and return the exit code.
+    """Run the command line `argv`, flush the output, and return the exit code. `argv[0]` is the program's name.
 
     `zygote` is the process that will fork the workers, if `cli.main` has already started it.
     """
@@ -108,7 +113,7 @@ def run_guarded(run: Callable[[], int], program: Program | None = None) -> int:
 
 
 def _report_usage_error(error: click.ClickException, program: Program | None) -> None:
-    """Report a usage error."""
+    """Print a usage error in pyplay's format, or in click's format under an Ansible program name."""
     if program is not None and program.is_ansible:
         with suppress(OSError):
             error.show()
@@ -126,9 +131,9 @@ def _code_of(error: PyplayError) -> str:
 
 
 def _exit_code_of(error: AuthorError) -> int:
-    from pyplay.source.vault import VAULT_ERROR_CODES as VAULT_FAULTS  # noqa: PLC0415  # only needed for errors
+    from pyplay.source.vault import VAULT_ERROR_CODES  # noqa: PLC0415  # only needed for errors
 
-    if all(diagnostic.code in VAULT_FAULTS for diagnostic in error.diagnostics):
+    if all(diagnostic.code in VAULT_ERROR_CODES for diagnostic in error.diagnostics):
         return 1
     if isinstance(error, (PlaybookError, TemplateError)):
         return 4

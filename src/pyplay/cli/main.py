@@ -43,7 +43,10 @@ def main(argv: Sequence[str] | None = None) -> None:
 
 
 def _start_zygote(command: str) -> Zygote | None:
-    """Fork the zygote for `command`. Return None if that fails, or if there is no second core to make it worthwhile."""
+    """Fork the zygote for `command`.
+
+    Return None if the fork fails. Also return None on a single core, where importing in parallel gains nothing.
+    """
     if len(os.sched_getaffinity(0)) < 2:
         return None
     try:

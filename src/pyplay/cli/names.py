@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 INTERRUPTED = 99
 """The exit code after a keyboard interrupt."""
 
-_TABLE = (  # each command, the equivalent Ansible program, and whether to fork the zygote at start-up
+_TABLE = (  # columns: the command, its Ansible program, whether `cli.main` forks the zygote for it
     ("adhoc", "ansible", True),
     ("apply", None, True),
     ("completion", None, False),
@@ -117,9 +117,9 @@ def program_of(argv0: str, zygote: Zygote | None = None) -> Program:
 
 
 def will_run(argv: Sequence[str]) -> bool:
-    """Guess, without parsing it, whether the command line `argv` will run tasks on hosts.
+    """Guess whether the command line `argv` will run tasks on hosts, without parsing it.
 
-    This only decides whether the zygote is forked early, so a wrong guess costs time but changes no result.
+    The guess only decides whether the zygote is forked early, so a wrong guess costs time but changes no result.
     """
     name, *arguments = argv
     command = program_of(name).command or (arguments[0] if arguments else "")

@@ -28,7 +28,7 @@ EXCLUSIVE = (
 class Option(click.Option):
     """An option whose help text is used verbatim. click would dedent it, which needs a slow import of `inspect`."""
 
-    # the name is click's
+    # `help` shadows a builtin, but click dictates the parameter's name.
     def __init__(self, names: Sequence[str], *, help: str | None = None, **attributes: Any) -> None:  # noqa: A002
         super().__init__(names, **attributes)
         self.help = help
@@ -78,7 +78,10 @@ class Command(click.Command):
     _help: Option | None = None
 
     def get_help_option(self, ctx: click.Context) -> Option | None:
-        """Return the `--help` option. click's own version translates its text, which imports the slow `locale`."""
+        """Return the `--help` option.
+
+        click's own version translates the help text, which needs a slow import of `locale`.
+        """
         names = self.get_help_option_names(ctx)
         if names and self._help is None:
             attributes = {"is_flag": True, "expose_value": False, "is_eager": True, "callback": _show_help}

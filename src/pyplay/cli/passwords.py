@@ -11,11 +11,12 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.paths import is_file
 
 
-# `ask` is the value of an option
+# `ask` is positional because callers pass the value of an option, never a bare True or False.
 def read_password(ask: bool, file: str | None, prompt: str) -> str | None:  # noqa: FBT001
-    """Return the password from `file` if one is given, else from a prompt if `ask` is set, else None.
+    """Return a password, or None if neither `file` nor `ask` is set. Raises AuthorError.
 
-    Without a terminal, the prompt reads the next line of standard input. Raises AuthorError.
+    If `file` is given, the password is read from that file. Otherwise the user is prompted. Without a terminal, the
+    prompt reads the next line of standard input.
     """
     if file:
         return _read_password_file(file)
@@ -49,10 +50,10 @@ def _read(path: str) -> str:
 
 
 def _run_password_program(path: str) -> str:
-    """Run the program at `path` and return its output. Symlinks are not resolved, because it may check its own name."""
+    """Run the program at `path` and return its output."""
     import subprocess  # noqa: PLC0415  # few passwords come from programs
 
-    # keep symlinks
+    # Symlinks are not resolved, because the program may look at the name that it was called by.
     completed = subprocess.run([os.path.abspath(path)], stdout=subprocess.PIPE, text=True, check=False)  # noqa: PTH100
     if completed.returncode:
         raise AuthorError.of("password-file", f"the password script {path} exited with status {completed.returncode}")

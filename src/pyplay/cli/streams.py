@@ -1,6 +1,6 @@
 """Make standard input, output and error safe to use, even if they are closed, non-blocking or not UTF-8.
 
-If one of them is closed at start-up, the next file to be opened would get its descriptor and receive pyplay's output.
+If one of them were left closed, the next file that is opened would get its file descriptor and receive pyplay's output.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ BYTES_OR_ESCAPES = "pyplay-bytes-or-escapes"
 
 
 def open_missing() -> None:
-    """Open closed standard streams on /dev/null, so that no other file takes their descriptors.
+    """Open /dev/null in place of each closed standard stream, so that no other file takes its file descriptor.
 
-    Inherited non-blocking streams are made blocking; otherwise output that is not read at once would be lost.
+    Inherited non-blocking streams are made blocking, because output would be lost if the reader fell behind.
     """
     for number, name, mode in ((0, "stdin", "r"), (1, "stdout", "w"), (2, "stderr", "w")):
         try:
@@ -41,8 +41,8 @@ def _allow_unencodable(stream: object) -> None:
     """Make `stream` accept text that its encoding cannot represent, instead of raising.
 
     In a locale without UTF-8, such characters are written as backslash escapes. In UTF-8, only lone surrogates are
-    affected. A surrogate that represents an undecodable byte of a file name is written as that byte. Any other, which a
-    host's JSON may contain, is written as an escape.
+    affected. A surrogate that represents an undecodable byte of a file name is written as that byte. Other surrogates
+    can come from a host's JSON, and are written as escapes.
     """
     if isinstance(stream, io.TextIOWrapper) and stream.errors in ("strict", "surrogateescape"):
         is_utf8 = codecs.lookup(stream.encoding).name == "utf-8"
@@ -61,7 +61,7 @@ def _bytes_or_escapes(error: UnicodeError) -> tuple[str | bytes, int]:
 def _buffer_stdout() -> None:
     """Buffer standard output even under PYTHONUNBUFFERED, to save system calls.
 
-    Readers see no delay, because output is flushed before every wait.
+    This causes no visible delay, because pyplay flushes its output before it waits for anything.
     """
     stream: Any = sys.stdout
     if isinstance(getattr(stream, "buffer", None), io.RawIOBase) and not stream.isatty():

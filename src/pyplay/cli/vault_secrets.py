@@ -31,11 +31,12 @@ def vault_secrets(
     prompt: Ask = ask_hidden,
     to_encrypt: bool = False,
 ) -> VaultSecrets:
-    """Return the vault passwords of a command whose options are the attributes of `args`. Raises AuthorError.
+    """Return the vault passwords of a command. The attributes of `args` are its options. Raises AuthorError.
 
-    The identities in the settings come first, and the settings' password file comes last. With `ask`, prompt if no
-    password is configured. With `to_encrypt`, a missing password file is an error, unless it comes from
-    `vault_identity_list`.
+    The identities in the settings come first, and the settings' password file comes last.
+
+    If `ask` is true and no password is configured, the user is prompted. If `to_encrypt` is true, a missing password
+    file is an error, except for the files in `vault_identity_list`.
     """
     files = [
         *(args.vault_password_file or ()),

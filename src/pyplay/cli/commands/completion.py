@@ -1,7 +1,9 @@
 """`pyplay completion bash|zsh|fish`: shell completion for commands, options, hosts, groups and tags.
 
-The shell scripts contain no list of options. They call `pyplay completion words` with the words typed so far, ending
-with the word at the cursor, and get one candidate per line. An installed script therefore never goes out of date.
+The shell scripts contain no list of options, so an installed script never goes out of date. Instead, they pass the
+command line up to the cursor to `pyplay completion words`, which prints one candidate per line.
+
+In this module, `word` is the word at the cursor, and `before` holds the words that precede it.
 """
 
 from __future__ import annotations
@@ -79,7 +81,7 @@ def command(shell: str, typed: tuple[str, ...]) -> int:
 
 
 def candidates(typed: Sequence[str]) -> list[str]:
-    """Return the completions for the last word of `typed`, or none if the shell should complete file names."""
+    """Return the completions for the last word of `typed`. An empty list makes the shell complete file names."""
     *before, word = typed
     name = before[0] if before and before[0] in COMMANDS else "playbook"
     if not before and not word.startswith("-"):
@@ -103,9 +105,9 @@ def candidates(typed: Sequence[str]) -> list[str]:
 
 
 def _find_subcommand(command: click.Command, words: Sequence[str]) -> tuple[click.Command, Sequence[str]]:
-    """Return the subcommand of `command` that `words` name, and the words after its name.
+    """Return the subcommand of `command` that appears in `words`, and the words that follow it.
 
-    If `words` name no subcommand, return `command` and all the words.
+    If `words` contains no subcommand, return `command` and all the words.
     """
     if isinstance(command, click.Group):
         for index, word in enumerate(words):
@@ -127,7 +129,7 @@ def _long_option_names(options: Iterable[click.Option]) -> Iterator[str]:
 
 
 def _option_expecting_value(word: str, options: Iterable[click.Option]) -> click.Option | None:
-    """Return the option `word` if it expects a value next, otherwise None."""
+    """If `word` is the name of an option that takes a value, return that option. Otherwise return None."""
     option = next((option for option in options if word in option.opts), None)
     return None if option is None or option.is_flag or option.count else option
 

@@ -119,7 +119,7 @@ def view(**params: Any) -> int:
 @o.shared(SOURCE_OPTIONS, (INIT, DISABLED), o.COMMON)
 @PLUGINS
 def init(**params: Any) -> int:
-    """Write a configuration with every setting at its default."""
+    """Print a configuration with every setting at its default."""
     from pyplay.cli.tools.config_text import default_config  # noqa: PLC0415  # the tables of settings are long
 
     sys.stdout.write(default_config(params["form"], params["kind"], _plugins(params), disabled=params["disabled"]))

@@ -18,7 +18,7 @@ from pyplay.diagnostics.errors import OptionsError
 def command(**params: Any) -> int:
     """Remove the resources that a playbook created, and restore those it changed.
 
-    It works from the ledger: the playbook only names the stack, and need not exist any more.
+    The resources are read from the ledger. PLAYBOOK only selects their stack, so the file may have been deleted.
     """
     from pyplay.cli.planning.removing.commands import destroy  # noqa: PLC0415  # --help needs none of it
 

@@ -28,7 +28,7 @@ FILE_KINDS = (
     *("become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "netconf", "role", "shell"),
     *("strategy", "vars", "action"),
 )
-"""Kinds of plugin that are documented in the files of users and collections.
+"""The kinds of plugin for which `doc` reads the documentation from files in the project and in collections.
 
 For the built-in plugins of these kinds, `doc` only points to a page of pyplay's documentation.
 """
@@ -141,7 +141,7 @@ def _is_supported(kind: str, name: str) -> bool:
 
 
 def _is_chosen(name: str, names: Collection[str]) -> bool:
-    """Whether `name` is selected by `names`, which may include collections and namespaces."""
+    """Whether the command line arguments `names` select `name`. An argument may be a whole collection or namespace."""
     return not names or any(name == prefix or name.startswith(f"{prefix}.") for prefix in map(short_name, names))
 
 
@@ -165,7 +165,10 @@ def _describe(context: click.Context, files: DocFiles, params: Mapping[str, Any]
 
 
 def _find_entries(files: DocFiles, kind: str, names: Collection[str], entry_point: str) -> Mapping[str, DocEntry]:
-    """Return the entries for `names` in order, or all built-in entries if there are no names. Raises OptionsError."""
+    """Return the entries for `names`, in order. If `names` is empty, return all built-in entries.
+
+    Raises OptionsError for an unknown name or entry point.
+    """
     built_in = _builtins_of(kind)
     if not names:
         return built_in
@@ -245,6 +248,7 @@ def _builtin_module_names() -> list[str]:
 
 
 def _module_entry(name: str) -> DocEntry:
+    """Describe the built-in module `name`. The options of its action are merged with those of its host-side module."""
     from pathlib import Path  # noqa: PLC0415  # --help needs none of it
 
     import pyplay.actions  # noqa: PLC0415
@@ -270,7 +274,7 @@ def _schema() -> dict[str, Any]:
 
     modules: dict[str, Any] = {}
     for name, entry in _entries("module").items():
-        if name == "import_playbook":  # it is written in place of a play, not of a task
+        if name == "import_playbook":  # it belongs in the list of plays, not in a list of tasks
             continue
         modules[name] = modules[resolve_action(name)] = entry.options
     return playbook_schema(modules)

@@ -34,7 +34,7 @@ _BECOME_PASSWORDS = o.BECOME[3:]  # only the passwords: the ledger records which
     o.COMMON,
 )
 def command(**params: Any) -> int:
-    """Show resources that changed since they were applied. It needs no playbook, and changes no host.
+    """Show resources that changed since they were applied. Needs no playbook, and changes no host.
 
     Exits with 0 without drift, 2 with drift, and 1 if a host could not be checked.
     """

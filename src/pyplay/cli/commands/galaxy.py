@@ -69,7 +69,7 @@ _ROLES_PATH = o.option("-p", "--roles-path", "path", metavar="DIR", help="The ro
 _REQUIREMENTS = o.option("-r", "--requirements-file", "requirements", metavar="FILE", help="The requirements file.")
 _ROLE_FILE = o.option("-r", "--role-file", "requirements", metavar="FILE", help="The requirements file.")
 _FORMAT = o.option(
-    "--format", "form", type=click.Choice(["human", "yaml", "json"]), default="human", help="The checksum algorithm."
+    "--format", "form", type=click.Choice(["human", "yaml", "json"]), default="human", help="The output format."
 )
 _NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
 _UNSUPPORTED: dict[str, dict[str, str]] = {
@@ -92,10 +92,14 @@ class _ContentGroup(click.Group):
 
 
 class _Group(click.Group):
-    """The top-level command. `role` is optional, and a bare `install` reads both kinds from a file."""
+    """The top-level command.
+
+    The word `role` may be left out before a role subcommand. `install` is the exception: without `role`, it installs
+    both the roles and the collections of a requirements file.
+    """
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        """Insert `role` before a bare role subcommand."""
+        """Insert `role` if the first argument is a role subcommand other than `install`."""
         if args and args[0] in {*role.commands, *_UNSUPPORTED["role"]} - {"install"}:
             args = ["role", *args]
         return super().parse_args(ctx, args)
@@ -111,7 +115,7 @@ def _print_line(line: str) -> None:
 def command(**_flags: Any) -> None:
     """Install, list, check and build roles and collections with the syntax of ansible-galaxy.
 
-    `pyplay install` does the same, and keeps a lock.
+    `pyplay install` also installs them, and records their versions in a lock file.
     """
 
 
@@ -207,7 +211,7 @@ def _install(requirements: Sequence[Requirement], flags: Mapping[str, Any]) -> i
 
 
 def _report_installed(locked: LockEntry, target: Path) -> None:
-    """Report an installation in the format that wrappers parse."""
+    """Report an installation in the format that tools such as ansible-lint and Molecule parse."""
     if locked.kind is ContentKind.COLLECTION:
         _print_line(f"Installing '{locked.name}:{locked.version}' to '{target}'")
         _print_line(f"{locked.name}:{locked.version} was installed successfully")

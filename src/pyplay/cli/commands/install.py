@@ -33,7 +33,7 @@ _NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
 
 
 class Group(click.Group):
-    """A group whose first word may be a subcommand; without one, the arguments are installed."""
+    """A command group with a default subcommand: `pyplay install NAME` means `pyplay install add NAME`."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Insert the default subcommand if the arguments name none."""
@@ -187,7 +187,7 @@ def verify(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
 @o.shared(o.COMMON)
 @click.argument("directory", default=".", metavar="[DIRECTORY]")
 def build(directory: str, *, output_path: str, force: bool, **_flags: Any) -> int:
-    """Pack the collection in DIRECTORY: the same files always give the same bytes."""
+    """Pack the collection in DIRECTORY into a reproducible archive."""
     archive = build_collection(Path(directory).absolute(), Path(output_path).absolute(), force=force)
     sys.stdout.write(f"{archive}\n")
     return 0

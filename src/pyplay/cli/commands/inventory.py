@@ -50,7 +50,7 @@ def command(**params: Any) -> int:
 
 
 def _playbook_vars(session: Any) -> list[VarsFiles]:
-    """Return the `group_vars` and `host_vars` of the playbook directory, unless the settings disable them."""
+    """Return the `group_vars` and `host_vars` of the playbook directory, or nothing if the settings disable them."""
     from pyplay.inventory.varfiles import VarsFiles  # noqa: PLC0415  # --help needs none of it
 
     settings = session.settings

@@ -1,4 +1,7 @@
-"""`pyplay ledger`: inspect and correct the record of applied resources."""
+"""`pyplay ledger`: inspect and correct the record of applied resources.
+
+`cli.planning.ledger` explains the terms used here, such as entry, claim, stack, intent and workspace.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +57,10 @@ def command() -> None:
 
 
 def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[Subcommand], object]:
-    """Return a decorator that registers the subcommand `name`. The function is called with a session and a ledger."""
+    """Return a decorator that registers a function as the subcommand `name`.
+
+    The decorated function is called with a session and the open ledger.
+    """
 
     def decorate(function: Subcommand) -> object:
         @functools.wraps(function)
@@ -164,7 +170,7 @@ def pull(_session: Session, ledger: SqlLedger) -> None:
     if not ledger.lineage():
         message = f"the ledger {ledger.database.shown} has no workspace {ledger.workspace}"
         raise LedgerError.of("empty-ledger", message, help="check --workspace and the current directory")
-    with tempfile.TemporaryFile("w+") as spool:  # a slow reader must not block writers
+    with tempfile.TemporaryFile("w+") as spool:  # so that a slow pipe does not block the ledger's writers
         dump.pull(ledger, spool)
         spool.seek(0)
         shutil.copyfileobj(spool, sys.stdout)

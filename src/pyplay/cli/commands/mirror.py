@@ -138,7 +138,7 @@ def _publish(content: ContentMirror, lock_file: Path | None, lock: Lock, flags: 
 @o.shared(o.COMMON)
 @click.argument("mirror")
 def lock_(mirror: str, *, requirements: str, upgrade: bool, **_flags: Any) -> int:
-    """Write pyplay.lock for all platforms from MIRROR, a directory or URL; install nothing."""
+    """Write pyplay.lock for all platforms, and install nothing. MIRROR is a directory or URL."""
     environment, path = current_environment(), lock_path(requirements)
     content_requirements, providers = read_all(Path(requirements))
     server, lock = environment.mirror(mirror), read_lock(path)
@@ -174,7 +174,7 @@ def merge(directory: str, others: tuple[str, ...], **_flags: Any) -> int:
 @o.shared(o.COMMON)
 @click.argument("directory")
 def verify(directory: str, **_flags: Any) -> int:
-    """Check every document, and every archive against its hashes."""
+    """Check the mirror's JSON files, and check every archive against its hashes."""
     root = _existing_directory(directory)
     problems = [*MirrorLayout(root).find_problems(), *ContentMirror(root).find_problems()]
     for problem in problems:
@@ -188,7 +188,7 @@ def verify(directory: str, **_flags: Any) -> int:
 @o.shared(o.COMMON)
 @click.argument("directory")
 def list_(directory: str, **_flags: Any) -> int:
-    """List providers, versions and platforms; roles and collections."""
+    """List the providers, roles and collections in the mirror DIRECTORY."""
     layout = MirrorLayout(_existing_directory(directory))
     for address in layout.addresses():
         for version in layout.versions(address):

@@ -9,7 +9,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 
-WHERE = (
+SEARCH_OPTIONS = (
     o.option(
         "-M", "--module-path", multiple=True, metavar="PATH", help="Additional directories to search for modules."
     ),
@@ -36,7 +36,7 @@ def command() -> None:
 @o.option("-C", "--check", is_flag=True, help="Predict changes without making them.")
 @o.option("-D", "--diff", is_flag=True, help="Show differences.")
 @o.option("--python", "interpreter", metavar="PATH", help="The interpreter (default: discovered as on hosts).")
-@o.shared(WHERE, o.COMMON)
+@o.shared(SEARCH_OPTIONS, o.COMMON)
 @click.argument("module")
 def run(**params: Any) -> int:
     """Run MODULE, a name or the path of a file, on this machine and show its result as JSON.
@@ -50,13 +50,13 @@ def run(**params: Any) -> int:
 
 @command.command(cls=o.Command, context_settings=_HELP)
 @o.option("-o", "--output", metavar="FILE", help="The output file (default: NAME.pyz in this directory).")
-@o.shared(WHERE, o.COMMON)
+@o.shared(SEARCH_OPTIONS, o.COMMON)
 @click.argument("module")
 def pack(**params: Any) -> int:
     """Pack MODULE and its imports from pyplay and its collection into one file that any Python 3 can run.
 
-    It reads JSON arguments from standard input, or from a file on its command line: {"ANSIBLE_MODULE_ARGS": {"option":
-    "value"}}.
+    The packed module reads its arguments from standard input, or from a file named on its command line. The format is
+    {"ANSIBLE_MODULE_ARGS": {"option": "value"}}.
     """
     from pyplay.cli.tools.module_files import pack_module  # noqa: PLC0415  # --help needs none of it
 

@@ -63,7 +63,7 @@ def command(**params: Any) -> int:
     if path is None:
         document, session = making.preview(params, zygote)
     else:
-        from pyplay.cli.planning import flow  # noqa: PLC0415  # snapshots, keys and all of apply
+        from pyplay.cli.planning import flow  # noqa: PLC0415  # slow to import, and only needed to save a plan
 
         flow.check_can_save(path)
         proposal, session = flow.propose(params, zygote)

@@ -56,11 +56,11 @@ def command(**params: Any) -> int:
         session.check_limit()
         if any(params[name] for name in _LISTING_PARAMS):
             return _print_listing(session, params, plays)
-        from pyplay.cli.running.run import run_playbooks  # noqa: PLC0415  # asyncio and all that a run needs
+        from pyplay.cli.running.run import run_playbooks  # noqa: PLC0415  # slow to import: it loads asyncio
 
         program = click.get_current_context().find_object(Program) or Program()
         if session.settings.ledger == "always" and not session.options.check:
-            from pyplay.cli.planning.ledger.recording import run_recorded  # noqa: PLC0415  # only with a ledger
+            from pyplay.cli.planning.ledger.recording import run_recorded  # noqa: PLC0415  # rarely needed
 
             return run_recorded(session, plays, program.zygote)
         return run_playbooks(session, plays, program.zygote)
@@ -70,10 +70,10 @@ _LISTING_PARAMS = ("list_hosts", "list_tasks", "list_tags", "syntax_check")
 
 
 def load_playbooks(session: Session, *, run: bool) -> list[tuple[str, list[Play]]]:
-    """Return the plays of each playbook.
+    """Return the plays of each playbook. `run` is false for listings and `--syntax-check`.
 
-    If a playbook cannot be parsed, raises AuthorError with the parse errors and any errors that the static checks find
-    in the remaining tasks. `run` is false for listings and `--syntax-check`.
+    Raises AuthorError if a playbook cannot be parsed. The tasks that could be parsed are still checked, so that all
+    errors are reported at once.
     """
     try:
         return session.load_plays()

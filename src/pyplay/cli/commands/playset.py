@@ -1,4 +1,7 @@
-"""`pyplay playset`: generate applications from one template, and roll them out in steps."""
+"""`pyplay playset`: generate applications from one template, and roll them out in steps.
+
+`cli.playsets` implements the subcommands and explains their terms.
+"""
 
 from __future__ import annotations
 

@@ -31,11 +31,11 @@ ENCRYPT_ID = (
     o.option("--encrypt-vault-id", metavar="ID", help="The identity to encrypt with, if there are several passwords."),
 )
 OUTPUT = (o.option("--output", metavar="FILE", help="Write to this file instead; - is standard output."),)
-NEW = (
+NEW_PASSWORD_OPTIONS = (
     o.option("--new-vault-password-file", metavar="FILE", help="File (or script) with the new password."),
     o.option("--new-vault-id", metavar="ID@SOURCE", help="The new identity and its password source."),
 )
-STRING = (
+STRING_OPTIONS = (
     o.option("-p", "--prompt", is_flag=True, help="Ask for the value."),
     o.option("--show-input", is_flag=True, help="Show the value while it is typed."),
     o.option("-n", "--name", "names", multiple=True, metavar="NAME", help="Name of the variable; once per value."),
@@ -64,7 +64,7 @@ class VaultCommand:
         return vault_secrets(self.args, self.settings, print_stderr, ask=True)
 
     def encryption_secret(self) -> VaultSecret:
-        """Return the password to encrypt with. A password that is typed must be typed twice.
+        """Return the password to encrypt with. At a prompt, the user must type it twice.
 
         Raises OptionsError if the selected password is unavailable, or if there are several passwords and none is
         selected.
@@ -73,7 +73,10 @@ class VaultCommand:
         return self.pick(secrets)
 
     def pick(self, secrets: VaultSecrets) -> VaultSecret:
-        """Return the password in `secrets` that `--encrypt-vault-id` or the settings select, or the only one."""
+        """Return the password in `secrets` that `--encrypt-vault-id` or the settings select.
+
+        If nothing is selected, return the only password. Raises OptionsError if there are several.
+        """
         label = self.params.get("encrypt_vault_id") or self.settings.vault_encrypt_identity
         if label is None and len(secrets.secrets) > 1:
             labels = ", ".join(secret.label for secret in secrets.secrets)
@@ -102,7 +105,8 @@ class VaultCommand:
     def edit(self, data: bytes, name: str) -> bytes:
         """Return `data` after the user has edited it.
 
-        Raises OptionsError without a terminal or a configured editor, since vi would wait forever.
+        Raises OptionsError if there is neither a terminal nor a configured editor, because the default editor, vi,
+        would wait forever.
         """
         if "editor" not in self.settings.origins and not (sys.stdin.isatty() and sys.stdout.isatty()):
             hint = "set EDITOR to another program, or use `pyplay vault decrypt` and `encrypt`"
@@ -125,7 +129,7 @@ def print_stderr(message: Diagnostic | str) -> None:
 
 
 def report_success(text: str) -> int:
-    """Print `text` if standard output is a terminal, and return the exit code 0."""
+    """Return the exit code 0. If standard output is a terminal, first print `text` to standard error."""
     if sys.stdout.isatty():
         print_stderr(text)
     return 0
@@ -218,7 +222,7 @@ def decrypt_files(**params: Any) -> int:
 
 
 @command.command(cls=o.Command, context_settings=HELP)
-@o.shared(o.VAULT, o.COMMON, ENCRYPT_ID, NEW)
+@o.shared(o.VAULT, o.COMMON, ENCRYPT_ID, NEW_PASSWORD_OPTIONS)
 @FILES
 def rekey(**params: Any) -> int:
     """Change the password of encrypted files."""
@@ -232,7 +236,7 @@ def rekey(**params: Any) -> int:
 
 
 @command.command("encrypt_string", cls=o.Command, context_settings=HELP)
-@o.shared(o.VAULT, o.COMMON, OUTPUT, ENCRYPT_ID, STRING)
+@o.shared(o.VAULT, o.COMMON, OUTPUT, ENCRYPT_ID, STRING_OPTIONS)
 @click.argument("texts", nargs=-1, metavar="[TEXT]...")
 def encrypt_string(**params: Any) -> int:
     """Encrypt values for use in YAML files."""

@@ -1,4 +1,8 @@
-"""Apply a plan: run its playbooks, record the changes in the ledger, remove old resources, and print a summary."""
+"""Apply a plan: run its playbooks, record the changes in the ledger, remove old resources, and print a summary.
+
+Handlers that were notified but did not run are *owed*. The ledger keeps them for the next apply. A host is
+*contradicted* if its state no longer matches the plan.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,7 @@ if TYPE_CHECKING:
     from pyplay.workers.processes.zygote import Zygote
 
 CONTRADICTED = 6
-"""The exit code of an apply that finds that a host or the ledger differs from the plan."""
+"""The exit code of an apply when a host or the ledger differs from the plan."""
 
 _MAX_NAMED_TASKS = 6
 _CHANGES_BY_VERB = {
@@ -48,7 +52,7 @@ def apply_plan(
 ) -> int:
     """Run the playbooks, check each task against `plan`, and return the exit code. Raises AuthorError as a run does."""
     applier = Applier(plan)
-    # tasks that replace resources must not be sent before earlier results are back
+    # A task that replaces a resource must wait for the results of earlier tasks, so tasks cannot be sent ahead of time.
     if any(replacement.removes_first or replacement.watches for _, _, replacement in plan.replacements):
         session.disable_look_ahead()
     with record_apply(session, plan, locks) as recording:

@@ -22,7 +22,10 @@ _PASSWORD_OPTIONS = (
     {"ask_become_pass", "become_password_file"},
     {"ask_vault_pass", "vault_password_file", "vault_id"},
 )
-"""The alternative options for each password. If the apply uses one of a group, the plan's whole group is dropped."""
+"""For each password, the options that can supply it.
+
+If `apply` is given any option of a group, all the options of that group in the saved plan are ignored.
+"""
 _PATH_OPTIONS = frozenset({"private_key", "connection_password_file", "become_password_file", "vault_password_file"})
 _ALLOWED_OPTIONS = frozenset({"forks", "parallelism", "lock_timeout", "no_refresh", "diff", "verbose"}).union(
     *_PASSWORD_OPTIONS
@@ -52,7 +55,10 @@ def saved_plan_overrides(context: click.Context, apply_options: Sequence[Callabl
 
 
 def _with_absolute_paths(name: str, value: Any) -> Any:
-    """Make the paths in an option's value absolute, because the apply changes to the directory the plan was made in."""
+    """Make the paths in an option's value absolute.
+
+    The apply will change to the directory where the plan was made, which would break relative paths.
+    """
     if value.__class__ is tuple:
         return tuple(_with_absolute_paths(name, item) for item in value)
     if name == "vault_id":

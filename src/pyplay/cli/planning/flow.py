@@ -1,10 +1,12 @@
-"""The stages between a command line and a changed host.
+"""The stages of planning and applying.
 
-`propose` makes a *proposal*: a plan, its options, and a snapshot of every file that planning read. `save` and `restore`
-write it to a plan file and read it back, `is_approved` asks the user, and `carry_out` applies it.
+- `propose` makes a *proposal*: a plan, its options, and a snapshot of every file that planning read.
+- `save` writes a proposal to a plan file, and `restore` reads it back.
+- `is_approved` asks the user.
+- `carry_out` applies the proposal.
 
 Throughout, `params` maps a command's option names to their values. A missing name counts as an option that was not
-given.
+given. `zygote` is the process that will fork the workers, if it is already running.
 """
 
 from __future__ import annotations
@@ -38,8 +40,11 @@ if TYPE_CHECKING:
 def propose(
     params: Mapping[str, Any], zygote: Zygote | None = None, early_locks: EarlyLocks | None = None
 ) -> tuple[Proposal, Session]:
-    """Plan the playbooks of `params`; return the proposal and the session that made it. Raises AuthorError."""
-    from pyplay.cli.planning import making  # noqa: PLC0415  # the apply of a saved plan needs none of it
+    """Plan the playbooks named in `params`. Return the proposal and the session that made it. Raises AuthorError.
+
+    If `early_locks` is given, the hosts are locked in the ledger before planning starts.
+    """
+    from pyplay.cli.planning import making  # noqa: PLC0415  # not needed to apply a saved plan
 
     recorder = Recorder()
     with recorder.installed():

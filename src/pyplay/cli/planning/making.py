@@ -41,15 +41,16 @@ if TYPE_CHECKING:
 def planning_session(params: Mapping[str, Any]) -> Session:
     """Return a session for making a plan.
 
-    It prints only warnings and loads no callbacks, since a plan changes nothing.
+    The session prints only warnings. It loads no callback plugins, because a plan changes nothing that they could
+    report.
     """
     return Session({**params, "planning": True}, choose_reporters=lambda _: ReporterChoice("null"))
 
 
 def preview(params: Mapping[str, Any], zygote: Zygote | None = None) -> tuple[dict[str, Any], Session]:
-    """Make a plan that is only displayed, and return its document and session. Raises AuthorError.
+    """Make a plan that will only be displayed, and return its document and session. Raises AuthorError.
 
-    This is faster than `flow.propose`, because a plan that is never applied needs no snapshot.
+    This is faster than `flow.propose`, because a plan that is never applied needs no snapshot of the files it read.
     """
     session = planning_session({**params, "only_shown": True})
     with session.screen.logging_errors():
@@ -70,6 +71,7 @@ def _run_planning(
     ledger_tracker: MachineTracker | None,
     owed: Mapping[str, Any],
 ) -> Plan:
+    """Run the playbooks in planning mode. `owed` holds the handlers that earlier applies notified but did not run."""
     builder = PlanBuilder()
     with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as file, closing(Journal(file.name)) as journal:
         code = run_playbooks(

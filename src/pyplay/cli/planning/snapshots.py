@@ -38,7 +38,7 @@ def take_snapshot(recorder: Recorder, session: Session, plan: Plan) -> Snapshot:
     projects = list(dict.fromkeys(play.basedir for play in session.loader.plays.values()))
     roles = list(dict.fromkeys(role.path for role in session.loader.roles.values()))
     reserve = Reserve(recorder, _password_files(session))
-    for directory in session.plugins.folders("callback"):  # a plan runs no callbacks
+    for directory in session.plugins.folders("callback"):  # planning loads no callbacks, but the apply will
         reserve.add_tree(directory)
     steps = [step for step in _distinct_steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
     if plan.has_work or steps:
@@ -56,7 +56,7 @@ def take_snapshot(recorder: Recorder, session: Session, plan: Plan) -> Snapshot:
 
 
 def _reserve_step_files(reserve: Reserve, session: Session, steps: Iterable[Step]) -> None:
-    """Add the source files and the non-built-in modules that the tasks of `steps` use to `reserve`."""
+    """Add to `reserve` the files that the tasks of `steps` use: source files, and modules that are not built in."""
     tasks = {task.address: task for task in session.loader.tasks.values()}
     step_tasks: dict[str, Task] = {}
     for step in steps:
@@ -74,6 +74,7 @@ def _reserve_step_files(reserve: Reserve, session: Session, steps: Iterable[Step
 
 
 def _password_files(session: Session) -> Iterator[str]:
+    """Yield the paths of the password and key files, which must stay out of the reserve."""
     args, settings = session.args, session.settings
     yield from (name.split("@", 1)[-1] for name in (*(args.vault_id or ()), *settings.vault_identity_list))
     yield from args.vault_password_file or ()
@@ -95,13 +96,13 @@ def replaying(snapshot: Snapshot, plan: Plan) -> Generator[Replay]:
     with contextlib.chdir(snapshot.directory if os.access(snapshot.directory, os.X_OK) else "."), replay.installed():
         try:
             yield replay
-        # attach the source lines now, because the error is printed after the replay has ended
+        # Attach the source lines now. By the time the error is printed, the snapshot's files are no longer available.
         except AuthorError as error:
             raise type(error)(map(_with_source_line, error.diagnostics)) from error
 
 
 def _check_local_directories(snapshot: Snapshot, plan: Plan) -> None:
-    """Raise AuthorError if the plan runs tasks on the controller, and a playbook directory no longer exists."""
+    """Raise AuthorError if a playbook directory no longer exists, but the plan has local tasks that would run in it."""
     missing = next((directory for directory in snapshot.projects if not os.path.isdir(directory)), None)
     if missing and any(
         (step.scope or name) == CONTROLLER and step.answer is None and traits_of(step.action).talks

@@ -1,8 +1,8 @@
 """Call modules on hosts without a playbook, for drift detection, crash recovery and removals.
 
-A *visit* is an object whose code runs in a worker and makes the module calls for one host. To reuse a run's workers and
-connections, `visit_hosts` runs a generated play with one dummy task, and the workers run each host's visit in its
-place.
+A *visit* is an object whose code runs in a worker and makes the module calls for one host. To reuse the workers and
+connections of an ordinary run, `visit_hosts` runs a generated play with one dummy task. Instead of that task, the
+workers run each host's visit.
 """
 
 from __future__ import annotations
@@ -49,11 +49,15 @@ def visit_hosts(
     on_answer: Callable[[str, Any], None] | None = None,
     zygote: Zygote | None = None,
 ) -> dict[str, Any]:
-    """Run each host's visit in a worker, and return the results by host. A failed visit gives a `VisitFailure`.
+    """Run each host's visit in a worker, and return the results by host.
 
-    Results must be picklable. `connection_vars` say how to reach hosts that are not in the inventory. `on_answer` is
-    called as each visit ends. The caller must apply `--limit` itself. Raises AuthorError as a run does, and
-    KeyboardInterrupt.
+    Results must be picklable. The result of a failed visit is a `VisitFailure`. `--limit` is ignored here, so the
+    caller must apply it.
+
+    `connection_vars` holds the variables that are needed to reach hosts outside the inventory. `on_answer` is called
+    with the host's name and result as each visit ends.
+
+    Raises AuthorError as a run does, and KeyboardInterrupt.
     """
     if not visits:
         return {}
@@ -105,7 +109,7 @@ class _AnswerCollector(Observer):
         self.answers: dict[str, Any] = {}
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Extract the answer from a result, which no reporter of this session shows."""
+        """Extract the visit's answer from the result of the dummy task."""
         del iterator, task
         name, reason = self._names[result.host], str(result.result.get("msg")).removeprefix("Task failed: ")
         self.answers[name] = result.result.get(ANSWER, VisitFailure(reason, result.unreachable))

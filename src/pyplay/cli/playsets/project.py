@@ -1,4 +1,7 @@
-"""Open a playset file, together with the settings, inventories, ledger and working directory that its commands need."""
+"""Open a playset file, together with the settings, inventories, ledger and working directory that its commands need.
+
+The docstring of this package explains playsets, applications and rollouts.
+"""
 
 from __future__ import annotations
 
@@ -102,7 +105,7 @@ class Project:
     def reconcile(self, playset: Playset, *, ignore_ledger: bool = False) -> Reconciled:
         """Generate the applications of `playset` from fresh inputs, and compare them with the ledger.
 
-        With `ignore_ledger`, compare them with an empty ledger instead.
+        If `ignore_ledger` is true, compare them with an empty ledger instead.
         """
         templates = Templates(self.session.render, self.session.secrets.mask, self.path.parent)
         repositories, store = self._repositories(), self.stores[playset.name]
@@ -141,7 +144,7 @@ class Project:
         return ProcessJobs(setup, Children({**os.environ, "PYPLAY_WORKSPACE": self.ledger.workspace}), self.ledger)
 
     def controller_of(self, playset: Playset) -> str | None:
-        """Return the user and process of a playset's controller, if one is running."""
+        """Return the user and process id of the controller that is running the rollout of `playset`, or None."""
         holder = self.ledger.locks().get(lock_name(playset.name))
         return f"{holder.who}, process {holder.pid}" if holder and not is_dead(holder) else None
 
@@ -158,6 +161,7 @@ class Project:
         sys.stdout.flush()
 
     def _check_tasks(self, tasks: SourceList) -> None:
+        """Parse `tasks` as if they were in a play, and raise PlaysetError for their errors."""
         play = SourceMap({"hosts": Trusted("all"), "tasks": tasks}, tasks.origin)
         try:
             self.session.loader.load_plays(SourceList([play], tasks.origin), str(self.path))
@@ -204,7 +208,7 @@ class Project:
         return Repositories(self._private_directory / ".repositories", os.environ)
 
     def _snapshots(self, playset: Playset, repositories: Repositories) -> Snapshots:
-        """Return the store for snapshots of the applications' files.
+        """Return the store that keeps a copy (a *snapshot*) of each application's files.
 
         Snapshots exclude the playset file, inventories, secrets, the ledger and pyplay's own output files.
         """

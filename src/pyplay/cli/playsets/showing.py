@@ -1,4 +1,7 @@
-"""`playset render`, `playset plan` and `playset status`. These commands change neither hosts nor the ledger."""
+"""`playset render`, `playset plan` and `playset status`. These commands change neither hosts nor the ledger.
+
+The docstring of this package explains the terms, such as reconcile, sync and member.
+"""
 
 from __future__ import annotations
 
@@ -67,7 +70,7 @@ def render(project: Project) -> int:
 
 
 def plan(project: Project, *, probe: bool) -> int:
-    """Print what a sync would do; with `probe`, also the plan of each application that it would sync."""
+    """Print what a sync would do. If `probe` is true, also plan each pending application and print its plan."""
     failed = has_work = False
     for result in reconcile_all(project):
         syncs = _pending_syncs(project, result, probe=probe)
@@ -93,6 +96,7 @@ def plan(project: Project, *, probe: bool) -> int:
 
 
 def _pending_syncs(project: Project, result: Reconciled, *, probe: bool) -> list[dict[str, Any]]:
+    """Return a record for each application that a sync would apply, with the reason why it would have to wait."""
     playset, names, now = result.playset, project.params["app"], time.time()
     rollout = Order(playset, now, names).sync(result.enter(project.stores[playset.name].read(), now))
     gates = compute_status(rollout, playset, now, names or None)
@@ -123,7 +127,10 @@ def _preview_all(project: Project, playset: Playset, applications: Sequence[Appl
 
 
 def status(project: Project) -> int:
-    """Print the rollouts' status. `--watch` prints it again after each change, in place on a terminal."""
+    """Print the status of the rollouts.
+
+    With `--watch`, print it again after each change. On a terminal, the new status replaces the old one.
+    """
     last_documents = None
     while True:
         documents = [_status(project, playset) for playset in project.playsets]

@@ -1,4 +1,7 @@
-"""Operator commands: adopt and delete applications, and control a rollout."""
+"""Operator commands: adopt and delete applications, and control a rollout.
+
+The docstring of this package explains the terms, such as rollout, member and soak.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ _DRY_RUN = Line("Dry run: nothing was changed.")
 
 
 def adopt(project: Project) -> int:
-    """Take over the generated applications that belong to another playset or stack."""
+    """Take over the generated applications that the ledger lists under another playset or a plain playbook."""
     selected_names, dry_run = project.params["app"], project.params["dry_run"]
     for result in reconcile_all(project):
         playset, store = result.playset, project.stores[result.playset.name]
@@ -43,7 +46,10 @@ def adopt(project: Project) -> int:
 
 
 def delete(project: Project) -> int:
-    """Remove all applications of the playsets, or those of `--app`. Asks before it destroys resources."""
+    """Remove all applications of the playsets, or only those that `--app` names.
+
+    If resources would be destroyed, ask for confirmation first.
+    """
     params = project.params
     actions = {
         name: Action.DESTROY if playset.destroys(cascade=params["cascade"]) else Action.FORGET

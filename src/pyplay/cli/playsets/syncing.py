@@ -1,7 +1,7 @@
 """`playset sync` and `playset delete`: run the playset controller, with its lock, signals, output and notifications.
 
-The playset controller is the loop that starts and watches the applies of a rollout. It is not a run's controller
-process.
+The *playset controller* is the loop that starts and watches the applies of a rollout. It is not the same as the
+controller process of a playbook run. The docstring of this package explains the other terms.
 """
 
 from __future__ import annotations
@@ -42,14 +42,14 @@ if TYPE_CHECKING:
     from pyplay.playset.sync.events import Event
 
 WAITING = 3
-"""The exit code of a sync that stops because it needs an approval or a sync window."""
+"""The exit code of a sync that stops because it must wait for an approval, or for a time at which syncs are allowed."""
 
 
 class Syncer:
     """Runs the controller for the playsets of `project`. Any method may raise AuthorError.
 
-    `only` restricts it to some applications. With an `interval`, it reconciles every `interval` seconds until it is
-    stopped.
+    If `only` is given, just the applications that it names are handled. If `interval` is given, the controller
+    reconciles every `interval` seconds until it is stopped.
     """
 
     def __init__(self, project: Project, only: Collection[str] | None, interval: float | None = None) -> None:
@@ -84,7 +84,7 @@ class Syncer:
             return self._run()
 
     def delete(self, *, cascade: bool | None) -> int:
-        """Remove the applications that were given as `only`; return the exit code."""
+        """Remove the applications that the constructor received in `only`, and return the exit code."""
         with self._take_control():
             for managed in self._controller.managed:
                 names = managed.seen.members.keys() & set(self._only or ())
@@ -97,6 +97,7 @@ class Syncer:
 
     @contextmanager
     def _take_control(self) -> Generator[None]:
+        """Lock the playsets against other controllers, and recover from a previous controller that was interrupted."""
         with self._locks, self._notifier:
             try:
                 self._locks.take([lock_name(playset.name) for playset in self._project.playsets])
@@ -195,8 +196,8 @@ class Syncer:
             self._project.print_json(event.document())
         elif not event.is_routine:
             self._project.print_lines([event_line(event)])
-        # Skip the first event if it only repeats the status from before this sync, as it does for most syncs run from
-        # cron.
+        # Send no notification if the first event only repeats the status from before this sync. Otherwise, most syncs
+        # that cron starts would send one.
         if self._initial_reasons.pop(playset.name, None) != event.reason:
             self._notifier.notify(playset, event)
 

@@ -1,4 +1,4 @@
-"""Point errors of an ad-hoc command at the text of `-a`.
+"""Make the errors of an ad-hoc command point into the text of `-a`.
 
 An ad-hoc command runs a generated play that the user never sees, so a location in that play would be useless.
 """
@@ -33,8 +33,9 @@ def locating_errors(arguments: str) -> Generator[None]:
 def locate_in_arguments(diagnostic: Diagnostic, arguments: str) -> Diagnostic:
     """Return `diagnostic` with a location in `arguments`, the text of `-a`.
 
-    It keeps its position if it already has one in that text. Otherwise it points at the argument that it is about, or
-    at the start of the text. If `arguments` is empty, it gets no location.
+    A diagnostic that already points into that text keeps its position. Otherwise, it is pointed at the argument that it
+    concerns, or at the start of the text if that argument is not found. If `arguments` is empty, the location is
+    removed.
     """
     origin = diagnostic.origin
     if origin is None or origin.path not in (AD_HOC, ARGUMENTS):

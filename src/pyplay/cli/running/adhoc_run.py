@@ -51,9 +51,9 @@ def list_hosts(session: Session, pattern: str) -> str:
 
 
 def run(session: Session, params: Mapping[str, Any], zygote: Zygote | None = None) -> int:
-    """Run the module on the hosts and return the exit code.
+    """Run the module on the hosts and return the exit code. Raises AuthorError.
 
-    `zygote` is passed to `run_playbooks`. Raises AuthorError.
+    `zygote` is the process that will fork the workers, if it is already running.
     """
     name = _render(session, params["module_name"] or session.settings.module_name)
     arguments = params["module_args"] or session.settings.module_args or ""

@@ -1,8 +1,8 @@
 """The code that hosts one callback plugin, in a process forked from the controller.
 
-The fork inherits the plays and the inventory. The controller (`cli.running.callbacks`) then sends it each event,
-together with any tasks and secrets that are new. Variables are kept current by reading the log of variable changes, as
-workers do.
+The forked process inherits the plays and the inventory. The controller (`cli.running.callbacks`) then sends it each
+event, together with any new tasks and secrets. Like a worker, the process keeps its variables current by reading the
+log of variable changes.
 """
 
 from __future__ import annotations
@@ -62,9 +62,10 @@ class _WarningsToController(Reporter):
 
 
 class CallbackHost:
-    """Loads the plugin in `file` and passes events to it. `log` is the file descriptor of the log of variable changes.
+    """Loads the plugin that is defined in `file`, and passes events to it.
 
-    The controller calls `load` and `take` by name, through a `PluginProcess`.
+    `log` is the file descriptor of the log of variable changes. The controller calls `load` and `take` by name, through
+    a `PluginProcess`.
     """
 
     def __init__(  # noqa: PLR0917  # the state inherited from the controller
@@ -84,8 +85,11 @@ class CallbackHost:
         register_modules(session.plugins, self._console, run, _cli_args(session), self._warnings.of_result)
         self._file, self._callback, self._reporter = file, Callback(file, run, warn), Fanout()
 
-    def load(self, named: bool, stdout: bool) -> bool:  # noqa: FBT001  # sent by position
-        """Load the plugin, and return whether it should run. Raises AuthorError."""
+    def load(self, named: bool, stdout: bool) -> bool:  # noqa: FBT001  # the controller passes positionally
+        """Load the plugin, and return whether it should run. Raises AuthorError.
+
+        `named` says whether the settings list the plugin. `stdout` says whether it is the stdout callback.
+        """
         if not self._callback.load(self._session.plugins.classes, named=named, stdout=stdout):
             return False
         self._reporter.add(CallbackReporter(self._callback, self._run))

@@ -1,8 +1,8 @@
 """Run the callback plugins of users and collections as reporters.
 
 Each plugin runs in its own fork of the controller, so that it cannot damage the run. This module is the controller's
-side, which sends the forks one event at a time and waits until they have handled it. `callback_host` is the other
-side.
+side. It sends one event at a time to the forked processes, and waits until they have handled it. `callback_host` is
+the plugins' side.
 """
 
 from __future__ import annotations
@@ -41,7 +41,10 @@ _CONTINUES_WITHOUT = "the run continues without it"
 def add_callbacks(
     session: Session, playbooks: Sequence[LoadedPlaybook], variables: LazyVariables, log: LogWriter
 ) -> CallbackProcesses | None:
-    """Start the plugins that the settings enable and those that need no enabling. Return None if there are none."""
+    """Start the callback plugins that the settings enable, and the plugins that run without being enabled.
+
+    Return None if no plugin runs.
+    """
     screen, classes = session.screen, session.plugins.classes
     callbacks = CallbackProcesses(session, playbooks, variables, log)
     local = {file.name: file for file in classes.local("callback", session.automatic_folders("callback"))}
@@ -67,7 +70,7 @@ def add_callbacks(
 
 
 class CallbackProcesses(Reporter):
-    """A reporter that sends each event to the plugins' processes, in the order in which they were added.
+    """A reporter that sends each event to the plugins' processes, in the order in which the plugins were added.
 
     Use it as a context manager, which stops the processes on exit.
     """
@@ -104,7 +107,7 @@ class CallbackProcesses(Reporter):
         self._show_warnings()
 
     def add_named(self, name: str, *, stdout: bool) -> bool:
-        """Start the plugin `name` from the settings, and return whether it runs. A failure is reported as a warning."""
+        """Start the plugin that the settings call `name`, and return whether it runs. A failure causes a warning."""
         warn = self._session.warn
         try:
             file = self._session.plugins.classes.find("callback", name)
@@ -116,9 +119,9 @@ class CallbackProcesses(Reporter):
         return file is not None and self.add(file, named=True, stdout=stdout)
 
     def add(self, file: PluginFile, *, named: bool = False, stdout: bool = False) -> bool:
-        """Start the plugin in `file`, and return whether it runs.
+        """Start the plugin that is defined in `file`, and return whether it runs.
 
-        It does not if it needs enabling and is not `named`.
+        `named` says whether the settings list the plugin. A plugin that must be enabled runs only if `named` is true.
         """
         if file.path in self._seen_paths:
             return False
@@ -187,6 +190,7 @@ class CallbackProcesses(Reporter):
             self._session.warn(self._warnings.pop(0))
 
 
+# Give `CallbackProcesses` a forwarding method for each event that a plugin's process handles.
 for _name in EVENTS:
     if _name in vars(CallbackReporter) or _name in vars(QuietReporter):
         setattr(CallbackProcesses, _name, partialmethod(CallbackProcesses._send, _name))  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]

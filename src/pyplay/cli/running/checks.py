@@ -40,7 +40,7 @@ def check_plays(session: Session, plays: Sequence[Play], variables: Variables, *
     """Check `plays`: show warnings for possible problems, and raise PlaybookError for definite ones.
 
     `run` is true if the plays are about to run, and false for `--syntax-check`. Before a run, a play without hosts is
-    checked less strictly, and templates are not checked, because rendering them will reveal their errors.
+    checked less strictly. Templates are then not checked at all, because rendering them will reveal their errors.
     """
     if run:
         directories = [*session.directories, *(role.path for role in session.loader.roles.values())]
@@ -69,9 +69,9 @@ def _may_have_dependencies(session: Session, plays: Sequence[Play]) -> bool:
 
 
 def with_check_errors(session: Session, error: PlaybookError, *, run: bool) -> PlaybookError:
-    """Return the parse `error`, extended with the errors that the checks find in the tasks that could be parsed.
+    """Return the parse error `error`, extended with the errors in the tasks that did parse.
 
-    The user then sees all errors at once. Errors that may only be a consequence of the parse error are left out.
+    The user then sees all errors at once. Errors that could be a mere consequence of the parse error are left out.
     """
     _refuse_plan_files(session.args.playbooks or ())
     plays = [play for play in session.loader.plays.values() if play.flush_points]  # only fully parsed plays
@@ -97,7 +97,7 @@ def _find_problems(
 ) -> list[Diagnostic]:
     """Return the warnings and errors in `plays`.
 
-    With `routes`, also check for unsupported connections and become methods, which requires reading the inventory.
+    If `routes` is true, also check for unsupported connections and become methods. That requires reading the inventory.
     """
     templates = None
     if not run:
@@ -127,7 +127,8 @@ def _plugin_refusal(session: Session, task: Task) -> Diagnostic | None:
 class _TemplateChecker:
     """Checks the syntax of templates and conditions.
 
-    Simple forms such as `{{ name }}` are recognised without Jinja, which is loaded only for the first other template.
+    Simple forms such as `{{ name }}` are recognised without Jinja. Jinja is loaded only when a more complex template
+    appears.
     """
 
     def __init__(self, session: Session) -> None:
@@ -163,7 +164,7 @@ class _TemplateChecker:
 
 
 class _PlayInfo:
-    """Provides the checker with information about plays that needs the inventory or the variables."""
+    """Answers the checker's questions about plays, for which it needs the inventory or the variables."""
 
     def __init__(self, session: Session, variables: Variables, *, run: bool) -> None:
         self._session, self._variables, self._run = session, variables, run
@@ -186,13 +187,13 @@ class _PlayInfo:
         """Whether the variable `name` may be defined for `task` on any host of the play, before the play starts."""
         hosts = self._hosts_of(play)
         if not hosts or len(hosts) > _MAX_CHECKED_HOSTS:
-            return True  # unknown or unchecked: any error is reported when the role is reached
+            return True  # Assume that it is defined. If it is not, the run reports that when it reaches the role.
         return any(self._variables.templar(host.name, play, task).scope.get(name) is not MISSING for host in hosts)
 
     def route_check(self, plays: Sequence[Play]) -> Callable[[Play, Task], Diagnostic | None] | None:
         """Return a function that checks a task for an unsupported connection or become method.
 
-        Returns None if no host of `plays` can have one.
+        Return None if a quick scan shows that no host of `plays` needs this check.
         """
         suspects = suspected_hosts(self._session, plays)
         if not suspects:
@@ -227,7 +228,7 @@ class _PlayInfo:
 
 
 def _refuse_plan_files(paths: Sequence[str]) -> None:
-    """Raise AuthorError if any of `paths`, which failed to parse as playbooks, is a saved plan."""
+    """Raise AuthorError if any of `paths` is a saved plan. This explains why the file did not parse as a playbook."""
     from pyplay.plan.archive import is_plan_file, plan_file_error  # noqa: PLC0415  # only needed for errors
 
     for path in filter(is_plan_file, paths):

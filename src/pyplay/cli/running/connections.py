@@ -29,7 +29,7 @@ _VARIABLES = ("ansible_connection", "ansible_become", "ansible_become_method")
 
 
 class RouteCheck:
-    """Checks the routes of tasks to the hosts that `hosts_of` returns for a play.
+    """Checks that tasks use supported routes. `hosts_of(play)` returns the hosts to check.
 
     A value that contains a template is not checked until the task runs.
     """
@@ -39,7 +39,7 @@ class RouteCheck:
         self._checked: set[str] = set()
 
     def check(self, play: Play, task: Task) -> Diagnostic | None:
-        """Return the error for the first host on which `task` is certain to use an unsupported route, or None."""
+        """Return an error if `task` is certain to use an unsupported route on some host. Otherwise return None."""
         traits, route = traits_of(task.resolved_action), _route_key(play, task)
         if route in self._checked or not traits.talks or traits.statement or task.delegate_to or task.run_once:
             return None

@@ -40,6 +40,7 @@ def target_selector(session: Session) -> Callable[[Task], bool]:
     """Return a predicate for whether `--target` selects a task. Raises AuthorError."""
     from pyplay.engine.graph.targets import Targets  # noqa: PLC0415  # only with --target
 
-    loader = session.new_loader()  # a separate loader, because loading includes changes their plays
+    # Use a separate loader, because loading an include modifies the play that contains it.
+    loader = session.new_loader()
     plays = [play for _, playbook_plays in session.load_plays(loader) for play in playbook_plays]
     return Targets(survey_of(session, plays), loader).selector(session.options.targets, session.warn)

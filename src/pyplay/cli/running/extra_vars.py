@@ -20,27 +20,29 @@ if TYPE_CHECKING:
 
     from pyplay.source.vault import VaultSecrets
 
-PLACE = "<extra vars>"
+ORIGIN_NAME = "<extra vars>"
 _SYNTAX_HINT = "write -e 'name=value other=2', -e '{\"name\": 1}', or -e @file.yml"
 UNSAFE, VAULT = "__ansible_unsafe", "__ansible_vault"
 
 
 def parse_extra_vars(
-    words: Iterable[str],
+    option_values: Iterable[str],
     vault: VaultSecrets | None = None,
     on_warning: Callable[[Diagnostic], object] | None = None,
     *,
     merging: bool = False,
 ) -> dict[str, Any]:
-    """Return the variables of all `-e` options. Later ones win, or are merged if `merging`.
+    """Return the variables that the `-e` options in `option_values` define.
 
-    Stray words between assignments cause a warning. Raises OptionsError, PlaybookError for an invalid file, and
-    AuthorError for a missing one.
+    A later option overrides an earlier one. If `merging` is true, dictionaries are merged instead of replaced. Stray
+    words between assignments cause a warning.
+
+    Raises OptionsError for an invalid value, PlaybookError for an invalid file, and AuthorError for a missing file.
     """
     variables = SourceMap()
     warn = on_warning or _ignore_warning
-    for word in words:
-        add_vars(variables, _parse(word, vault, warn), merging=merging)
+    for text in option_values:
+        add_vars(variables, _parse(text, vault, warn), merging=merging)
     generated = variables.get("playset_parameters")  # a playset's generators chose these names, not the user
     user_variables = {name: value for name, value in variables.items() if not (is_map(generated) and name in generated)}
     for warning in reserved_variables(user_variables):
@@ -57,7 +59,7 @@ def _decode_markers(value: Any, vault: VaultSecrets | None) -> Any:
         if set(decoded) == {UNSAFE} and isinstance(decoded[UNSAFE], str):
             return str.__str__(decoded[UNSAFE])
         if set(decoded) == {VAULT} and isinstance(decoded[VAULT], str):
-            return VaultText(decoded[VAULT], Origin(PLACE), vault)
+            return VaultText(decoded[VAULT], Origin(ORIGIN_NAME), vault)
         for key, item in decoded.items():
             decoded[key] = _decode_markers(item, vault)
     return decoded
@@ -67,15 +69,15 @@ def _ignore_warning(_warning: Diagnostic) -> None:
     """Discard a warning."""
 
 
-def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], object]) -> dict[str, Any]:
-    if not word.strip():  # `-e "$NOTHING"`
+def _parse(text: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], object]) -> dict[str, Any]:
+    if not text.strip():  # `-e "$NOTHING"`
         return {}
-    if word.startswith("@"):
-        value = load_file(outside.named_by_user(_require_file(word[1:])), vault=vault)
-    elif word.lstrip()[:1] in ("{", "["):
-        value = _decode_markers(load_text(word, PLACE, vault=vault), vault)
+    if text.startswith("@"):
+        value = load_file(outside.named_by_user(_require_file(text[1:])), vault=vault)
+    elif text.lstrip()[:1] in ("{", "["):
+        value = _decode_markers(load_text(text, ORIGIN_NAME, vault=vault), vault)
     else:
-        value = parse_kv(Trusted(word, Origin(PLACE, 1, 1)))
+        value = parse_kv(Trusted(text, Origin(ORIGIN_NAME, 1, 1)))
         stray = value.pop("_raw_params", None)
         if not value:
             value = None
@@ -83,13 +85,13 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
             message = f"these words in the extra variables are ignored: {stray}"
             hint = "write name=value, and quote values that contain spaces"
             warn(Diagnostic("stray-extra-vars", message, severity=Severity.WARNING, help=hint))
-    if value is None and word.startswith("@"):
+    if value is None and text.startswith("@"):
         return {}
     if not isinstance(value, dict):
         diagnostic = Diagnostic(
             "extra-vars",
-            f"-e {word} does not set a variable",
-            help=f"write -e @{word} to read that file" if outside.is_file(word) else _SYNTAX_HINT,
+            f"-e {text} does not set a variable",
+            help=f"write -e @{text} to read that file" if outside.is_file(text) else _SYNTAX_HINT,
         )
         raise OptionsError([diagnostic])
     variables = {str(key): item for key, item in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # YAML gives any type
@@ -99,7 +101,7 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
 def _require_file(path: str) -> str:
     """Return `path` if it exists.
 
-    Otherwise raise AuthorError, which has the exit code that ansible-core uses for this.
+    Otherwise raise a plain AuthorError, so that the exit code is the same as ansible-core's for a missing file.
     """
     if not outside.exists(path):  # not `is_file`, because a pipe is allowed
         raise AuthorError.of("missing-extra-vars", f"extra variables file {path} not found")

@@ -1,6 +1,7 @@
 """Look up installed modules, plugins and collections for the playbook loader.
 
-The `playbook` package may not import the code that finds these, so the loader gets it through `LoaderServices`.
+The `playbook` package is in a lower layer than the code that finds them, and may not import it. The loader therefore
+calls that code through the `LoaderServices` protocol.
 """
 
 from __future__ import annotations
@@ -55,7 +56,7 @@ class InstalledServices:
         self._record_overrides(f"{directory}/action_plugins")
 
     def add_role(self, directory: str) -> None:
-        """Remember a role's directory, to search it for modules and lookups that are not found elsewhere."""
+        """Remember a role's directory. It is searched later for modules and lookups that are not found elsewhere."""
         self._roles[directory] = None
         self._record_overrides(f"{directory}/action_plugins")
 
@@ -65,7 +66,7 @@ class InstalledServices:
             self._installed.plugins.add_base_directory(directory)
 
     def find_module(self, name: str, task: Task) -> bool | str:
-        """Return True if `task` can run the module `name`, otherwise a hint on how to get it."""
+        """Return True if `task` can run the module `name`. Otherwise return a hint on how to get the module."""
         if is_builtin(name):
             return True
         roles = [role.path for role in (task.role, *task.role.parents)] if task.role else []
@@ -87,7 +88,10 @@ class InstalledServices:
         return name.removeprefix(LEGACY_PREFIX) in self._overridden
 
     def runs_once(self, task: Task) -> bool:
-        """Whether the action plugin of `task` sets `BYPASS_HOST_LOOP`. Its source is searched, and not executed."""
+        """Whether the action plugin of `task` sets `BYPASS_HOST_LOOP`.
+
+        This searches the plugin's source text, and does not execute it.
+        """
         plugin = None if traits_of(task.resolved_action).name else self._installed.search.action_plugin(task)
         return bool(plugin and plugin.path and b"\n    BYPASS_HOST_LOOP = True" in outside.read_bytes(plugin.path))
 
@@ -115,7 +119,10 @@ class InstalledServices:
         return list(self._installed.lookups)
 
     def _search(self, search: Callable[[], T]) -> T:
-        """Return the result of `search`, retrying with all roles read so far. Raises AuthorError."""
+        """Return the result of `search`. If it fails, add the roles read so far to the search path and try again.
+
+        Raises AuthorError.
+        """
         try:
             return search()
         except AuthorError:

@@ -1,7 +1,8 @@
-"""Find the hosts that may have an unsupported connection or become method, for `connections` to check properly.
+"""Quickly find the hosts that may have an unsupported connection or become method.
 
-Every run does this, so it must be cheap. It only looks for the unsupported names in variables that are already loaded,
-and in the raw text of `group_vars` and `host_vars` files. False positives are harmless.
+The module `connections` then checks only those hosts in full. Every run does this scan, so it must be cheap. It only
+looks for the unsupported names in variables that are already loaded, and in the raw text of `group_vars` and
+`host_vars` files. False positives are harmless.
 """
 
 # ruff: noqa: PTH123, PTH208  # these reads only give hints, so a plan need not record them
@@ -38,14 +39,14 @@ def suspected_hosts(session: Session, plays: Sequence[Play]) -> set[str]:
 
     The `host_vars` files of hosts outside `plays` are not opened.
     """
-    # lazy: most runs never need it
+    # `targets` is computed lazily, because most runs never need it.
     inventory, targets = session.inventory, cache(partial(_target_hosts, session, plays))
     if _is_mentioned_globally(session, plays):
         return targets()
     groups = [name for name, group in inventory.groups.items() if _mentions_refused(group.vars)]
-    groups += _owners_with_mention(session, "group_vars", inventory.groups.keys)
+    groups += _names_with_mention(session, "group_vars", inventory.groups.keys)
     suspects = {host.name for host in inventory.hosts.entries() if type(host) is Host and _mentions_refused(host.vars)}
-    suspects.update(_owners_with_mention(session, "host_vars", targets), *map(inventory.hosts_in, groups))
+    suspects.update(_names_with_mention(session, "host_vars", targets), *map(inventory.hosts_in, groups))
     return suspects and suspects & targets()
 
 
@@ -78,17 +79,17 @@ def _mentions_refused(variables: Mapping[str, Any]) -> bool:
     return _looks_refused(variables.get(_CONNECTION)) or _looks_refused(variables.get(_METHOD))
 
 
-def _owners_with_mention(session: Session, folder: str, owners: Callable[[], Collection[str]]) -> Iterator[str]:
-    """Yield the hosts or groups in `owners()` whose files in `folder` mention an unsupported name."""
+def _names_with_mention(session: Session, folder: str, names: Callable[[], Collection[str]]) -> Iterator[str]:
+    """Yield the hosts or groups in `names()` whose files in `folder` mention an unsupported connection or method."""
     for directory in {*session.directories, *(files.basedir for files in session.inventory.vars_files)}:
         try:
             entries = set(os.listdir(f"{directory}/{folder}"))
         except OSError:
             continue
         for suffix in ("", *session.settings.yaml_valid_extensions):
-            for owner in owners():
-                if owner + suffix in entries and _file_mentions_refused(f"{directory}/{folder}/{owner}{suffix}"):
-                    yield owner
+            for name in names():
+                if name + suffix in entries and _file_mentions_refused(f"{directory}/{folder}/{name}{suffix}"):
+                    yield name
 
 
 def _file_mentions_refused(path: str) -> bool:

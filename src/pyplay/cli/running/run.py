@@ -1,7 +1,8 @@
 """Run a session's playbooks: start the workers, connect them to the engine, and run the engine.
 
-Every kind of run goes through `run_playbooks`: playbooks, ad-hoc commands, plans, applies and visits. The workers are
-forked by the *zygote*, a process that imports their modules while the controller is still parsing.
+Every kind of run goes through `run_playbooks`: playbooks, ad-hoc commands, plans, applies, and the module calls of
+`cli.planning.visits`. The workers are forked by the *zygote*, a process that imports the workers' code while the
+controller is still parsing.
 """
 
 from __future__ import annotations
@@ -44,9 +45,10 @@ def run_playbooks(
 ) -> int:
     """Run the plays of `playbooks` and return the exit code. Raises AuthorError for errors found at run time.
 
-    `early_zygote` is the zygote that `cli.main` forked at start-up, if any. Plans and applies pass a `mode`, which
-    changes how the workers run tasks, and an `observer`, which receives the engine's results. A run that uses the
-    ledger passes a `ledger_tracker`, which collects the workers' reports about resources.
+    - `early_zygote` is the zygote that `cli.main` forked at start-up, if any.
+    - `mode` changes how the workers run tasks. Plans and applies use it.
+    - `observer` receives the engine's results.
+    - `ledger_tracker` collects the workers' reports about resources, if the run uses the ledger.
     """
     _check_settings(session)
     if session.vars_plugins is not None:
@@ -72,7 +74,8 @@ def run_playbooks(
     codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
     shared_tasks = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_base_directory)
     pool = LookAheadPool(shared_tasks, session.secrets, terminal=terminal, progress=inputs.progress)
-    # the inputs may hold objects of plugin classes that this zygote has not loaded
+    # If a plugin has run, the inputs may hold instances of its classes. The early zygote has not loaded those classes,
+    # so a new zygote must be forked.
     if early_zygote is not None and session.plugins.may_have_run:
         early_zygote.close()
         early_zygote = None
@@ -90,7 +93,10 @@ def run_playbooks(
 
 
 def _check_settings(session: Session) -> None:
-    """Raise OptionsError for invalid fact cache or Jinja extension settings, before the zygote fails on them."""
+    """Raise OptionsError for invalid fact cache or Jinja extension settings, before they make the zygote fail.
+
+    Creating the variable store and the template environment is what validates these settings.
+    """
     _ = session.store
     if session.settings.jinja2_extensions:
         _ = session.environment
@@ -107,7 +113,8 @@ def _run_plays(
 ) -> int:
     """Check the plays, run them in the engine, and return the exit code.
 
-    The engine is imported only here, so that the controller imports it while the zygote is importing the workers' code.
+    The engine is imported only here, so that this import runs in parallel with the zygote's import of the workers'
+    code.
     """
     from pyplay.actions.tables import OptionTables  # noqa: PLC0415  # see the docstring
     from pyplay.cli.running.checks import check_plays  # noqa: PLC0415

@@ -24,10 +24,13 @@ LEVELS = (
 
 
 class RunLog:
-    """Appends whole records to the file at `path`, so that runs can share it. The constructor raises OSError.
+    """Appends records to the file at `path`. Each record is written in one piece, so that runs can share the file.
 
-    `mask` removes secrets; `now` returns the local time. `on_error` receives the first write error, after which nothing
-    more is written.
+    - `mask` removes secrets from a text.
+    - `now` returns the local time.
+    - `on_error` receives the first write error. After that error, nothing more is written.
+
+    The constructor raises OSError.
     """
 
     def __init__(

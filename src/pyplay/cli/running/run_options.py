@@ -38,8 +38,8 @@ def run_options(
 ) -> RunOptions:
     """Return the run's options from the command line, falling back to the settings. Raises OptionsError.
 
-    Requested passwords are read and added to `secrets`. If `earlier` is given, its passwords are reused, so that the
-    user is not prompted twice.
+    Requested passwords are read and added to `secrets`. `earlier` holds the options of a previous run in the same
+    command. If it is given, its passwords are reused, so that the user is not prompted twice.
     """
     tags = _split_tags(args.tags) or tuple(settings.tags_run)
     skip_tags = _split_tags(args.skip_tags) or tuple(settings.tags_skip)

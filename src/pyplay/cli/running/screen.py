@@ -29,8 +29,9 @@ if TYPE_CHECKING:
 class Screen:
     """Standard output and standard error of one command.
 
-    `choose` selects the reporters from the settings. By default, they are those of a playbook run. `secrets` are masked
-    in all output. With `core_form`, warnings start with ansible-core's prefix, `[WARNING]:`.
+    - `secrets` are masked in all output.
+    - `choose` selects the reporters from the settings. The default selects the reporters of a playbook run.
+    - If `core_form` is true, warnings start with ansible-core's prefix, `[WARNING]:`.
     """
 
     def __init__(
@@ -136,7 +137,7 @@ class Screen:
         )
 
     def write(self, text: str) -> None:
-        """Write finished text to standard output, and into the log."""
+        """Write `text` unchanged to standard output, and to the log."""
         self._with_logging(self._write_flushed)(text)
 
     def write_note(self, text: str) -> None:
@@ -155,7 +156,7 @@ class Screen:
 
     @contextmanager
     def logging_errors(self) -> Generator[None]:
-        """Write any error that leaves the block to the log file, and re-raise it. `cli.edge` prints it."""
+        """If the block raises a pyplay error, write the error to the log file and re-raise it. `cli.edge` prints it."""
         try:
             yield
         except AuthorError as error:
@@ -204,7 +205,10 @@ class Screen:
         return write if self._log is None else self._log.tee(write)
 
     def _write_buffered(self, text: str) -> None:
-        """Write a reporter's text. Without a progress line, it is flushed once all pending events are reported."""
+        """Write a reporter's text.
+
+        Without a progress line, the text stays buffered until all pending events are reported.
+        """
         if self.live is not None:
             self.live.write(text)
         else:
@@ -232,7 +236,7 @@ class Screen:
 
     @property
     def beat(self) -> float | None:
-        """How often the progress line is redrawn while nothing happens, in seconds; None without one."""
+        """The seconds between redraws of the progress line while nothing happens, or None if there is no line."""
         if self.live is None:
             return None
         from pyplay.report.reporters.progress import REDRAW_SECONDS  # noqa: PLC0415  # only on a terminal
@@ -258,7 +262,7 @@ class Screen:
 
     @property
     def is_live(self) -> bool:
-        """Whether to show a progress line: only on a capable terminal that a person is watching."""
+        """Whether to show a progress line. It needs a capable terminal that a person is watching."""
         setting = self._settings.progress
         if setting == "never" or not sys.stdout.isatty() or os.environ.get("TERM", "dumb") == "dumb":
             return False
@@ -273,7 +277,7 @@ class Screen:
     def is_coloured(self, stream: Any) -> bool:
         """Whether to colour the text written to `stream`.
 
-        The settings may force or forbid it; otherwise terminals get it.
+        The settings may force or forbid colour. By default, only a terminal gets colour.
         """
         if self._settings.force_color:
             return True

@@ -56,9 +56,10 @@ Source: observed with ansible-core 2.21.
 class Session:
     """The objects of one command. Most are created on first use.
 
-    `params` are the command's options, and `choose_reporters` selects its reporters (see `Screen`). One command may
-    need several sessions, such as one to plan and one to apply. A later session takes its passwords from the `earlier`
-    one, and does not repeat its warnings.
+    `params` are the command's options, and `choose_reporters` selects its reporters (see `Screen`).
+
+    One command may need several sessions, such as one to plan and one to apply. Pass the previous session as `earlier`.
+    The new session then reuses its passwords and does not repeat its warnings.
     """
 
     def __init__(
@@ -72,9 +73,7 @@ class Session:
         environ = dict(os.environ) if outside.view().is_live else outside.environ()  # a dict is faster to query
         self.settings: Settings = load_settings(environ, outside.getcwd())
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
-        self._relocate: Callable[[Diagnostic], Diagnostic] = lambda diagnostic: (
-            diagnostic
-        )  # relocates warnings before display
+        self._relocate: Callable[[Diagnostic], Diagnostic] = lambda diagnostic: diagnostic  # see `relocate_warnings`
         warnings = [*self.settings.warnings, *deprecations(params)]
         self.vault: VaultSecrets = (
             earlier.vault if earlier else vault_secrets(self.args, self.settings, warnings.append)
@@ -100,11 +99,13 @@ class Session:
             self._report_settings()
 
     def _report_settings(self) -> None:
-        """Report the configuration file in use, and the settings in it or the environment that have no effect."""
-        path, idle = self.settings.config_file, self.settings.no_effect
+        """Report which configuration file is in use, and which configured settings have no effect in pyplay."""
+        path, ineffective = self.settings.config_file, self.settings.no_effect
         self.screen.remark(f"Using {path} as config file" if path else "No config file found; using defaults")
-        if idle:
-            self.screen.remark(f"Settings that have no effect in pyplay (see `pyplay config dump`): {', '.join(idle)}")
+        if ineffective:
+            self.screen.remark(
+                f"Settings that have no effect in pyplay (see `pyplay config dump`): {', '.join(ineffective)}"
+            )
 
     # -- inputs --------------------------------------------------------------------------------------------------
 
@@ -155,7 +156,7 @@ class Session:
         self.inventory = inventory
 
     def load_inventory(self, *, fresh: bool = True) -> Inventory:
-        """Reload the inventory's sources; `fresh` bypasses the caches of inventory plugins."""
+        """Load the inventory from its sources. If `fresh` is true, the caches of inventory plugins are bypassed."""
         inventory = load_inventory(
             self.options.inventory_sources,
             self.settings,
@@ -187,10 +188,10 @@ class Session:
         return VarsPlugins(self.plugins, folders, self.settings, vault=self.vault, on_warning=self.warn)
 
     def automatic_folders(self, kind: str) -> list[str]:
-        """Return the directories whose plugins of `kind` run without being enabled.
+        """Return the directories whose plugins of type `kind` run without being enabled.
 
-        `./KIND_plugins` is included only if the working directory is also a playbook directory, or the settings name
-        it.
+        A directory such as `./callback_plugins` is included only if the working directory is also a playbook directory,
+        or if the settings list it.
         """
         folders = self.plugins.folders(kind)
         if not folders:
@@ -234,13 +235,13 @@ class Session:
 
     @cached_property
     def directories(self) -> list[str]:
-        """The directories that provide modules and plugins: those of the playbooks, and the working directory.
+        """The directories that provide modules and plugins: the playbooks' directories and the working directory.
 
-        The working directory is left out if other users control it, unless it also holds a playbook. A command without
-        a playbook uses only `--playbook-dir`, if that is set.
+        If other users control the working directory, it counts only when it holds one of the playbooks. If the command
+        has no playbook and `--playbook-dir` is set, only that directory is used.
         """
         playbooks: Sequence[str] = [path for path in self.args.playbooks or () if not _is_full_name(path)]
-        # keep symlinks
+        # Symlinks are not resolved.
         playbook_directories = [os.path.dirname(outside.abspath(path)) for path in playbooks]  # noqa: PTH120
         if not playbook_directories and (self.args.playbook_dir or self.settings.playbook_dir):
             return [self.directory]
@@ -260,9 +261,9 @@ class Session:
         return self._installed.directories
 
     def _is_trusted_directory(self, directory: str) -> bool:
-        """Whether to load plugins and modules from `directory`, which the user did not name.
+        """Whether it is safe to load plugins and modules from `directory`, although the user did not ask for it.
 
-        Warns if any are ignored.
+        If the directory is unsafe and contains plugins or modules, warn that they are ignored.
         """
         owner = outside.constant(("owner", directory), lambda: other_owner(directory, os.environ))
         if owner is None and not is_world_writable(directory):

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 class QuietTerminal(ControllerTerminal):
-    """The controller's terminal below a progress line, which is hidden during prompts and other output."""
+    """The controller's terminal. It hides the progress line while it prompts or prints."""
 
     def __init__(self, live: LiveLine) -> None:
         super().__init__()

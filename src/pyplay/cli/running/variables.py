@@ -21,8 +21,8 @@ if TYPE_CHECKING:
 class LazyVariables:
     """Provides the variables of `plays`, and loads the template engine only when a template must be rendered.
 
-    Workers render task arguments. The controller renders only values such as play names and host patterns, and in most
-    playbooks these contain no templates.
+    The controller often needs no template engine, because the workers render the task arguments. The controller renders
+    only values such as play names and host patterns, which rarely contain templates.
     """
 
     def __init__(self, session: Session, plays: Sequence[Play]) -> None:

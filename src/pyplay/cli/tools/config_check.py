@@ -18,7 +18,7 @@ OTHER_SECTIONS = re.compile(
     r"(galaxy_server\.|callback_|inventory_plugin|vars_).*|.*_(lookup|become_plugin|connection|callback)"
     r"|tags|powershell|winrm|profile_tasks|inventory_plugins"
 )
-"""Sections that are not checked: they belong to plugins that pyplay does not know, or may have keys of any name."""
+"""The sections that are not checked, because they belong to third-party plugins or may have keys of any name."""
 OTHER_VARIABLES = re.compile(
     r"ANSIBLE_(GALAXY_SERVER|TEST|LOOKUP|CALLBACK|INVENTORY_PLUGIN|VARS_PLUGIN|RUNAS|PSRP|WINRM)_.*"
 )

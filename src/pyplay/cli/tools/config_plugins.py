@@ -1,4 +1,4 @@
-"""Settings of plugins of users and collections for `pyplay config`, read from their DOCUMENTATION."""
+"""Read the settings of third-party plugins from their DOCUMENTATION, for `pyplay config`."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ _SECRET_WORDS = ("pass", "secret", "token", "key", "jwt")
 
 
 def plugin_options(kind: str, names: Sequence[str], settings: Settings, directory: str) -> Sequence[PluginOption]:
-    """Return the options of the `kind` plugins called `names`, or of all `kind` plugins if `names` is empty.
+    """Return the options of the plugins of type `kind`. If `names` is not empty, only those plugins are included.
 
     Raises OptionsError for an unknown name.
     """

@@ -90,7 +90,7 @@ def dump_settings(
 ) -> list[Any]:
     """Return the name, value and origin of each setting of `type_`.
 
-    With `only_changed`, skip those at their default.
+    If `only_changed` is true, settings that have their default value are skipped.
     """
     entries: list[Any] = []
     if type_ in (BASE_TYPE, ALL):
@@ -138,7 +138,7 @@ def format_dump(entries: Sequence[Any]) -> str:
             continue
         for name, contents in entry.items():
             if isinstance(contents, dict):
-                lines += ["", f"{name}:", "", *_server_lines(contents)]  # type: ignore[arg-type]  # any
+                lines += ["", f"{name}:", "", *_server_lines(contents)]  # type: ignore[arg-type]
             elif name.endswith("_PLUGINS"):
                 title = f"{name.removesuffix('_PLUGINS')}:"
                 lines += ["", title, "=" * (len(title) - 1)]
@@ -199,7 +199,7 @@ def _format_ini(rows: Sequence[Setting], *, disabled: bool) -> str:
     for row in rows:
         names = [*row.ini, *([(OWN_SECTION, row.name)] if row.own else [])]
         name = next((name for name in names if name not in written), None)
-        if name is None:  # a name that two settings share is listed once
+        if name is None:  # an earlier setting has already written this key
             continue
         written.add(name)
         comment = f"# ({TYPES[row.kind]}) {row.doc}"

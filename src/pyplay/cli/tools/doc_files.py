@@ -34,8 +34,8 @@ _ROLE_SPEC_FILES = ("argument_specs.yml", "argument_specs.yaml", "main.yml", "ma
 class DocFiles:
     """Finds the files that contain documentation.
 
-    `directory` is searched like a playbook's directory. `module_path` and `roles_path` come before the configured
-    paths.
+    `directory` is searched like a playbook's directory. `module_path` and `roles_path` are searched before the
+    configured paths.
     """
 
     def __init__(
@@ -51,7 +51,7 @@ class DocFiles:
         self._collections = Collections.of(settings, [directory])
 
     def paths(self, kind: str) -> dict[str, Path]:
-        """Return all files of `kind` by name, using full names for collections."""
+        """Map the name of each plugin of type `kind` to its file. A collection's plugins get their full names."""
         by_name: dict[str, Path] = {}
         for name, path in self._user_files(kind):
             by_name.setdefault(name, path)
@@ -85,7 +85,7 @@ class DocFiles:
             yield from _plugins(folder, kind)
 
     def _module_folders(self) -> Iterator[Path]:
-        """Yield the directories of modules, in the order in which tasks search them; roles' come last."""
+        """Yield the directories of modules, in the order in which tasks search them."""
         yield self._directory / "library"
         yield from map(Path, (*self._module_path, *self._settings.library))
         yield Path(USERS_MODULES).expanduser()
@@ -96,10 +96,11 @@ class DocFiles:
         yield from map(Path, getattr(self._settings, f"{kind}_plugins", ()))
 
     def _find_fragment(self, name: str) -> tuple[Path, str] | None:
-        words = name.strip().split(".")
-        collection = self._collections.find(".".join(words[:2])) if len(words) > 2 else None
-        path = collection.plugins("doc_fragments").get(words[2]) if collection else None
-        return (Path(path), ".".join(words[3:]) or "DOCUMENTATION") if path else None
+        """Return the file of the documentation fragment `name`, and the attribute that holds its text."""
+        parts = name.strip().split(".")
+        collection = self._collections.find(".".join(parts[:2])) if len(parts) > 2 else None
+        path = collection.plugins("doc_fragments").get(parts[2]) if collection else None
+        return (Path(path), ".".join(parts[3:]) or "DOCUMENTATION") if path else None
 
 
 def _collection_files(collection: Collection, kind: str) -> Iterator[tuple[str, Path]]:

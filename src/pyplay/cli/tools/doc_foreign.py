@@ -1,4 +1,7 @@
-"""Read the documentation of third-party modules, plugins and roles: DOCUMENTATION, sidecar files and specs.
+"""Read the documentation of third-party modules, plugins and roles.
+
+It comes from a plugin's DOCUMENTATION string, from a *sidecar* (a YAML file next to the plugin), or from a role's
+`argument_specs`.
 
 Source: the Ansible documentation, "Module format and documentation", "Role argument validation".
 """
@@ -24,10 +27,10 @@ _PARTS = ("DOCUMENTATION", "EXAMPLES", "RETURN")
 
 
 def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment) -> DocEntry:
-    """Describe the third-party plugin or module in the file `path`. The description is empty if the file has none.
+    """Describe the third-party plugin or module in the file `path`. An undocumented file gives an empty description.
 
-    `find_fragment` takes the full name of a documentation fragment, and returns its file and the attribute that holds
-    it.
+    `find_fragment` takes the full name of a documentation fragment. It returns the fragment's file, and the name of the
+    attribute that holds its text.
     """
     parts = _read_documentation(path)
     doc = _as_mapping(parts.get("DOCUMENTATION"))
@@ -72,7 +75,10 @@ def _with_fragments(doc: Mapping[str, Any], find_fragment: FindFragment) -> tupl
 
 
 def _merge_options(options: dict[str, Any], more: Any) -> None:
-    """Merge `more` into `options`, key by key. One fragment may describe an option, and another list its variables."""
+    """Merge `more` into `options`, key by key.
+
+    A plain update would lose data: one fragment may describe an option while another lists that option's variables.
+    """
     for name, option in _as_mapping(more).items():
         options[name] = {**options.get(name, {}), **_as_mapping(option)}
 

@@ -1,4 +1,8 @@
-"""`pyplay doc` output: keywords from their table, plugins from their docstrings, modules from their OPTIONS."""
+"""Build and format the descriptions that `pyplay doc` prints.
+
+Keywords are described from the keyword table, filters, tests and lookups from their docstrings, and modules from their
+OPTIONS table.
+"""
 
 from __future__ import annotations
 
@@ -30,8 +34,11 @@ _INTERNAL_PREFIX = "_"  # the prefix of internal options that an action passes t
 class DocEntry:
     """The description of one keyword, plugin, module or role.
 
-    `facts` are short labelled values, such as the file or check mode support. `options` have the format of a module's
-    OPTIONS table. `examples` is YAML text, and `returns` has the format of Ansible's RETURN.
+    Attributes:
+        facts: Short labelled values, such as the file or check mode support.
+        options: The options, in the format of a module's OPTIONS table.
+        examples: YAML text.
+        returns: The return values, in the format of Ansible's RETURN.
     """
 
     name: str
@@ -102,10 +109,10 @@ def _usage(name: str, kind: str, function: Callable[..., Any]) -> str:
     except (TypeError, ValueError):  # a function written in C has no signature
         all_parameters = []
     shown = [_parameter(parameter) for parameter in all_parameters[(2 if kind == "lookup" else 1) :]]
-    words = ", ".join(word for word in shown if word)
+    arguments = ", ".join(word for word in shown if word)
     if kind == "lookup":
-        return f"lookup('{name}', term, …{', ' if words else ''}{words})"
-    return f"value {'|' if kind == 'filter' else 'is'} {name}{f'({words})' if words else ''}"
+        return f"lookup('{name}', term, …{', ' if arguments else ''}{arguments})"
+    return f"value {'|' if kind == 'filter' else 'is'} {name}{f'({arguments})' if arguments else ''}"
 
 
 def _parameter(parameter: inspect.Parameter) -> str:
@@ -120,7 +127,7 @@ def _parameter(parameter: inspect.Parameter) -> str:
 def module_entry(
     name: str, path: Path, table: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]], examples: str = ""
 ) -> DocEntry:
-    """Describe a module from its OPTIONS `table` and the `options` in it.
+    """Describe a module. `table` is its OPTIONS table, and `options` are the options that the table declares.
 
     The text comes from the table's `doc`, or else from the docstring of the file `path`.
     """

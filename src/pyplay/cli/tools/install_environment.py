@@ -44,8 +44,11 @@ _REFUSED_OPTIONS = ("username", "password", "auth_url", "client_id", "client_sec
 class InstallEnvironment:
     """Provides the directories, servers and HTTP clients for the commands `install`, `galaxy` and `mirror`.
 
-    `timeout` (in seconds) and `insecure` (accept any certificate) override the settings. `token` is for the server
-    named on the command line.
+    These arguments come from the command line, and override the settings:
+
+    - `timeout` is how many seconds to wait for a server.
+    - `insecure` disables certificate checks.
+    - `token` authenticates to the Galaxy server.
     """
 
     def __init__(
@@ -117,8 +120,10 @@ class InstallEnvironment:
         """Return the sources of roles and collections.
 
         If `server_name` (a URL or a configured name) is given, that Galaxy server is the only source. Otherwise the
-        sources come from `pyplay.yml`, or without that file, from the configured Galaxy servers. The mirror that is
-        being built (`building`) is left out, because it would never get a newer version if it were its own source.
+        sources come from `pyplay.yml`. Without that file, they are the configured Galaxy servers.
+
+        `building` is the mirror that is being built, if any. It is left out of the sources, because a mirror that is
+        its own source would never get a newer version.
         """
         if server_name:
             sources = [ConfiguredSource(self.server(server_name), direct=True)]
@@ -149,7 +154,11 @@ class InstallEnvironment:
         return MirrorServer(root.resolve().as_uri(), DirectoryWeb(root), unverified=unverified)
 
     def provider_mirror(self, requirement: ProviderRequirement, context: FetchContext) -> NetworkMirror | None:
-        """Return the first source mirror that has the provider, else the mirror in its requirement, else None."""
+        """Return the mirror from which to lock a Terraform provider, or None if there is none.
+
+        The first configured mirror that has the provider is preferred. The fallback is the mirror that `requirement`
+        names.
+        """
 
         def query(server: ContentServer) -> NetworkMirror:
             if not isinstance(server, MirrorServer) or not server.providers.versions(requirement.address):
@@ -237,7 +246,7 @@ class InstallEnvironment:
         return GalaxyServer(url, self.web(), token=self._token_option or (self._token() if is_configured else ""))
 
     def _token(self) -> str:
-        """Return the token from `ansible-galaxy`'s token file; it is used only for the configured server."""
+        """Return the token from `ansible-galaxy`'s token file. Only the server in `GALAXY_SERVER` may receive it."""
         entry = self._catalogue.find("GALAXY_TOKEN_PATH")
         path = Path(str(entry.value)).expanduser() if entry else None
         if path is None or not path.is_file():
@@ -247,9 +256,9 @@ class InstallEnvironment:
 
 
 def _collections_root(path: str) -> Path:
-    """Return the absolute root for collections at `path`.
+    """Return the absolute root directory for collections at `path`.
 
-    If `path` ends in `ansible_collections`, that is its parent.
+    The root is the directory above `ansible_collections`, so that name is removed from the end of `path`.
     """
     directory = Path(path).expanduser().absolute()
     return directory.parent if directory.name == installed.COLLECTIONS_DIRECTORY else directory
@@ -258,7 +267,7 @@ def _collections_root(path: str) -> Path:
 def current_environment(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> InstallEnvironment:
     """Return the InstallEnvironment for this process's environment and working directory.
 
-    `timeout` (seconds), `insecure` (accept any certificate) and the server's `token` come from the command line.
+    `InstallEnvironment` describes the arguments.
     """
     cwd = os.getcwd()  # noqa: PTH109  # str paths
     return InstallEnvironment(os.environ, cwd, timeout=timeout, insecure=insecure, token=token)

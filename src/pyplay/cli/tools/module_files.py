@@ -35,7 +35,7 @@ _LOCALHOST = "localhost"
 
 
 def run_module(params: Mapping[str, Any]) -> int:
-    """Run the module on this machine, print its result and return 0, or 2 if it failed. Raises AuthorError."""
+    """Run the module on this machine and print its result. Return 2 if it failed, otherwise 0. Raises AuthorError."""
     settings = _settings()
     module = find_module(params, settings)
     args = read_arguments(module.name, params["words"])
@@ -74,9 +74,9 @@ def _settings() -> Settings:
 
 
 def find_module(params: Mapping[str, Any], settings: Settings) -> BuiltModule:
-    """Build the module on the command line, which is a path or a name that is searched as in a task.
+    """Find and build the module that the command line names. Raises AuthorError.
 
-    Raises AuthorError.
+    The argument is either a path, or a name that is searched for as in a task.
     """
     directory = Path(params["playbook_dir"] or settings.playbook_dir or ".").expanduser().absolute()
     module_path = [part for path in params["module_path"] for part in path.split(os.pathsep)]

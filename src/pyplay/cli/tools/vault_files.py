@@ -25,7 +25,7 @@ STANDARD_STREAM = "-"
 
 
 class VaultFileError(AuthorError):
-    """A file cannot be read, written or edited, or is encrypted when it must not be, or the reverse."""
+    """A file cannot be read, written or edited, or it is unexpectedly encrypted or unencrypted."""
 
 
 def read(name: str) -> bytes:
@@ -104,7 +104,7 @@ def edit_contents(data: bytes, editor: str, *, suffix: str = "") -> bytes:
 
 @contextlib.contextmanager
 def _private_file(data: bytes, suffix: str) -> Generator[Path]:
-    """Yield a file that only its owner can read; it is overwritten and removed at the end."""
+    """Yield a temporary file that only its owner can read. Afterwards, overwrite it with random bytes and remove it."""
     with tempfile.TemporaryDirectory(prefix="pyplay-vault-") as directory:
         path = Path(directory) / f"text{suffix}"
         path.write_bytes(data)

@@ -1,6 +1,7 @@
 """The ledger's part in an apply: take locks, reject a stale plan, and write intents.
 
 A plan is *stale* if the ledger has changed since the plan was made. An *intent* records a change before it is made.
+The docstring of this package explains the other terms, such as stack, scope and claim.
 """
 
 from __future__ import annotations
@@ -57,7 +58,10 @@ class ApplyRecording(Recording):
         self.locks = locks
 
     def write_intents(self, plan: Plan) -> None:
-        """Write an intent for each change in `plan`, with the state it will overwrite, in one durable transaction."""
+        """Write an intent for each change in `plan`, in one durable transaction.
+
+        Each intent includes the state that the change will overwrite.
+        """
         if (basis := plan.ledger) is not None:
             update(self.ledger, lambda: machines.recording_batch(self.ledger, basis.machines))
         update(self.ledger, lambda: self._intents_batch(plan))
@@ -77,7 +81,10 @@ class ApplyRecording(Recording):
         return batch
 
     def conclude(self) -> None:
-        """Delete this run's intents whose outcome is known. Call this only if the run was not interrupted."""
+        """Delete this run's intents for the changes whose outcome is known.
+
+        Call this only if the run was not interrupted.
+        """
         update(self.ledger, self._conclusion_batch)
 
     def _conclusion_batch(self) -> Batch:
@@ -89,6 +96,11 @@ class ApplyRecording(Recording):
         return batch
 
     def _unresolved_intents(self, stored: list[ChangeRecord]) -> Iterator[ChangeRecord]:
+        """Yield the intents that must stay in the ledger after this run.
+
+        An intent stays if it belongs to another run, to a background task that may still be running, or to a host whose
+        state is uncertain.
+        """
         recorder = self.recorder
         for intent in stored:
             entry, claim = intent.entry, intent.entry.claims[0]
@@ -103,9 +115,10 @@ class ApplyRecording(Recording):
 
 @contextmanager
 def record_apply(session: Session, plan: Plan, locks: Locks | None = None) -> Generator[ApplyRecording | None]:
-    """Lock the ledger for applying `plan`, write its intents, and yield the recording. Yield None without a ledger.
+    """Lock the ledger for applying `plan`, write the plan's intents, and yield the recording.
 
-    `locks` are the locks that were taken before planning, if any. Raises LockedError and StaleError.
+    If the ledger is disabled, yield None. `locks` are the locks that were taken before planning, if any.
+    Raises LockedError and StaleError.
     """
     if plan.ledger is None and not uses_ledger(session):
         yield None

@@ -1,6 +1,8 @@
 """Find *drift*: differences between the resources on hosts and the state that the ledger recorded for them.
 
-With `--accept`, the state that was found is written to the ledger.
+Each machine is *visited*, which means that modules are called on it without a playbook. The visit runs a *survey*,
+which reads the current state of the recorded resources. With `--accept`, that state is written to the ledger.
+The docstring of this package explains entries, scopes, claims and stacks.
 """
 
 from __future__ import annotations
@@ -35,7 +37,10 @@ FORMAT_VERSION = 1
 
 
 def find_drift(session: Session, ledger: Ledger, zygote: Zygote | None = None) -> dict[str, Any]:
-    """Probe the session's hosts and return their drift as a document; `--accept` records it. Raises AuthorError."""
+    """Probe the session's hosts, and return their drift as the data that `--json` prints. Raises AuthorError.
+
+    With `--accept`, also write the drift to the ledger.
+    """
     stack, accepts = session.args.stack, bool(session.args.accept)
     hosts = {*select_names(session.inventory, ["all", CONTROLLER], limit=session.options.limit)}
     settle_intents(session, ledger, hosts)
@@ -74,7 +79,10 @@ def find_drift(session: Session, ledger: Ledger, zygote: Zygote | None = None) -
 def _scopes_by_machine(
     ledger: Ledger, stack: str | None, hosts: Collection[str], inventory: Collection[str]
 ) -> tuple[dict[str, list[str]], list[str]]:
-    """Return the scopes of `hosts`, grouped by the machine that can probe them, and the scopes not in the inventory."""
+    """Decide which machine probes each scope that belongs to `hosts`.
+
+    Returns a pair: the scopes of each machine, and the scopes that are no longer in the inventory.
+    """
     scopes: defaultdict[str, list[str]] = defaultdict(list)
     not_in_inventory: list[str] = []
     for scope in ledger.scopes(stack):
@@ -97,7 +105,7 @@ def _machine_report(
     *,
     accepts: bool,
 ) -> dict[str, Any]:
-    """Return one machine's part of the drift document. With `accepts`, also write its drift to the ledger."""
+    """Return one machine's part of the drift report. If `accepts` is true, also write the drift to the ledger."""
     report: dict[str, Any] = {"status": "probed", "reason": "", "unchanged": 0, "drifted": [], "not_probed": []}
     if isinstance(answer, VisitFailure):
         return report | {"status": "unreachable" if answer.unreachable else "failed", "reason": answer.reason}
@@ -141,6 +149,7 @@ def _reason_not_probed(entry: Entry, answer: SurveyResult) -> str:
 
 
 def _with_drift_accepted(entry: Entry, observed: Mapping[str, Any] | None, names: Collection[str]) -> Entry:
+    """Return `entry` updated to the `observed` state. `names` lists the attributes that have drifted."""
     if observed is not None and entry.attributes is not None and "type" not in names:
         observed = {**entry.attributes, **{name: observed[name] for name in names}}
     elif observed is not None and entry.ownership is Ownership.OWNED:  # the resource was recreated by someone else

@@ -1,4 +1,7 @@
-"""Select ledger entries by pattern and change them, for the subcommands of `pyplay ledger`."""
+"""Select ledger entries by pattern and change them, for the subcommands of `pyplay ledger`.
+
+The docstring of this package explains entries, scopes, claims, stacks and intents.
+"""
 
 from __future__ import annotations
 
@@ -21,9 +24,9 @@ if TYPE_CHECKING:
 
 
 def matches(entry: Entry, patterns: Sequence[str], stack: str | None = None) -> bool:
-    """Whether the key of `entry` matches one of `patterns`, and `stack` claims the entry.
+    """Whether `entry` has a key that matches one of `patterns`, and is claimed by `stack`.
 
-    Only `*` is special in a pattern. Empty `patterns` match every key, and a `stack` of None matches every stack.
+    Only `*` is special in a pattern. If `patterns` is empty, every key matches. If `stack` is None, claims are ignored.
     """
     key = str(entry.shown)
     key_matches = not patterns or any(
@@ -42,7 +45,10 @@ def matching_entries(ledger: Ledger, patterns: Sequence[str], stack: str | None 
 
 
 def matching_intents(ledger: Ledger, patterns: Sequence[str], stack: str | None = None) -> list[Entry]:
-    """Return the matching entries of open intents: changes that were planned, but whose outcome is not known."""
+    """Return the matching entries among the open intents.
+
+    An intent is open while the outcome of its change is unknown.
+    """
     planned = (intent.entry for document in ledger.documents(INTENT) for intent in intents.read(ledger, document))
     return [entry for entry in planned if matches(entry, patterns, stack)]
 

@@ -1,7 +1,7 @@
 """Checks on the hosts of a run that uses the ledger.
 
-Before the run, resolve the intents that an interrupted apply left open. After it, compare the machines that were
-contacted with those in the ledger, to detect hosts that were reinstalled or renamed.
+Before the run, resolve the *intents* (records of planned changes) that an interrupted apply left open. After the run,
+compare the machines that were contacted with those in the ledger, to detect hosts that were reinstalled or renamed.
 """
 
 from __future__ import annotations
@@ -53,10 +53,10 @@ def known_machines(ledger: Ledger) -> dict[str, Any]:
 
 
 def review_machines(session: Session, recorded: Mapping[str, Any], contacted: Mapping[str, Any]) -> set[str]:
-    """Compare the `contacted` machines with the `recorded` ones, and warn about any that were replaced or renamed.
+    """Warn about machines that were replaced or renamed, and return the scopes that therefore must not be pruned.
 
-    Returns the scopes that must not be pruned as a result. `localhost` is not compared, because it is a different
-    machine for each controller that shares the ledger.
+    `contacted` describes the machines as this run found them, and `recorded` as the ledger has them. `localhost` is not
+    compared, because it is a different machine for each controller that shares the ledger.
     """
     recorded, contacted = (
         {name: body for name, body in machines.items() if name != CONTROLLER} for machines in (recorded, contacted)

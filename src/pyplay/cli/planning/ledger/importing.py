@@ -1,4 +1,8 @@
-"""`pyplay ledger import`: record the resources that a plan finds already existing on the hosts."""
+"""`pyplay ledger import`: record resources that already exist on the hosts.
+
+The command first makes a plan, which reveals the resources that the playbooks manage. The plan's *basis* names the
+stack, project and machines that the plan was made for. The docstring of this package explains stacks and claims.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,10 @@ if TYPE_CHECKING:
 
 
 def import_existing(session: Session, ledger: Ledger, plan: Plan, basis: Basis, locks: Locks) -> list[Entry]:
-    """Record the resources of `plan` that exist and that its stack does not claim yet; return their entries."""
+    """Record the existing resources of `plan` in the ledger, and return their entries.
+
+    Resources that the plan's stack already claims are skipped.
+    """
     patterns = session.args.only or ()
     matching = [
         report for report in _existing_resources(ledger, plan, basis.stack) if matches(Entry(key=report.key), patterns)

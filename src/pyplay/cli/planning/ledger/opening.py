@@ -1,4 +1,7 @@
-"""Derive a command's ledger, stack and locks from its settings and options."""
+"""Derive a command's ledger, stack and locks from its settings and options.
+
+A *workspace* is an independent namespace in the ledger. A *stack* groups the resources that one playbook manages.
+"""
 
 from __future__ import annotations
 
@@ -78,9 +81,9 @@ def _moves(session: Session) -> list[Move]:
 
 
 def project_directory() -> Path:
-    """Return the nearest directory, from the current one upward, that has a ledger owned by the user.
+    """Search upward from the current directory for a ledger that the user owns, and return the directory that has it.
 
-    If there is none, return the current directory.
+    If no such ledger exists, return the current directory.
     """
     cwd = Path.cwd()
     candidates = (directory for directory in (cwd, *cwd.parents) if os.path.isfile(directory / DEFAULT_PATH))  # noqa: PTH113  # never raises
@@ -88,7 +91,10 @@ def project_directory() -> Path:
 
 
 def stack_of(session: Session) -> str:
-    """Return the name of the stack: `--stack`, or the paths of the playbooks within the project."""
+    """Return the name of the stack.
+
+    Unless `--stack` or a setting gives it, the name is made from the playbooks' paths.
+    """
     if explicit_name := session.args.stack or session.settings.stack:
         return explicit_name
     root = _root_of(session)
@@ -121,7 +127,7 @@ def check_stack(session: Session, ledger: Ledger, stack: str, project: str) -> N
 
 
 def locks_of(session: Session, ledger: Ledger, operation: str) -> Locks:
-    """Return locks for `operation` that wait as long as `--lock-timeout` says."""
+    """Return the lock manager for `operation`. It waits for a busy lock for up to `--lock-timeout` seconds."""
     timeout = session.args.lock_timeout or 0
     return Locks(ledger, operation, timeout=timeout, on_wait=lambda text: session.screen.remark(printable(text)))
 
@@ -135,7 +141,8 @@ def _ledger_location(session: Session) -> str:
         base = Path(settings.config_file or "").parent if in_file else Path.cwd()
         return str(base / os.path.expanduser(settings.ledger_url))  # noqa: PTH111  # never raises
     project = project_directory()
-    if owner := _foreign_owner(project):  # a ledger holds module calls that will run on hosts
+    # Another user's ledger is not trusted, because a ledger holds module calls that will run on hosts.
+    if owner := _foreign_owner(project):
         message = f"the ledger {project / DEFAULT_PATH} belongs to another user, {owner}"
         raise LedgerError.of("ledger", message, help="if you trust it, set `ledger_url` to its path")
     return str(project / DEFAULT_PATH)

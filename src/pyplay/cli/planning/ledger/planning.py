@@ -1,4 +1,4 @@
-"""The ledger's part in making a plan."""
+"""The ledger's part in making a plan. The docstring of this package explains the ledger's terms."""
 
 from __future__ import annotations
 
@@ -26,10 +26,16 @@ if TYPE_CHECKING:
 def plan_with_ledger(
     session: Session, run_planning: Callable[[MachineTracker | None, Mapping[str, Any]], Plan]
 ) -> Plan:
-    """Call `run_planning` to make a plan, and complete the plan with information from the ledger, if there is one.
+    """Call `run_planning` to make a plan. If the ledger is enabled, complete the plan from it. No lock is taken.
 
-    That adds the cause of each change, the orphans and replacements, and the ledger versions that the apply will check.
-    No lock is taken.
+    The ledger adds:
+
+    - the cause of each change;
+    - the replacements, and the orphans (resources that no task manages any more);
+    - the versions of the ledger's entries, which the apply checks to detect a stale plan.
+
+    `run_planning` receives a tracker for the machines that it contacts, and the handlers that earlier applies still
+    owe.
     """
     check_options(session)
     if not uses_ledger(session) and not (

@@ -1,4 +1,7 @@
-"""Record a run in the ledger. This serves applies, imports, and plain runs with the setting `ledger = always`."""
+"""Record a run in the ledger. This serves applies, imports, and plain runs with the setting `ledger = always`.
+
+A run is recorded under a *stack*, which groups the resources that one playbook manages.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,10 @@ if TYPE_CHECKING:
 
 
 class Recording:
-    """The ledger's record of one run. `run` is its name; `recorder` observes the engine."""
+    """The ledger's record of one run.
+
+    `run` is the run's name. `recorder` observes the engine and records the results.
+    """
 
     def __init__(
         self, session: Session, ledger: Ledger, stack: str, operation: str, locks: Locks | None = None
@@ -56,7 +62,7 @@ def join_stack(session: Session, ledger: Ledger, stack: str, project: str) -> No
 
 
 class _RecordedRun(MachineTracker):
-    """Begins `recording` while the workers start, so that the run does not wait for the disk."""
+    """Delays `recording.begin()` until the workers are starting, so that the run does not wait for that disk write."""
 
     def __init__(self, recording: Recording) -> None:
         super().__init__(recording.recorder.ledger_view)

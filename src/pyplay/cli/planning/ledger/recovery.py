@@ -1,4 +1,8 @@
-"""Recover from an interrupted apply, by checking on the hosts which of its intended changes were made."""
+"""Recover from an interrupted apply, by checking on the hosts which of its intended changes were made.
+
+An apply records each change as an *intent* before it makes the change. The intent is *open* until the outcome is known.
+A *survey* reads the current state of the resources. The docstring of this package explains the other terms.
+"""
 
 from __future__ import annotations
 
@@ -20,13 +24,15 @@ if TYPE_CHECKING:
 
 
 def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = None, stack: str | None = None) -> None:
-    """Resolve open intents by reading the state of their resources. `hosts` and `stack` narrow the selection.
+    """Resolve open intents by reading the state of their resources.
 
-    An intent stays open if its apply is still running or its machine is unreachable.
+    If `hosts` is given, only the intents that concern those hosts or belong to `stack` are resolved. An intent stays
+    open if its apply is still running or its machine is unreachable.
     """
     documents, selected_hosts = ledger.documents(INTENT), None if hosts is None else set(hosts)
     busy = {name for name, holder in ledger.locks().items() if not (is_dead(holder) or is_this_process(holder))}
-    runs: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))  # by machine and scope
+    # machine → scope → the runs that left intents there
+    runs: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
     for document in (candidate for candidate in documents if scope_lock(candidate.name) not in busy):
         for intent in intents.read(ledger, document):
             claim = intent.entry.claims[0]

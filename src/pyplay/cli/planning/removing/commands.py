@@ -1,4 +1,7 @@
-"""`destroy` and `undo`: choose removals from the ledger, probe the hosts, get approval, and remove."""
+"""`destroy` and `undo`: choose removals from the ledger, probe the hosts, get approval, and remove.
+
+The docstring of this package explains stacks, scopes, claims and fates.
+"""
 
 from __future__ import annotations
 
@@ -78,7 +81,10 @@ def destroy(params: Mapping[str, Any]) -> int:
 
 
 def _explain_absent_resource(removal: Removal) -> Removal:
-    """If a task deleted the resource of `removal`, show it as forgotten, with a note that it is not restored."""
+    """Add an explanation to the removal of a resource that a task deleted. Return any other removal unchanged.
+
+    Such a resource is not restored, so it is shown as forgotten.
+    """
     entry = removal.entry
     if removal.fate is Fate.RELEASE and entry.attributes is None and entry.original is not None:
         return replace(removal, fate=Fate.FORGET, reason="resources that a task removed are not restored")
@@ -109,7 +115,7 @@ def undo(params: Mapping[str, Any]) -> int:
             remover.print_line(
                 f"Run {run.name} of {stack}, by {run.body['who']}. Commands and handlers cannot be undone."
             )
-            # the playbook still manages these resources, so keep them in the ledger if they stay on the host
+            # The playbook still manages these resources. If one stays on its host, it must stay in the ledger too.
             probed = [
                 replace(removal, fate=Fate.KEEP)
                 if removal.fate is Fate.FORGET and (removal.former or not removal.gone)
@@ -120,13 +126,20 @@ def undo(params: Mapping[str, Any]) -> int:
 
 
 def _check_own_run(ledger: Ledger, stack: str, project: str) -> None:
-    """Raise OptionsError if `stack`, which the last run applied, belongs to another project that shares the ledger."""
+    """Raise OptionsError if `stack` belongs to another project that shares the ledger.
+
+    This keeps `undo last` from reverting another project's run.
+    """
     if others := other_projects(ledger, stack, project):
         message = f"the last run belongs to another project, {others[-1]}"
         raise OptionsError.of("other-project", message, help="give the run's name; `pyplay ledger runs` lists them")
 
 
 def _find_run(ledger: Ledger, name: str) -> Document:
+    """Return the record of the run that `name` selects.
+
+    Raises OptionsError if there is no such run or it cannot be undone.
+    """
     runs = ledger.documents(RUN)
     applies = [
         run for run in runs if run.body["operation"] not in _REVERTING_OPERATIONS and run.body.get("changed", True)
@@ -164,7 +177,10 @@ def _open_session(params: Mapping[str, Any]) -> Generator[tuple[Session, Ledger]
 
 @contextmanager
 def _lock_scopes(remover: Remover, scopes: Iterable[str], stack: str, operation: str) -> Generator[list[str]]:
-    """Lock and yield those of `scopes` in which `stack` has claims on the selected hosts. `--check` takes no locks."""
+    """Lock the scopes that this command affects, and yield them. With `--check`, no locks are taken.
+
+    A scope in `scopes` is affected if `stack` has a claim there for one of the selected hosts.
+    """
 
     def is_covered(scope: str) -> bool:
         claims = (claim for entry in remover.ledger.entries(scope).values() for claim in entry.claims)

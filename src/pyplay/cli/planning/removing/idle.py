@@ -1,7 +1,10 @@
 """Find *idle* tasks: tasks that a plan skips, but whose resources must not be pruned.
 
 A task with `when: not installed.stat.exists` is skipped because it has already done its work, not because its author
-has turned it off. Pruning gets a placeholder step for each such task, which keeps the task's resources claimed.
+has turned it off. A skipped task has no *step* (an entry in the plan), so its resources would look abandoned. This
+module creates a placeholder step for each idle task, so that pruning leaves the task's resources alone.
+
+Tasks are identified by their *address*, a name that is the same in every run.
 """
 
 from __future__ import annotations
@@ -73,7 +76,10 @@ class IdleTasks:
         return [step for task in dict.fromkeys(idle) for step in self._steps[task]]
 
     def unprobed_steps(self, host: str, handlers: Iterable[Task]) -> list[Step]:
-        """Return a placeholder step for each idle or undecided task of `host`, and for the `handlers` of its plays."""
+        """Return placeholder steps for the tasks of `host` that the plan did not examine on the host.
+
+        These are the idle tasks, the tasks that the plan could not predict, and the `handlers` of the host's plays.
+        """
         planned = self._plan.hosts.get(host, HostPlan())
         plays = {number for number, play in self._loader.plays.items() if play.address in planned.plays}
         undecided = {step.address for step in planned.steps if not step.route}
@@ -81,9 +87,10 @@ class IdleTasks:
         return [*self.steps(host), *(_placeholder_step(task) for task in tasks if task.play_id in plays)]
 
     def _expand(self, task: Task, enclosing_includes: tuple[str, ...] = ()) -> Iterator[Step]:
-        """Yield a placeholder step for `task`, and if it is an include, for every task that it would include.
+        """Yield a placeholder step for `task`. If `task` is an include, also yield one for each included task.
 
         The included tasks need their own steps, because the ledger may have recorded them under other addresses.
+        `enclosing_includes` stops the recursion when an include includes itself.
         """
         yield _placeholder_step(task)
         if task.kind not in _INCLUDES or task.origin.shown in enclosing_includes:
@@ -110,7 +117,7 @@ class IdleTasks:
 
     @cached_property
     def _tasks_after_regrouping(self) -> list[Task]:
-        """The tasks of the plays after a `group_by` or `add_host` that depends on a host's state."""
+        """The tasks of all plays that follow a state-dependent `group_by` or `add_host`."""
         regrouping = (task for task in self._tasks if traits_of(task.resolved_action).regroups)
         plays = [task.play_id for task in regrouping if self._depends_on_state(task)]
         return [task for task in self._tasks if task.play_id > min(plays)] if plays else []
@@ -158,7 +165,10 @@ class IdleTasks:
         return names
 
     def _reads(self, task: Task, value: Any) -> set[str]:
-        """Return the variables that the conditions of `task` and the unrendered `value` read, even indirectly."""
+        """Return the variables that are read, directly or indirectly, by the conditions of `task` and by `value`.
+
+        `value` is unrendered data that may contain templates.
+        """
         conditions = [condition for condition in task.when if isinstance(condition, str)]
         reads, fact_names = Reads(), set[str]()
         for text in (*conditions, *templates_in(value)):
@@ -174,7 +184,10 @@ class IdleTasks:
 
 
 def _reads_host_state(reads: set[str], results: set[str]) -> bool:
-    """Whether the variables `reads` include a registered result, a fact about changeable state, or a path test."""
+    """Whether any variable name in `reads` depends on the state of a host.
+
+    That is true of the registered variables in `results`, of facts that tasks can change, and of path tests.
+    """
     return any(name in results or name == _DISK or name.startswith(_STATE_FACTS) for name in reads)
 
 
@@ -187,11 +200,13 @@ def _reached_addresses(planned: HostPlan) -> set[str]:
 def _placeholder_step(task: Task) -> Step:
     """Return the step for an idle task.
 
-    Each argument is reduced to its literal suffix: `{{ dir }}/a.conf` → `/a.conf`.
+    Templates cannot be rendered here, so each argument is reduced to its literal suffix: `{{ dir }}/a.conf` →
+    `/a.conf`.
     """
     suffixes = {name: value.rpartition("}")[2] for name, value in task.args.items() if isinstance(value, str)}
     is_vague = task.run_once and not any(map(suffixes.get, ("dest", "path", "name")))
-    # With an action but no path or name, the step would match every claim of that module on the other hosts.
+    # Without a path or name, the step would protect every resource that its module manages on the other hosts. Leaving
+    # out the action prevents that.
     action = "" if is_vague else task.resolved_action
     route = {"ansible_become_user": task.become_user} if isinstance(task.become_user, str) else {}
     return Step(address=task.address, name=str.__str__(task.label), action=action, arguments=suffixes, route=route)

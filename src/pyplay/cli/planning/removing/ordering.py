@@ -18,9 +18,9 @@ if TYPE_CHECKING:
 
 
 def edges_of(session: Session) -> list[tuple[str, str]]:
-    """Return the dependencies as pairs of addresses: (task, the task that it depends on).
+    """Return the dependencies as pairs of task addresses. In each pair, the first task depends on the second.
 
-    If the playbook cannot be read, warn and return an empty list. `destroy` works without a playbook.
+    If the playbook cannot be read, warn and return an empty list, because `destroy` must work without a playbook.
     """
     try:
         return list(_edges(session)) if session.args.playbooks else []
@@ -36,13 +36,13 @@ def _edges(session: Session) -> Iterator[tuple[str, str]]:
     loader = session.new_loader()
     survey = survey_of(session, [play for _, plays in session.load_plays(loader) for play in plays])
     for play in survey.plays:
-        opened_play = ExpandedPlay(survey, play, loader)
+        expanded_play = ExpandedPlay(survey, play, loader)
         reasons = (Reason.DEPENDS_ON, Reason.REFERENCE) if survey.uses_graph(play) else (Reason.DEPENDS_ON,)
         if survey.uses_graph(play) or any(task.depends_on for task in loader.tasks.values()):
-            for dependency in survey.analysis(play, opened_play.items, opened_play.names).dependencies():
+            for dependency in survey.analysis(play, expanded_play.items, expanded_play.names).dependencies():
                 if dependency.reason in reasons:
                     yield from (
                         (stable_address(task.address), stable_address(needed.address))
-                        for task in opened_play.with_included(dependency.task)
-                        for needed in opened_play.with_included(dependency.needs)
+                        for task in expanded_play.with_included(dependency.task)
+                        for needed in expanded_play.with_included(dependency.needs)
                     )

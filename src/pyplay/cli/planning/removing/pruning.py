@@ -1,7 +1,7 @@
 """Find the orphans of a plan, and remove them after the tasks of its apply have run.
 
 An *orphan* is a resource in the ledger that no task of the playbook manages any more. Every plan lists its orphans, but
-they are removed only with `--prune`.
+they are removed only with `--prune`. The docstring of this package explains the other terms.
 """
 
 from __future__ import annotations
@@ -75,9 +75,10 @@ def with_removals(session: Session, ledger: Ledger, plan: Plan, basis: Basis) ->
 def _probe_removals(
     remover: Remover, orphans: Orphans, replaced: Sequence[Removal]
 ) -> tuple[Orphans, Sequence[Removal]]:
-    """Probe removals on their hosts, and return the updated `orphans` and `replaced` removals.
+    """Probe removals on their hosts, and return updated copies of `orphans` and `replaced`.
 
-    A resource that is being replaced is dropped from the orphans. The orphans are probed only with `--prune`.
+    `replaced` holds the removals that replacements need, and their resources are dropped from the orphans. The orphans
+    are probed only with `--prune`.
     """
     replaced_keys = {removal.key for removal in replaced}
     others = tuple(
@@ -120,7 +121,7 @@ def _find_orphans(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
 
 
 def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:
-    """Return, for each scope, the hosts whose tasks manage a resource in it or run on it, such as a command."""
+    """Return, for each scope, the hosts whose tasks act on it, by managing a resource or running a command there."""
     hosts = {scope: dict.fromkeys(names) for scope, names in hosts_by_scope(plan).items()}
     for name, host in planned_hosts(plan):
         for scope in {name, *(step.scope or name for step in host.steps)}:
@@ -129,6 +130,7 @@ def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:
 
 
 def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
+    """Collect what pruning must know about the playbook to tell which claims of `stack` have ended."""
     loader = remover.session.loader
     sections = (*map(compile_handlers, loader.plays.values()), *map(role_handlers, loader.roles.values()))
     tasks, handlers = loader.tasks.values(), [task for blocks in sections for task in walk(blocks)]
@@ -158,6 +160,7 @@ def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
 
 
 def _check_max_prune(session: Session, removals: Sequence[Removal]) -> None:
+    """Raise LedgerError if more resources would be pruned in one scope than `max_prune` allows."""
     max_prune = session.settings.max_prune if session.args.max_prune is None else session.args.max_prune
     counts = Counter(
         removal.key.scope
@@ -172,9 +175,9 @@ def _check_max_prune(session: Session, removals: Sequence[Removal]) -> None:
 
 
 def prune(session: Session, ledger: Ledger, orphans: Orphans, stack: str, run: str, *, code: int) -> int:
-    """Remove `orphans` after the tasks of `run` have finished with exit code `code`. Return the final exit code.
+    """Remove `orphans` after the tasks of an apply, and return the final exit code. Raises AuthorError.
 
-    Nothing is removed if `code` is not 0. Raises AuthorError.
+    `run` is the apply's name in the ledger. `code` is the exit code of its tasks; unless that is 0, nothing is removed.
     """
     remover = Remover(session, ledger)
     if code:
@@ -190,10 +193,10 @@ def prune(session: Session, ledger: Ledger, orphans: Orphans, stack: str, run: s
 
 
 def recheck_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> Iterator[Removal]:
-    """Yield the `removals` that are still valid after `run`.
+    """Yield the `removals` that are still valid after the apply named `run`.
 
-    If the run has claimed or needed any orphan of a scope, all removals in that scope are skipped, and the deviation
-    from the plan is reported.
+    The apply may have claimed a planned orphan, or created a resource that needs it. In that case, all removals in the
+    orphan's scope are skipped, and the deviation from the plan is reported.
     """
     for scope, planned in group_removals(removals, lambda removal: removal.key.scope).items():
         entries = remover.ledger.entries(scope)

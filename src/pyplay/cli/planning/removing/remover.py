@@ -1,6 +1,7 @@
 """Probe removals on their hosts, carry them out, and record them in the ledger.
 
 No playbook runs for this. The module calls come from the ledger, and are made through `cli.planning.visits`.
+The docstring of this package explains removals, probes, claims, scopes and fates.
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ if TYPE_CHECKING:
     from pyplay.resources.undo import UndoRule
 
 FAILED = 2
-"""The exit code for a failed removal; the same as for a failed task."""
+"""The exit code for a failed removal. It is the same as for a failed task."""
 
 _VERBS = {Fate.REMOVE: "removed", Fate.RESTORE: "restored", Fate.FORGET: "forgotten"}
 
@@ -52,8 +53,8 @@ def group_removals(removals: Iterable[Removal], name_of: Callable[[Removal], str
 class Remover:
     """Probes and carries out the removals of one command.
 
-    `settle` returns the new state of a ledger entry after its removal. `unknown_hosts` collects the hosts that have
-    claims in the ledger but are not in the inventory.
+    `settle` is a function that computes what a ledger entry becomes after its removal. The attribute `unknown_hosts`
+    collects the hosts that have claims in the ledger but are not in the inventory.
     """
 
     def __init__(
@@ -69,7 +70,7 @@ class Remover:
         return Declarations.load(self.session.all_directories)
 
     def rule(self, entry: Entry, claim: Claim) -> UndoRule:
-        """Return the undo rule for `entry`."""
+        """Return the rule that says how to remove or restore the resource of `entry`."""
         return rule_of(self.ledger, self._declarations, entry, claim)
 
     @cached_property
@@ -103,16 +104,18 @@ class Remover:
     def spare_shared(
         self, removals: Sequence[Removal], plan: Plan | None = None, new_machines: Mapping[str, Any] | None = None
     ) -> Sequence[Removal]:
-        """Return `removals`, changed to keep any resource that is still claimed under another name of the same machine.
+        """Return `removals`, changed so that resources which are still in use under another host name are kept.
 
-        `new_machines` are the machine records that the plan has collected, in addition to those in the ledger.
+        Two inventory names may refer to the same machine, so a resource may be an orphan under one name and still be
+        claimed under the other. `new_machines` are the machine records that the plan has collected, in addition to
+        those in the ledger.
         """
         for names in sorted(aliases({**self.machines, **(new_machines or {})}), key=sorted) if removals else ():
             removals = keep_shared(removals, names, self.ledger.entries, plan)
         return removals
 
     def _keep_if_undecryptable(self, removal: Removal) -> Removal:
-        """Return `removal`, changed to keep the resource if the content to restore cannot be decrypted with our key."""
+        """Return `removal`, changed to keep the resource if its previous content cannot be decrypted."""
         contents = map(self.ledger.content, removal.kept if removal.fate is Fate.RESTORE else ())
         if any(content is None or has_lost_original(json.loads(content)) for content in contents):
             return replace(removal, fate=Fate.KEEP, reason="its previous content is encrypted with another key")
@@ -151,6 +154,11 @@ class Remover:
         *,
         check: bool,
     ) -> None:
+        """Run the module calls of `removals` on their machines. If `check` is true, they run in check mode.
+
+        `on_outcomes` is called once per machine, with the machine's removals and their outcomes. If the machine stopped
+        early, there are fewer outcomes than removals.
+        """
         requested = group_removals(
             (removal for removal in removals if removal.changes), lambda removal: removal.machine
         )
@@ -189,8 +197,8 @@ class Remover:
     def carry_out(self, removals: Sequence[Removal], stack: str, operation: str) -> tuple[int, str]:
         """Carry out and record `removals`. Return the exit code and a summary such as `2 removed`. Raises AuthorError.
 
-        If any removal on a machine failed its probe, all removals on that machine are skipped, because the resource
-        that stays may depend on the others.
+        If any removal on a machine failed its probe, all removals on that machine are skipped. The resource that could
+        not be removed may still need the others.
         """
         failing = {removal.machine for removal in removals if removal.fate is Fate.FAIL}
         by_machine = group_removals(
@@ -213,6 +221,7 @@ class Remover:
     def _record_outcomes(
         self, by_machine: Mapping[str, Sequence[Removal]], requested: Sequence[Removal], answers: Sequence[Outcome]
     ) -> None:
+        """Record a machine's completed removals in the ledger, and report the first incomplete one."""
         outcomes = dict(zip((removal.key for removal in requested), answers, strict=False))
         completed = {key for key, outcome in outcomes.items() if outcome.status in (Status.DONE, Status.GONE)}
         first_incomplete = next((removal for removal in requested if removal.key not in completed), None)

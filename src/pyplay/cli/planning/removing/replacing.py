@@ -1,7 +1,7 @@
 """Decide which old resources must be removed for the replacements in a plan.
 
-A resource is *replaced*, instead of updated, because of a lifecycle rule, a changed identity, or a taint left by a
-failed change. Plans without any of these do not import this module.
+A resource is *replaced*, instead of updated, for one of three reasons: a lifecycle rule asks for it, its identity has
+changed, or its last change failed. A plan without replacements does not import this module.
 """
 
 from __future__ import annotations
@@ -39,7 +39,10 @@ _ORDINAL = re.compile(r"#\d+( > |$)")
 
 
 class _TaskIndex:
-    """Looks up a session's tasks by address, and answers the questions that `plan.replacements` has about them."""
+    """Looks up a session's tasks for `plan.replacements`.
+
+    A task's *address* is a name that is the same in every run.
+    """
 
     def __init__(self, session: Session) -> None:
         self._session = session
@@ -47,21 +50,24 @@ class _TaskIndex:
         self._needs: dict[int, Mapping[Task, Sequence[Task]]] = {}
 
     def asks(self, address: str) -> bool:
+        """Whether the task at `address` has an `id` or lifecycle rules, without which nothing is replaced."""
         return address in self._tasks and asks_for_replacement(self._tasks[address])
 
     def loops(self, address: str) -> bool:
         return self._tasks[address].loop is not None
 
     def is_named(self, address: str) -> bool:
+        """Whether the task has a unique name or id, so that its `address` does not depend on its position."""
         task = self._tasks[address]
         has_name = bool(task.name or task.own_id or task.vars.get("pyplay_id"))
         return has_name and not _ORDINAL.search(address) and not f"{address} > ".startswith(self._repeated_prefixes)
 
     @cached_property
     def _repeated_prefixes(self) -> tuple[str, ...]:
-        """The address prefix of the first of any tasks, includes or plays that share a name.
+        """The address prefixes that belong to more than one task, include or play.
 
-        The later ones have `#2`, `#3` … in their addresses, but the first one has no number.
+        If several of these share a name, the later ones have `#2`, `#3` … in their addresses. The first has no number,
+        so it can only be recognised by this list.
         """
         return tuple(
             {f"{address[: match.start()]} > " for address in self._tasks if (match := _ORDINAL.search(address))}
@@ -70,7 +76,7 @@ class _TaskIndex:
     def needed_by(self, address: str) -> set[str]:
         """Return the addresses of the tasks that the task at `address` depends on.
 
-        Dependencies are followed further only through tasks that do not contact a host, such as `set_fact`.
+        Indirect dependencies count only if they lead through tasks that do not contact a host, such as `set_fact`.
         """
         needed, waiting = set[str](), [self._tasks[address]] if address in self._tasks else []
         while waiting:
@@ -93,7 +99,10 @@ class _TaskIndex:
 
 
 def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Sequence[Removal]) -> Plan:
-    """Return `plan` with the removals that its replacements need. Some are taken from `orphans`. Raises AuthorError."""
+    """Return `plan` with the removals that its replacements need. Raises AuthorError.
+
+    An old resource may also be listed in `orphans`. Its removal is then taken from there.
+    """
     tasks, assigned_changes, hosts = _TaskIndex(remover.session), dict[Key, Change](), dict(plan.hosts)
     entries = lru_cache(8)(remover.ledger.entries)
     inputs = ReplacementInputs(

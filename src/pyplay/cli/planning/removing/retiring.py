@@ -24,8 +24,9 @@ if TYPE_CHECKING:
 def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: int) -> int:
     """Remove the old resources of `create_before_destroy` tasks, and return the final exit code.
 
-    `code` is the exit code of the tasks of `run`. A host on which any task failed keeps its old resources, even if the
-    failure was rescued, because the rescue may have switched back to them.
+    `run` is the apply's name in the ledger, and `code` is the exit code of its tasks. If any task failed on a host,
+    that host keeps its old resources. This holds even if the failure was rescued, because the rescue may have switched
+    back to the old resources.
     """
     replacing = applier.replacing or ReplacementProgress()
     _taint_missed(remover.ledger, applier.plan, replacing)
@@ -59,7 +60,7 @@ def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: in
 
 
 def _mark_irreversible(ledger: Ledger, run: str) -> Batch:
-    """Return a batch that marks `run` as impossible to undo.
+    """Return the ledger write that marks `run` as impossible to undo.
 
     `undo` would remove the new resources, but could not bring back the old ones that they replaced.
     """
@@ -68,9 +69,10 @@ def _mark_irreversible(ledger: Ledger, run: str) -> Batch:
 
 
 def _taint_missed(ledger: Ledger, plan: Plan, replacing: ReplacementProgress) -> None:
-    """Taint the resources that should have been replaced, but whose host stopped before reaching their task.
+    """Mark resources as *tainted* if they were due for replacement, but their host stopped before reaching the task.
 
-    Their `replace_triggered_by` trigger has fired and will not fire again. The taint makes the next apply replace them.
+    Their `replace_triggered_by` trigger has fired and will not fire again. The next apply replaces a tainted resource
+    even without a trigger.
     """
     missed = {
         key_of(host, step, resource)
