@@ -25,7 +25,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Selection:
-    """The content that was `fetched`, and the lock `entries` for both fetched and already installed content."""
+    """The result of `select_content`.
+
+    `fetched` is the content that must be installed. `entries` are the new lock file's entries, which also cover the
+    content that was already installed.
+    """
 
     fetched: list[StagedContent]
     entries: list[LockEntry]
@@ -38,10 +42,12 @@ def select_content(
     scratch: Mapping[ContentKind, Path],
     present: Sequence[InstalledContent] = (),
 ) -> Selection:
-    """Fetch the requirements and their dependencies into the `scratch` directory of their kind.
+    """Fetch the requirements and their dependencies.
 
-    Content in `present` is already installed, and is not fetched again if it meets the requirements. Raises
-    ContentError if the result contradicts `locks`.
+    `scratch` gives the download directory for roles and for collections. `present` lists the installed content, which
+    is not fetched again if it meets the requirements. `locks` are the entries of the existing lock file.
+
+    Raises ContentError if the result contradicts the lock file.
     """
     options, fetched, entries = context.options, list["StagedContent"](), list["LockEntry"]()
     for kind, selector in ((ContentKind.COLLECTION, CollectionSelector), (ContentKind.ROLE, RoleSelector)):

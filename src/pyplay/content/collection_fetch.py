@@ -38,7 +38,7 @@ _ARCHIVE_NAME = re.compile(r"(\w+)-(\w+)-([\w.+-]+)\.tar\.gz", re.ASCII)
 class CollectionFetcher:
     """Fetches collections into the directory `scratch`. Its methods may run in several threads at once.
 
-    Their `position` argument is (number, total), for progress messages such as "fetching 2 of 5".
+    The `position` argument of the methods is a pair such as (2, 5), for the progress message "fetching 2 of 5".
     """
 
     def __init__(self, context: FetchContext, scratch: Path) -> None:
@@ -69,8 +69,8 @@ class CollectionFetcher:
     ) -> list[StagedContent]:
         """Fetch the collections at the URL, path or repository of `requirement`. One location may hold several.
 
-        `locked` are the lock's entries for that location. If mirrors have all of them, the location itself is not
-        contacted.
+        `locked` are the lock file's entries for that location. If mirrors have all those collections, the location
+        itself is not contacted.
         """
         collections = self._fetch_from_mirrors(locked, position)
         if not collections and requirement.type in {SourceType.FILE, SourceType.URL}:
@@ -94,7 +94,7 @@ class CollectionFetcher:
         return collections
 
     def _fetch_from_mirrors(self, locked: Sequence[LockEntry], position: tuple[int, int]) -> list[StagedContent]:
-        """Fetch the `locked` collections from mirrors. Return an empty list if any of them is not mirrored."""
+        """Fetch the collections in `locked` from mirrors. Return an empty list if any of them is not mirrored."""
         collections: list[StagedContent] = []
         for entry in locked:
             archive = self._context.fetch_mirrored(entry, self._new_path(f"{entry.name}.tar.gz"), position)
@@ -160,7 +160,7 @@ class CollectionFetcher:
 
 
 def check_requirement(requirement: Requirement, entry: LockEntry) -> None:
-    """Raise ContentError if the fetched collection `entry` does not have the name and version that are required."""
+    """Raise ContentError unless the collection that `entry` describes has the required name and version."""
     if requirement.name and requirement.name != entry.name:
         message = f"{requirement.location} contains {entry.name}, not {requirement.name}"
         raise ContentError.of("wrong-content", message, requirement.origin, help="correct the name or the source")

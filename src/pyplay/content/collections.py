@@ -1,7 +1,8 @@
 """Choose the version of each required collection, and fetch those that are not installed yet.
 
-Collections that are required by URL, path or repository (*located* ones) are fetched first, because only then are their
-versions and dependencies known. The resolver then chooses versions for the collections that are required by name.
+A collection is *located* if it is required by URL, path or repository. Located collections are fetched first, because
+their versions and dependencies are not known until then. The resolver then chooses versions for the collections that
+are required by name.
 """
 
 from __future__ import annotations
@@ -67,7 +68,11 @@ class _Index:
 
 
 class CollectionSelector:
-    """Chooses collections and fetches them into `scratch`. `locked` and `installed` are keyed by collection name."""
+    """Chooses collections, and fetches them into the directory `scratch`.
+
+    `locked` holds the lock file's entries, and `installed` the installed collections. Both are keyed by collection
+    name.
+    """
 
     def __init__(
         self,
@@ -105,7 +110,7 @@ class CollectionSelector:
         return [staged for staged in selection if staged.archive is not None], kept_entries
 
     def _fetch_located(self, requirements: Sequence[Requirement]) -> dict[str, StagedContent]:
-        """Fetch the collections that are required by location, and recursively the git repositories they depend on."""
+        """Fetch the collections that are required by location. Dependencies on git repositories are fetched too."""
         located: dict[str, StagedContent] = {}
         while requirements:
             level = [staged for group in map_in_threads(self._get_from_location, requirements) for staged in group]
@@ -132,12 +137,14 @@ class CollectionSelector:
     def _get_by_name(
         self, name: str, version: str, signatures: Sequence[str], position: tuple[int, int]
     ) -> StagedContent:
+        """Return `version` of the collection `name`. A matching installed copy is kept; otherwise it is fetched."""
         installed_copy, locked = self._installed.get(name), self._locked.get(name)
         if locked and locked.version == version:
             if locked.by_name and self._is_installed(locked):
                 return self._keep_installed(locked)
         elif installed_copy and installed_copy.version == version:
-            with suppress(NotFoundError):  # lock the source's hashes, since the installed files may be edited
+            # The installed files may have been edited, so prefer to lock the hashes of the source's copy.
+            with suppress(NotFoundError):
                 if self._context.project and version in self._context.sources.versions(name):
                     entry = self._fetcher.fetch_by_name(name, version, signatures, position).locked
                     self._context.warn_if_edited(entry, tree_hash(installed_copy.path))
@@ -159,7 +166,10 @@ class CollectionSelector:
     def _resolve_versions(
         self, galaxy_requirements: Sequence[Requirement], located: Mapping[str, StagedContent]
     ) -> dict[str, str]:
-        """Return the version of each collection. No server is contacted if the installed ones suffice."""
+        """Return the chosen version of each collection.
+
+        No server is contacted if the installed collections meet all requirements.
+        """
         options, locked = self._context.options, {name: entry.version for name, entry in self._locked.items()}
         needs = [
             VersionRequirement(

@@ -1,4 +1,7 @@
-"""The options, services and download helpers that the code for roles and the code for collections share."""
+"""The options, services and download helpers for fetching both roles and collections.
+
+A `position` argument is a pair such as (2, 5), for the progress message "fetching 2 of 5".
+"""
 
 from __future__ import annotations
 
@@ -40,8 +43,8 @@ MAX_CONCURRENT_DOWNLOADS = 4
 class InstallOptions:
     """The command line options for choosing and fetching content.
 
-    With `frozen`, exactly the locked versions are used, and dependencies are not looked up again. With `locked`,
-    versions are chosen as usual, but it is an error if the result differs from the lock.
+    If `frozen` is true, exactly the versions in the lock file are used, and dependencies are not looked up again. If
+    `locked` is true, versions are chosen as usual, but the result must match the lock file.
     """
 
     force: bool = False
@@ -58,8 +61,8 @@ class InstallOptions:
 class StagedContent:
     """A role or collection that has been unpacked and verified in `directory`, but is not installed yet.
 
-    `locked` is its lock entry. `served_as` is a role's name on its server, which differs from the entry's name if the
-    requirement renames the role.
+    `locked` is its entry for the lock file. `served_as` is a role's name on its server. That name differs from
+    `locked.name` if the requirement renames the role.
     """
 
     locked: LockEntry
@@ -78,7 +81,10 @@ class ArchiveStore(Protocol):
         ...
 
     def download_path(self, url: str, name: str) -> Path:
-        """Return where to download `url` as the file `name`, so that a later run can resume."""
+        """Return the path to which `url` should be downloaded, so that a later run can resume the download.
+
+        `name` is the archive's file name.
+        """
         ...
 
 
@@ -98,7 +104,7 @@ class FetchContext:
         self.watcher.print_line(line)
 
     def warn_if_edited(self, entry: LockEntry, installed_hash: str) -> None:
-        """Warn if installed files differ from the entry that is about to be locked for them."""
+        """Warn if the installed files do not match `entry`, which is about to be written to the lock file."""
         if installed_hash not in entry.hashes:
             self.print_line(f"warning: the installed {entry} differs from its source; the next install will replace it")
 
@@ -134,7 +140,10 @@ class FetchContext:
         return self.fetch(*copy, target, position) if copy else None
 
     def fetch(self, server: ContentServer, release: Release, target: Path, position: tuple[int, int]) -> Path:
-        """Return the archive of a release, downloaded to the store or to `target`. `position` is (number, count)."""
+        """Download the archive of `release` and return its path.
+
+        It goes to the store, if there is one, or to `target`.
+        """
         target = self.store.download_path(release.url, target.name) if self.store else target
         if f"zh:{sha256_of(target)}" not in release.hashes:
             with self._reporting_progress(f"{release.name} {release.version} from {server.url}", *position) as progress:
@@ -142,9 +151,9 @@ class FetchContext:
         return target
 
     def get(self, requirement: Requirement, target: Path, position: tuple[int, int]) -> Path:
-        """Download or copy the archive at the URL or path of `requirement`, to the store or to `target`.
+        """Download or copy the archive at the URL or path of `requirement`, and return the path of the copy.
 
-        Return its path.
+        A download goes to the store, if there is one. Otherwise the archive is written to `target`.
         """
         if requirement.type is SourceType.URL:
             self._check_online(requirement)
@@ -159,7 +168,10 @@ class FetchContext:
             raise ContentError.of("no-file", message, requirement.origin, help="correct the path") from error
 
     def clone(self, requirement: Requirement, commit: str, target: Path) -> str:
-        """Clone the repository of `requirement` at `commit`, or else at the required version. Return the commit id."""
+        """Clone the repository of `requirement` into `target`, and return the id of the commit that is checked out.
+
+        If `commit` is empty, the requirement's version is checked out.
+        """
         self._check_online(requirement)
         self.print_line(f"cloning {display_url(requirement.location)}")
         return clone(requirement.scm, requirement.location, commit or requirement.version, target)
@@ -181,7 +193,10 @@ class FetchContext:
 
 
 def check_listed_hashes(staged: StagedContent, release: Release) -> None:
-    """Raise ContentError unless `staged` matches every hash that the server lists. Unknown schemes are ignored."""
+    """Raise ContentError unless `staged` matches every hash that the server lists for `release`.
+
+    Hashes of an unknown type are ignored.
+    """
     schemes = {digest.partition(":")[0] for digest in staged.locked.hashes}
     for digest in release.hashes:
         if digest.partition(":")[0] in schemes and digest not in staged.locked.hashes:

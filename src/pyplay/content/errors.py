@@ -10,4 +10,4 @@ class ContentError(AuthorError):
 
 
 class NotFoundError(ContentError):
-    """A source does not have the requested item; the next source may."""
+    """A source does not have the requested item, so the caller may try the next source."""

@@ -1,6 +1,6 @@
 """Galaxy servers: API version 3 for collections, and version 1 for roles.
 
-Source: the answers of galaxy.ansible.com; the requests of ansible-galaxy 2.21.
+Source: the responses of galaxy.ansible.com; the requests of ansible-galaxy 2.21.
 """
 
 from __future__ import annotations
@@ -141,7 +141,10 @@ class GalaxyServer:
         return Release(name, selected_version, resolve_link(self.url, url), (), {})
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
-        """Write the archive to `target`. Raises ContentError if it does not match its announced hashes."""
+        """Download the archive to `target`.
+
+        Raises ContentError if it does not match the hashes that the server lists.
+        """
         sha256 = self._web.download(release.url, target, headers=self._headers_for(release.url), progress=progress)
         if release.hashes and f"zh:{sha256}" not in release.hashes:
             target.unlink(missing_ok=True)

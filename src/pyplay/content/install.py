@@ -42,7 +42,7 @@ class Installer:
         """Install all `requirements`, or none if there is an error. Return the entries of the new lock."""
         roots = {requirement.kind: self._roots[requirement.kind].resolve() for requirement in requirements}
         with ExitStack() as stack:
-            # Sorted, so that two installs never hold one directory each while waiting for the other.
+            # The directories are locked in sorted order, so that two concurrent installs cannot deadlock.
             stages = {root: stack.enter_context(stage(root)) for root in sorted(set(roots.values()))}
             present = [
                 *installed.collections(

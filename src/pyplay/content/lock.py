@@ -4,7 +4,8 @@
     provider ADDRESS VERSION PLATFORM SOURCE HASH…
     role NAME VERSION SOURCE HASH…
 
-Lines are sorted and separated by empty lines: git reports a conflict when two branches change adjacent lines.
+The entries are sorted. Empty lines separate them, because git reports a conflict when two branches change adjacent
+lines.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ if TYPE_CHECKING:
 NAME = "pyplay.lock"
 NO_VERSION = "-"
 INSTALLED = "installed"
-"""The `source` of an entry for content that was found installed, and that no server or mirror provides."""
+"""The `source` of an entry whose content was already installed and is not available from any server or mirror."""
 COMMIT = "@commit:"
 """In the `source` of a repository, this separates the URL from the commit id."""
 _PROVIDER = "provider"
@@ -42,7 +43,8 @@ _NEEDS_QUOTING = re.compile(r"[%\s\x00-\x1f]")
 class LockEntry:
     """A locked role or collection.
 
-    `source` is a server, URL, path or repository. Each of `hashes` starts with its scheme, `h1:` or `zh:`.
+    `source` is a server, URL, path or repository. Each of `hashes` has a prefix: `zh:` for the hash of an archive, or
+    `h1:` for the hash of the files in it.
     """
 
     kind: ContentKind
@@ -71,7 +73,10 @@ class LockEntry:
 
     @property
     def by_name(self) -> bool:
-        """Whether the content was required by name, not by location, so any server or mirror may provide it."""
+        """Whether the content was required by name rather than by location.
+
+        If so, any server or mirror may provide it.
+        """
         return self.source == INSTALLED or self.source.endswith("/")
 
     @property
@@ -134,7 +139,7 @@ def write_lock(path: Path, entries: Iterable[LockEntry | LockedProvider]) -> boo
 
 
 def read_lock(path: Path, *, required: bool = False) -> Lock:
-    """Parse the lock file at `path`. A missing file gives an empty lock, unless it is `required`.
+    """Parse the lock file at `path`. A missing file gives an empty lock, or an error if `required` is true.
 
     Raises ContentError with one diagnostic for each invalid line.
     """

@@ -1,4 +1,4 @@
-"""Compare the chosen roles and collections with the lock, and decide whether a difference updates it or is an error."""
+"""Compare the chosen roles and collections with the lock file. A difference either updates the file or is an error."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 def merge_with_lock(chosen: Sequence[LockEntry], locks: LockEntries, *, strict: bool, upgrade: bool) -> list[LockEntry]:
     """Return the entries of the new lock. Where the content is unchanged, the old entry's hashes are kept too.
 
-    Raises ContentError if the content of a locked version has changed. With `strict`, any difference is an error.
+    Raises ContentError if the content of a locked version has changed. If `strict` is true, any difference is an error.
     """
     entries = [
         _merge_entry(entry, locks.get((entry.kind, entry.name)), strict=strict, upgrade=upgrade) for entry in chosen
@@ -46,11 +46,10 @@ def _merge_entry(new: LockEntry, old: LockEntry | None, *, strict: bool, upgrade
             raise lock_mismatch_error(f"the {new} would come from {new.source}, but the lock has {old.source}")
         return new
     if new.content_hash in old.hashes:
-        # The old source stays: colleagues who use different mirrors would otherwise rewrite each other's lock.
+        # Keep the old source, or colleagues who use different mirrors would keep rewriting each other's lock file.
         return replace(old, hashes=tuple(sorted({*old.hashes, *new.hashes})))
-    is_release = (
-        new.by_name and new.kind is ContentKind.COLLECTION
-    )  # a role's version may be a branch, a URL may be "latest"
+    # Only a published collection must never change. A role's version may be a branch, and a URL may point to "latest".
+    is_release = new.by_name and new.kind is ContentKind.COLLECTION
     if not strict and (new.is_local or (upgrade and not is_release)):
         return new
     raise ContentError.of(

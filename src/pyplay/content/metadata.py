@@ -133,7 +133,7 @@ def sha256_of(path: Path) -> str:
 
 
 def tree_hash(directory: Path, *, leave_out: str = "") -> str:
-    """Return the hash `h1:` of the files below `directory`, which covers only their names and contents."""
+    """Return the `h1:` hash of the files below `directory`. It covers only their names and contents."""
     names = (name for name in list_files(directory) if not _is_bytecode(name) and name != leave_out)
     lines = [f"{_entry_hash(directory / name)}  {name}\n" for name in names]
     return "h1:" + b64encode(hashlib.sha256(os.fsencode("".join(lines))).digest()).decode()
@@ -141,18 +141,24 @@ def tree_hash(directory: Path, *, leave_out: str = "") -> str:
 
 def _entry_hash(path: Path) -> str:
     if path.is_symlink():
-        return hashlib.sha256(os.fsencode(os.readlink(path))).hexdigest()  # noqa: PTH115  # Path would normalise it
+        return hashlib.sha256(os.fsencode(os.readlink(path))).hexdigest()  # noqa: PTH115  # Path would normalise the target
     return sha256_of(path)
 
 
 def remove_bytecode(directory: Path) -> None:
-    """Remove the files in `__pycache__` directories: `tree_hash` does not cover them, and Python would run them."""
+    """Remove the files in `__pycache__` directories.
+
+    `tree_hash` does not cover those files, so Python would otherwise run code that was never verified.
+    """
     for name in filter(_is_bytecode, list_files(directory)):
         (directory / name).unlink()
 
 
 def role_root(directory: Path) -> Path:
-    """Return the role's directory in an unpacked archive: the outermost with `meta/main.yml` or `tasks/main.yml`."""
+    """Return the role's directory within an unpacked archive.
+
+    That is the outermost directory that contains `meta/main.yml` or `tasks/main.yml`.
+    """
     for depth in range(3):
         for marker in (*(f"meta/{name}" for name in _META_FILES), "tasks/main.yml", "tasks/main.yaml"):
             matches = sorted(directory.glob("*/" * depth + marker))

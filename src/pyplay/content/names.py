@@ -69,7 +69,7 @@ class Requirement:
 class ContentAddress:
     """The full name of a collection or role in a mirror.
 
-    `host` only distinguishes equal names from different Galaxy servers. Nothing is downloaded from it.
+    `host` only distinguishes equal names from different Galaxy servers. Nothing is downloaded from that host.
     """
 
     host: str

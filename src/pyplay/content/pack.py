@@ -75,7 +75,7 @@ def pack_role(directory: Path, target: Path) -> Path:
 
 def _add_file(tar: tarfile.TarFile, path: Path, name: str) -> None:
     if path.is_symlink():
-        # keep the target exactly as `tree_hash` reads it
+        # Store the link's target unchanged, so that the unpacked link has the same `tree_hash`.
         tar.addfile(_member(name, kind=tarfile.SYMTYPE, link=os.readlink(path)))  # noqa: PTH115
         return
     mode = 0o755 if path.stat().st_mode & 0o111 else 0o644

@@ -30,12 +30,12 @@ def stage(root: Path) -> Generator[Path]:
     """
     try:
         root.mkdir(parents=True, exist_ok=True)
-        descriptor = os.open(root / _LOCK_FILE, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
+        fd = os.open(root / _LOCK_FILE, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     except OSError as error:
         message = f"cannot install into {root}: {error.strerror}"
         raise ContentError.of("unwritable", message, help="choose a writable directory with -p") from error
     try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX)
+        fcntl.flock(fd, fcntl.LOCK_EX)
         for old in root.glob(_STAGE_PREFIX + "*/"):
             shutil.rmtree(old, ignore_errors=True)
         directory = root / f"{_STAGE_PREFIX}{os.getpid()}"
@@ -50,7 +50,7 @@ def stage(root: Path) -> Generator[Path]:
         finally:
             shutil.rmtree(directory, ignore_errors=True)
     finally:
-        os.close(descriptor)
+        os.close(fd)
 
 
 def publish(staged: Path, target: Path) -> None:

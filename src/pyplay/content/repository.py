@@ -15,9 +15,11 @@ if TYPE_CHECKING:
 
 
 def clone(scm: str, url: str, version: str, target: Path) -> str:
-    """Clone `url` with `scm` (git or hg) into the new directory `target` at a branch, tag or commit.
+    """Clone `url` into the new directory `target`, and return the id of the commit that is checked out.
 
-    Returns the commit. Only the working files remain in `target`. Raises ContentError with the program's message.
+    `scm` is `git` or `hg`. `version` is a branch, tag or commit. Only the working files remain in `target`.
+
+    Raises ContentError with the program's message.
     """
     if version.startswith("-"):
         raise ContentError.of(scm, f"{display_url(url)}: '{version}' is not a branch, tag or commit", help="correct it")

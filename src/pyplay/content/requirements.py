@@ -206,7 +206,7 @@ class _RequirementsReader:
             requirement = parse_collection(location, base, origin)
             requirement = replace(requirement, version=version or requirement.version, server=source if name else "")
         else:
-            # with `source`, `name` is the collection's name and `source` its location
+            # If both are given, `name` is the collection's name and `source` is its location.
             address = source if source and is_collection_name(name) else location
             requirement = collection_at(address, base, "" if version == "*" else version, kind, origin)
             requirement = replace(requirement, name=name if is_collection_name(name) else "")

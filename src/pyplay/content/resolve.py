@@ -24,7 +24,7 @@ class ConflictError(ContentError):
 
 @dataclass(frozen=True, slots=True)
 class VersionRequirement:
-    """A collection that is needed in a range of versions; `by` names what requires it, for messages."""
+    """A requirement for the collection `name` in the version range `range`. `by` names the requirer in messages."""
 
     name: str
     range: str
@@ -61,17 +61,17 @@ def resolve(
 ) -> dict[str, str]:
     """Return a version for each collection in `needs` and for all their dependencies.
 
-    A version in `prefer` (an installed or locked one) is used if it matches. Otherwise the newest matching version is
-    used. Pre-releases are considered only with `pre`, or if a range names one. Raises ContentError listing the
-    conflicting requirements.
+    `prefer` holds the installed or locked versions, which are used if they match. Otherwise the newest matching version
+    is used. Pre-releases are considered only if `pre` is true, or if a range mentions a pre-release.
+
+    Raises ContentError with a list of the conflicting requirements.
     """
     provider = _Provider(index, prefer or {}, pre=pre, dependencies=dependencies)
     resolver: Any = resolvelib.Resolver(provider, resolvelib.BaseReporter())
     try:
         result: Any = resolver.resolve(list(needs), max_rounds=10_000)
     except resolvelib.ResolutionImpossible as error:  # pyright: ignore[reportUnknownVariableType]  # generic
-        # the attribute has no type that pyright can see
-        causes: Any = vars(error)["causes"]  # pyright knows no type of it
+        causes: Any = vars(error)["causes"]  # read through vars(), because pyright cannot infer its type
         raise _conflict_error([cause.requirement for cause in causes], index) from error
     except resolvelib.ResolutionTooDeep as error:
         raise ConflictError.of(
@@ -102,6 +102,7 @@ class _Provider(resolvelib.AbstractProvider[VersionRequirement, Candidate, str])
     def get_preference(
         self, identifier: str, resolutions: Any, candidates: Any, information: Any, backtrack_causes: Any
     ) -> Any:
+        """Return the sort key that makes resolvelib decide conflicting collections first, then pinned ones."""
         del resolutions, candidates
         is_in_conflict: bool = any(cause.requirement.name == identifier for cause in backtrack_causes)
         exact: bool = any(Range(info.requirement.range).exact for info in information[identifier])

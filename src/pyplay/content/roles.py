@@ -28,7 +28,10 @@ if TYPE_CHECKING:
 
 
 class RoleSelector:
-    """Chooses roles and fetches them into `scratch`. `locked` and `installed` are keyed by role name."""
+    """Chooses roles, and fetches them into the directory `scratch`.
+
+    `locked` holds the lock file's entries, and `installed` the installed roles. Both are keyed by role name.
+    """
 
     def __init__(
         self,
@@ -93,7 +96,8 @@ class RoleSelector:
             and not self._context.options.offline
             and (installed_copy.path / ROLE_INFO_FILE).exists()
         ):
-            with suppress(NotFoundError):  # lock the source's hashes, since the installed files may be edited
+            # The installed files may have been edited, so prefer to lock the hashes of the source's copy.
+            with suppress(NotFoundError):
                 same_version = (
                     replace(requirement, version=installed_copy.version)
                     if requirement.type is SourceType.GALAXY
@@ -107,7 +111,10 @@ class RoleSelector:
         )
 
     def _find_lock_entry(self, requirement: Requirement) -> LockEntry | None:
-        """Return the lock entry that meets the requirement. Raises ContentError if --frozen finds none."""
+        """Return the lock entry that meets `requirement`, or None.
+
+        With --frozen, a missing entry raises ContentError.
+        """
         entry = self._locked.get(requirement.name)
         if entry and requirement.version in {"", entry.version}:
             by_name = requirement.type is SourceType.GALAXY
@@ -160,7 +167,7 @@ class RoleSelector:
 
 
 def _stage_role(name: str, version: str, source: str, directory: Path, archive: Path | None) -> StagedContent:
-    """Return the role in `directory`, unpacking `archive` there first if there is one."""
+    """Return the role in `directory` with its lock entry. If `archive` is given, first unpack it there."""
     if archive:
         unpack(archive, directory)
     root = role_root(directory)

@@ -29,7 +29,7 @@ class Release:
 
 
 class ContentServer(Protocol):
-    """A source of roles and collections; `url` identifies it in messages and locks.
+    """A source of roles and collections. `url` identifies the source in messages and in the lock file.
 
     All methods raise NotFoundError for a missing item, and another ContentError if the source fails.
     """
@@ -50,5 +50,8 @@ class ContentServer(Protocol):
         ...
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
-        """Write the archive to `target`. Raises ContentError if it does not match its announced hashes."""
+        """Download the archive to `target`.
+
+        Raises ContentError if it does not match the hashes that the server lists.
+        """
         ...

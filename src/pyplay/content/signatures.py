@@ -30,9 +30,11 @@ _FAILURE_STATUSES = frozenset(
 class SignatureOptions:
     """The settings for verifying signatures.
 
-    `required` is how many signatures must be valid: a number or `all`. With a leading `+`, a collection that has no
-    signatures is rejected too. `ignored` are gpg status codes that do not count as failures. Without a `keyring`,
-    nothing can be verified.
+    Attributes:
+        keyring: The file with the trusted keys. Without it, nothing can be verified.
+        required: How many signatures must be valid: a number or `all`. A leading `+` also rejects a collection that
+            has no signatures.
+        ignored: The gpg status codes that do not count as failures.
     """
 
     keyring: Path | None = None

@@ -1,7 +1,8 @@
-"""Generate the Galaxy API as static JSON files, so that `ansible-galaxy` can install from a mirror.
+"""Generate the Galaxy API as static JSON files (*documents*), so that `ansible-galaxy` can install from a mirror.
 
-For collections, any web server will do that returns `index.json` for a directory and ignores query strings. Roles are
-looked up with a query, so they need a server that maps it to a file (see `mirror.serve` and `mirror.nginx`).
+For collections, the web server only has to return `index.json` for a directory, and ignore query strings. Roles are
+looked up with a query string, so the server must map that query to a file (see `mirror.serve` and `mirror.nginx`).
+
 Source: the requests of ansible-galaxy 2.21.
 """
 
@@ -51,9 +52,10 @@ def documents(collections: Iterable[Archive], base_url: str) -> _Documents:
 
 
 def role_documents(roles: Iterable[Archive], base_url: str) -> _Documents:
-    """Return the role documents by path, for a server that handles the queries `owner__username` and `name`.
+    """Return the API documents for `roles`, keyed by path.
 
-    `ROLES_API` is the response for `api/` on such a server, and `NO_ROLE` the response for an unknown role.
+    They need a server that handles the query parameters `owner__username` and `name`. That server returns `ROLES_API`
+    for `api/`, and `NO_ROLE` for an unknown role.
     """
     by_path: _Documents = {ROLES_API: api_document(roles=True), NO_ROLE: role_response("", (), base_url)}
     for name, archives in sorted(_group_by_name(roles).items()):
@@ -66,12 +68,12 @@ def role_documents(roles: Iterable[Archive], base_url: str) -> _Documents:
 
 
 def api_document(*, roles: bool) -> dict[str, Any]:
-    """Return the document that lists the API versions. With `roles`, it includes v1, the API for roles."""
+    """Return the document that lists the API versions. If `roles` is true, it includes v1, the API for roles."""
     return {"available_versions": {"v3": "v3/", **({"v1": "v1/"} if roles else {})}, "description": "a mirror"}
 
 
 def _group_by_name(archives: Iterable[Archive]) -> dict[str, list[Archive]]:
-    """Return the archives of each name; for duplicate versions, the first is used."""
+    """Group `archives` by name. If a version appears more than once, only its first archive is kept."""
     by_name: dict[str, dict[str, Archive]] = {}
     for archive in archives:
         by_name.setdefault(archive.name, {}).setdefault(archive.version, archive)
@@ -125,7 +127,8 @@ def _signature(text: str) -> dict[str, Any]:
 def _updated_at(archives: Sequence[Archive]) -> str:
     """Return a collection's `updated_at` time, which clients use to invalidate their cache.
 
-    Its microseconds come from a hash of the archives, so it changes whenever one is added, replaced or removed.
+    The microseconds come from a hash of the archives. The time therefore changes whenever an archive is added, replaced
+    or removed.
     """
     digest = hashlib.sha256("".join(f"{archive.version} {archive.sha256}\n" for archive in archives).encode()).digest()
     return _format_time(

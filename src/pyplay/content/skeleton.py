@@ -61,7 +61,9 @@ def new_collection(name: str, parent: Path, *, force: bool) -> Path:
 
 def _write(directory: Path, files: Mapping[str, str], substitutions: Mapping[str, str], *, force: bool) -> Path:
     if directory.exists() and not force:
-        raise ContentError.of("exists", f"{directory} already exists", help="use --force to recreate missing files")
+        raise ContentError.of(
+            "exists", f"{directory} already exists", help="use --force to overwrite its files with the skeleton's"
+        )
     try:
         for name, text in files.items():
             path = directory / name

@@ -24,11 +24,13 @@ _T = TypeVar("_T")
 
 @dataclass(frozen=True, slots=True)
 class ConfiguredSource:
-    """One server or mirror, with the rules for when it is used.
+    """One server or mirror, with the rules for when it is used. If it lacks an item, the next source is tried.
 
-    It is used for names that match `include` (all names, if that is empty) and do not match `exclude`. `direct` is true
-    for a Galaxy server and false for a mirror. If this source lacks an item, the next source is tried. With
-    `next_on_error`, the next source is also tried if this one fails.
+    Attributes:
+        include: Patterns for the names that this source is used for. If empty, it is used for all names.
+        exclude: Patterns for the names that this source is not used for.
+        direct: True for a Galaxy server, false for a mirror.
+        next_on_error: Whether the next source is also tried when this source fails.
     """
 
     server: ContentServer
@@ -70,7 +72,7 @@ class Sources:
         self._explicit_servers[name] = configured[0] if configured else self._make_server(server)
 
     def address(self, name: str) -> ContentAddress:
-        """Return the address of `name`. Its host is that of the server set with `set_server`, or the default host."""
+        """Return the full address of `name`. The host in it comes from `set_server`, or else is the default host."""
         explicit_server = self._explicit_servers.get(name)
         host = urlsplit(explicit_server.url).hostname if explicit_server else None
         return address_of(name, host or DEFAULT_HOST)
@@ -110,9 +112,9 @@ class Sources:
         return self.query_mirrors(str(address), query)
 
     def query_mirrors(self, name: str, query: Callable[[ContentServer], _T]) -> tuple[ContentServer, _T] | None:
-        """Call `query` on each mirror for `name` until one does not raise NotFoundError.
+        """Call `query` on each mirror that is configured for `name`, and skip those for which it raises NotFoundError.
 
-        Returns that mirror and the result, or None if no mirror has the item.
+        Return the first remaining mirror with its result, or None if no mirror has the item.
         """
         return self._query([source for source in self._sources_for(name) if not source.direct], query)
 
@@ -157,7 +159,7 @@ class Sources:
         return None
 
     def _sources_for(self, name: str) -> list[ConfiguredSource]:
-        """Return the sources to try for `name`, in order."""
+        """Return the sources to try for `name`, in order. A server from `set_server` replaces the Galaxy servers."""
         matching = [source for source in self._sources if source.serves(name)]
         explicit_server = self._explicit_servers.get(name)
         if explicit_server is None:

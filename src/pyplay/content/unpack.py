@@ -1,4 +1,4 @@
-"""Unpack untrusted archives, rejecting members that would escape the directory or replace a file.
+"""Unpack untrusted tar archives, rejecting any entry that would escape the directory or replace a file.
 
 Symbolic links are created last, so that no file is ever written through a link.
 """
@@ -21,7 +21,7 @@ _CHUNK = 1 << 20
 
 
 def unpack(archive: Path, directory: Path, *, max_bytes: int = MAX_BYTES, max_files: int = MAX_FILES) -> None:
-    """Unpack the tar file `archive` into the new directory `directory`. Raises ContentError for a rejected member."""
+    """Unpack the tar file `archive` into the new directory `directory`. Raises ContentError for an unsafe entry."""
     directory.mkdir(parents=True)
     try:
         with tarfile.open(archive, "r|*") as tar:
@@ -67,8 +67,8 @@ class _Unpacker:
     def _write(self, tar: tarfile.TarFile, member: tarfile.TarInfo, path: Path) -> None:
         source = tar.extractfile(member)
         mode = 0o755 if member.mode & 0o111 else 0o644
-        descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, mode)
-        with open(descriptor, "wb") as target:  # noqa: PTH123  # an open descriptor
+        fd = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, mode)
+        with open(fd, "wb") as target:  # noqa: PTH123  # opens a file descriptor
             while source is not None and (chunk := source.read(_CHUNK)):
                 target.write(chunk)
 
@@ -91,7 +91,7 @@ class _Unpacker:
         return target
 
     def _check_links(self) -> None:
-        """Raise ContentError for a link that leaves the directory by way of other links."""
+        """Raise ContentError if a chain of links leads outside the directory."""
         root = os.path.realpath(self._root)
         for name, target in self._links:
             real = os.path.realpath(self._root / name)
@@ -107,7 +107,11 @@ class _Unpacker:
             raise self._rejection(member.name, "exceeds the limit on the number of files")
 
     def _register_name(self, name: str, member: tarfile.TarInfo) -> None:
-        """Raise if `name` or one of its parents already exists with another type or in another letter case."""
+        """Record the entry `name`, and raise ContentError if it clashes with an earlier entry.
+
+        Entries clash if they have the same name, if their paths differ only in letter case, or if one path would be
+        both a file and a directory.
+        """
         parts = name.split("/")
         for end in range(1, len(parts) + 1):
             path = "/".join(parts[:end])

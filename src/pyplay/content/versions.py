@@ -1,4 +1,4 @@
-"""Versions of collections and the ranges that requirements name.
+"""Parse and compare the versions of collections and roles, and the version ranges in requirements.
 
 Source: Semantic Versioning 2.0.0 (semver.org), section 11; the Ansible documentation, "Installing collections",
 "Installing an older version of a collection".
@@ -50,12 +50,15 @@ class Version:
 
     @cached_property
     def key(self) -> _Key:
-        """The sort key."""
+        """The sort key, in the order of Semantic Versioning.
+
+        A release sorts after its pre-releases. In a pre-release suffix, numbers sort before other identifiers.
+        """
         major, minor, patch, pre = self._parts
-        words: tuple[Any, ...] = (1,)
+        pre_release_key: tuple[Any, ...] = (1,)
         if pre is not None:
-            words = (0, *((0, int(word), "") if word.isdigit() else (1, 0, word) for word in pre.split(".")))
-        return int(major or 0), int(minor or 0), int(patch or 0), words
+            pre_release_key = (0, *((0, int(word), "") if word.isdigit() else (1, 0, word) for word in pre.split(".")))
+        return int(major or 0), int(minor or 0), int(patch or 0), pre_release_key
 
     def __str__(self) -> str:
         return self.text
@@ -119,10 +122,10 @@ def tag_order(tag: str) -> tuple[Any, ...]:
     if is_version(text):
         *numbers, pre = Version(text).key
         return tuple((1, number, "") for number in numbers), pre, tag
-    words = re.split(r"[.-]", text[:_MAX_LENGTH])
-    return tuple((1, int(word), "") if word.isdecimal() else (0, 0, word) for word in words), (1,), tag
+    parts = re.split(r"[.-]", text[:_MAX_LENGTH])
+    return tuple((1, int(word), "") if word.isdecimal() else (0, 0, word) for word in parts), (1,), tag
 
 
 def newest_role(tags: Iterable[str]) -> str:
-    """Return the newest of the versions of a role, or "" if there is none."""
+    """Return the newest of a role's versions `tags`, or "" if there are none."""
     return max(tags, key=tag_order, default="")

@@ -21,7 +21,7 @@ _HELP = "write HOSTNAME/NAMESPACE/TYPE, such as registry.terraform.io/hashicorp/
 
 @dataclass(frozen=True, slots=True)
 class ProviderAddress:
-    """The full name of a provider. `hostname` is part of the name, and need not be where it is downloaded from."""
+    """The full name of a provider. `hostname` is only part of the name: the provider may be downloaded elsewhere."""
 
     hostname: str
     namespace: str
@@ -71,7 +71,7 @@ def _normalize_hostname(hostname: str, text: str) -> str:
 
 
 def read_archive_name(name: str) -> ArchiveName | None:
-    """Parse an archive's file name; return None if it is not one."""
+    """Parse the file name of a provider archive. Return None if `name` does not have that form."""
     match = _ARCHIVE.fullmatch(name)
     if match is None or not _PART.fullmatch(match[1]) or not is_version(match[2]):
         return None
@@ -79,5 +79,5 @@ def read_archive_name(name: str) -> ArchiveName | None:
 
 
 def is_platform(text: str) -> bool:
-    """Whether `text` has the form OS_ARCH, or is `any`, as used for roles and collections."""
+    """Whether `text` is a valid platform: OS_ARCH for providers, or `any` for roles and collections."""
     return text == "any" or _PLATFORM.fullmatch(text) is not None

@@ -73,7 +73,10 @@ def check_names(path: Path, entries: list[ArchiveEntry], type_: str) -> None:
 
 
 def has_directories(entries: list[ArchiveEntry]) -> bool:
-    """Whether the archive has directory entries. Its `h1:` hash then differs from the hash of the unpacked files."""
+    """Whether the archive has entries for directories.
+
+    If it does, the `h1:` hash of the archive differs from the `h1:` hash of the unpacked files.
+    """
     return any(entry.name.endswith(b"/") for entry in entries)
 
 

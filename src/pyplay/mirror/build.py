@@ -37,9 +37,9 @@ _Fetch = Future[tuple[ProviderArchive, tuple[str, ...]]]
 
 
 class ProviderBuild:
-    """Publishes providers in `layout`, in the versions that `lock` fixes.
+    """Publishes providers in the mirror `layout`, preferring the versions in `lock`.
 
-    `source_of` returns a requirement's source.
+    `source_of` returns the source from which to download a requirement.
     """
 
     def __init__(
@@ -54,9 +54,9 @@ class ProviderBuild:
         self._stopped = Event()
 
     def publish(self, requirements: Iterable[ProviderRequirement], *, frozen: bool = False) -> None:
-        """Fetch and publish the missing providers; with `frozen`, exactly the locked platforms.
+        """Fetch and publish the missing providers. If `frozen` is true, the platforms come from the lock file.
 
-        Raises ContentError if an archive cannot be fetched; the versions that are complete by then are published.
+        Raises ContentError if an archive cannot be fetched. The versions that are complete by then are still published.
         """
         with lock_mirror(self._layout.root):
             plan: _Plan = {}

@@ -46,6 +46,7 @@ class Constraint:
         return sorted((version for version in versions if version in self), key=version_sort_key, reverse=True)
 
     def _clause(self, text: str) -> Callable[[_Key], bool]:
+        """Parse one clause, such as `>= 1.2`, into a predicate on a version's sort key."""
         match = _CLAUSE.fullmatch(text)
         if match is None:
             raise ValueError(f"'{text.strip()}' is not a version constraint such as >= 1.2.0 or ~> 1.2")

@@ -75,7 +75,10 @@ class ContentMirror:
         return archive if content_hash in {"", *hashes} and f"zh:{sha256_of(archive)}" in hashes else None
 
     def download_path(self, url: str, name: str) -> Path:
-        """Return where to download `url` as the file `name`, so that a later build can resume."""
+        """Return the path to which `url` should be downloaded, so that a later build can resume the download.
+
+        `name` is the archive's file name.
+        """
         return download_path(self.root, CONTENT, url, name)
 
     def publish(self, requirements: Sequence[Requirement], locks: LockEntries, context: FetchContext) -> None:
@@ -124,7 +127,10 @@ class ContentMirror:
         _add_to_index(directory / "index.json", versions)
 
     def prune(self, keep: int, print_line: Callable[[str], None]) -> None:
-        """Keep the newest `keep` versions of each role and collection. The others are unlisted, then deleted."""
+        """Remove all but the newest `keep` versions of each role and collection.
+
+        A version is removed from the indexes before its files are deleted, so that no index has a broken link.
+        """
         with lock_mirror(self.root):
             removed: list[tuple[Path, str]] = []
             for index in self.indexes():
@@ -193,7 +199,7 @@ class ContentMirror:
                 yield f"{archive} does not match its entry in {path}"
 
     def _add(self, staged: StagedContent, context: FetchContext, scratch: Path) -> str:
-        """Publish a role or collection; return its kind, name and version, or "" if it was published already."""
+        """Publish a role or collection. Return its kind, name and version as text, or "" if it is already published."""
         entry = staged.locked
         address = context.sources.address(mirror_name(staged.served_as or entry.name))
         directory, version = self.root / directory_of(entry.kind, address), self._choose_version(entry, address)
@@ -220,7 +226,10 @@ class ContentMirror:
         return f"{entry.kind} {address} {version}" if is_new else ""
 
     def _choose_version(self, entry: LockEntry, address: ContentAddress) -> str:
-        """Return the version to list `entry` under. Raises ContentError if other content is published under it."""
+        """Return the version under which to publish `entry`.
+
+        Raises ContentError if the mirror already has different content under that version.
+        """
         for version in mirror_versions(entry):
             path = self.root / directory_of(entry.kind, address) / f"{version}.json"
             if not path.is_file() or entry.content_hash in _read_package(path)[1]:
@@ -233,7 +242,8 @@ class ContentMirror:
     def _published_versions(self) -> Iterator[_PublishedVersion]:
         """Yield all published versions.
 
-        Those from the default Galaxy host come first, so that they win name conflicts.
+        Versions from the default Galaxy host come first, so that they take precedence if another host has the same
+        name.
         """
         root = self.root / CONTENT
         for index in sorted(self.indexes(), key=lambda path: path.relative_to(root).parts[1] != DEFAULT_HOST):
@@ -287,11 +297,11 @@ def _describe_archive(address: ContentAddress, version: str, path: Path, root: P
     file, hashes = _read_package(path)
     if not file.is_file():
         return None
-    status, document = file.stat(), read_document(path)
+    stat_result, document = file.stat(), read_document(path)
     sha256 = next((digest[3:] for digest in hashes if digest.startswith("zh:")), "")
     needs, signatures = document.get("dependencies"), document.get("signatures")
     return Archive(
-        str(address), version, file.relative_to(root).as_posix(), sha256, status.st_size, status.st_mtime,
+        str(address), version, file.relative_to(root).as_posix(), sha256, stat_result.st_size, stat_result.st_mtime,
         {str(key): str(value) for key, value in needs.items()} if is_map(needs) else {},
         tuple(map(str, signatures)) if is_list(signatures) else (), document.get("requires_ansible"),
     )  # fmt: skip

@@ -37,7 +37,7 @@ _SCHEMES = ("h1:", "zh:")
 class MirrorServer:
     """The client for the mirror at `url`, which is an `https:` URL, or a `file:` URL for a local directory.
 
-    With `unverified`, archives without hashes are accepted.
+    If `unverified` is true, archives without hashes are accepted.
     """
 
     def __init__(self, url: str, web: Web, *, unverified: bool = False) -> None:
@@ -64,7 +64,10 @@ class MirrorServer:
         return self._release(ContentKind.ROLE, address, version or newest_role(versions))
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
-        """Write the archive to `target`. Raises ContentError if it does not match its announced hashes."""
+        """Download the archive to `target`.
+
+        Raises ContentError if it does not match the hashes that the mirror lists.
+        """
         sha256 = self._web.download(release.url, target, progress=progress)
         listed_hashes = [digest for digest in release.hashes if digest.startswith("zh:")]
         if any(digest != f"zh:{sha256}" for digest in listed_hashes):

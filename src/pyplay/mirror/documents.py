@@ -28,15 +28,18 @@ class Package:
     hashes: tuple[str, ...]
 
     def file_in(self, directory: Path) -> Path | None:
-        """Return the archive's path in `directory`, where its document is, or None if `url` points anywhere else."""
+        """Return the archive's path in `directory`, the directory of its `VERSION.json`.
+
+        Return None if `url` points anywhere else.
+        """
         name = unquote(self.url)
         return None if set(name) & set("/:\0") or name.startswith(".") else directory / name
 
 
 def read_index(data: Any, location: str, *, any_version: bool = False) -> list[str]:
-    """Return the valid versions in an index. Raises ContentError if it is malformed.
+    """Return the valid versions in the index `data`. Raises ContentError if the index is malformed.
 
-    With `any_version`, any valid tag name counts as a version.
+    If `any_version` is true, any valid tag name counts as a version. `location` names the index in errors.
     """
     versions: Any = data.get("versions") if is_map(data) else None
     if not is_map(versions):

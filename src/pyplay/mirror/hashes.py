@@ -1,7 +1,9 @@
 """Compute and check the hashes of provider archives.
 
-`zh:` is the SHA-256 of the zip file. `h1:` is a hash of the names and contents of its entries. As in Terraform, `h1:`
-includes directory entries, and includes a duplicate name once per occurrence.
+Each hash has a prefix, its *scheme*. `zh:` is the SHA-256 of the zip file. `h1:` is a hash of the names and contents
+of the zip file's entries. As in Terraform, `h1:` includes directory entries, and includes a duplicate name once per
+occurrence.
+
 Source: the provider network mirror protocol; Terraform's documentation of its lock file.
 """
 
@@ -31,9 +33,9 @@ def archive_hashes(path: Path) -> tuple[str, str]:
 
 
 def check_listed(listed: Iterable[str], name: str, *, unverified: bool = False) -> tuple[str, ...]:
-    """Return the `listed` hashes whose scheme is known.
+    """Return the hashes in `listed` that have a supported scheme.
 
-    Raises ContentError if there are none, unless the list is empty and `unverified` allows that.
+    Raises ContentError if there are none. As an exception, `listed` may be empty if `unverified` is true.
     """
     listed = tuple(listed)
     if not listed:
@@ -53,7 +55,7 @@ def check_listed(listed: Iterable[str], name: str, *, unverified: bool = False) 
 
 
 def check_hashes(path: Path, listed: Iterable[str], name: str, *, unverified: bool = False) -> None:
-    """Raise ContentError unless the archive at `path` has every one of the `listed` hashes whose scheme is known."""
+    """Raise ContentError unless the archive at `path` matches all hashes in `listed` that have a supported scheme."""
     supported = check_listed(listed, name, unverified=unverified)
     if not supported:
         return
@@ -68,7 +70,7 @@ def check_hashes(path: Path, listed: Iterable[str], name: str, *, unverified: bo
 
 
 def hashes_conflict(one: Iterable[str], other: Collection[str]) -> bool:
-    """Whether two lists of hashes describe different archives, because they differ in a scheme that both use."""
+    """Whether two lists of hashes describe different archives. Only schemes that both lists use are compared."""
     schemes = {digest.partition(":")[0] for digest in other}
     return any(digest.partition(":")[0] in schemes and digest not in other for digest in one)
 

@@ -25,7 +25,10 @@ if TYPE_CHECKING:
 
 
 CONTENT = "content"
-"""The directory in a mirror that holds roles and collections; it cannot be a host name, since it has no dot."""
+"""The directory in a mirror that holds roles and collections.
+
+The providers' directories are named after hosts. This name has no dot, so it cannot clash with them.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,12 +53,12 @@ class MirrorLayout:
         return sorted(addresses, key=str)
 
     def versions(self, address: ProviderAddress) -> list[str]:
-        """Return the versions that the index lists, oldest first; none if there is no index."""
+        """Return the versions that the index lists, oldest first. Without an index, return an empty list."""
         path = self._directory(address) / "index.json"
         return _sort_versions(read_index(read_document(path), str(path))) if path.exists() else []
 
     def packages(self, address: ProviderAddress, version: str) -> dict[str, Package]:
-        """Return the archives of one version by platform; none if there is no document."""
+        """Return the archives of one version by platform. Without a `VERSION.json`, return an empty dict."""
         path = self._directory(address) / f"{version}.json"
         return read_packages(read_document(path), str(path)) if path.exists() else {}
 
@@ -66,7 +69,7 @@ class MirrorLayout:
     def publish(self, sources: Iterable[ProviderArchive], print_line: Callable[[str], None]) -> None:
         """Copy archives into the mirror.
 
-        Raises ContentError if one differs from the archive already published for it.
+        Raises ContentError if the mirror already has a different archive for the same version and platform.
         """
         by_address: dict[ProviderAddress, list[ProviderArchive]] = {}
         for source in sources:
@@ -76,7 +79,7 @@ class MirrorLayout:
                 self._publish(address, group, print_line)
 
     def published(self, address: ProviderAddress, version: str) -> dict[str, Package]:
-        """Return the packages of a version whose archives exist, by platform."""
+        """Like `packages`, but leave out the platforms whose archive file is missing."""
         packages = self.packages(address, version).items()
         return {
             key: package for key, package in packages if (path := self.archive(address, package)) and path.is_file()
@@ -110,7 +113,10 @@ class MirrorLayout:
             write_document(self._directory(address) / "index.json", index_document(after))
 
     def prune(self, keep: int, print_line: Callable[[str], None]) -> None:
-        """Keep the newest `keep` versions of each provider. The others are unlisted, then deleted."""
+        """Remove all but the newest `keep` versions of each provider.
+
+        A version is removed from the index before its files are deleted, so that the index has no broken link.
+        """
         with lock_mirror(self.root):
             for address in self.addresses():
                 versions = self.versions(address)
@@ -177,9 +183,9 @@ class MirrorLayout:
         self.add_to_index(address, by_version)
 
     def _move_archive(self, source: ProviderArchive, hashes: tuple[str, ...], old: Package | None) -> Package:
-        """Move `source` into the mirror and return its entry.
+        """Move `source` into the mirror, and return its entry for `VERSION.json`.
 
-        Raises ContentError if the `old` entry has other hashes.
+        `old` is the existing entry, if any. Raises ContentError if that entry has different hashes.
         """
         target = self._directory(source.address) / str(source.name)
         if old is not None and hashes_conflict(old.hashes, hashes):
@@ -210,9 +216,10 @@ class MirrorLayout:
 def find_zips(directory: Path, default_prefix: str = "") -> list[ProviderArchive]:
     """Return the provider archives below `directory`.
 
-    An archive in `HOSTNAME/NAMESPACE/TYPE/` gets its address from that path. Any other archive belongs to
-    `default_prefix`, which has the form `HOSTNAME/NAMESPACE`. Raises ContentError if an archive's provider cannot be
-    determined, or if there are no archives.
+    An archive in `HOSTNAME/NAMESPACE/TYPE/` gets its address from that path. For any other archive, the address starts
+    with `default_prefix`, which has the form `HOSTNAME/NAMESPACE`.
+
+    Raises ContentError if an archive's provider cannot be determined, or if there are no archives.
     """
     paths = [path for path in sorted(directory.rglob("*.zip")) if not _is_excluded(path, directory)]
     sources = [_identify_archive(path, directory, default_prefix) for path in paths]

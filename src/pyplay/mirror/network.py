@@ -1,6 +1,6 @@
-"""Another mirror as a provider source, through the provider network mirror protocol.
+"""Download providers from another mirror, with Terraform's provider network mirror protocol.
 
-Its base URL is only a prefix: it is never requested, and there is no service discovery.
+The mirror's base URL is only a prefix for other URLs. It is never requested itself, and there is no service discovery.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ _HELP = "write https://HOST/PATH/"
 class NetworkMirror:
     """The client for the providers in the mirror at `url`.
 
-    With `unverified`, archives without hashes are accepted. For a local mirror, pass a `file:` URL and a
+    If `unverified` is true, archives without hashes are accepted. For a local mirror, pass a `file:` URL and a
     `DirectoryWeb`.
     """
 
@@ -56,7 +56,7 @@ class NetworkMirror:
         return list(self.packages(address, version))
 
     def fetch(self, address: ProviderAddress, version: str, platform: str, target: Path, progress: Progress) -> None:
-        """Write an archive to `target`; every hash of a known scheme must match."""
+        """Download an archive to `target`, and check it against all supported hashes that the mirror lists."""
         packages = self.packages(address, version)
         package = packages.get(platform)
         if package is None:

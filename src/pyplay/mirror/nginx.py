@@ -16,7 +16,7 @@ DEFAULT_PREFIX = "/providers/"
 
 
 def nginx_snippet(root: Path, prefix: str = DEFAULT_PREFIX) -> str:
-    """Return the locations that serve the mirror `root` at the URL path `prefix`, which ends in a slash."""
+    """Return the nginx `location` blocks that serve the mirror `root`. `prefix` is its URL path, ending in a slash."""
     directory = re.sub(r'["\\]', r"\\\g<0>", str(root.absolute()))
     content, pattern = prefix + CONTENT, re.escape(prefix)
     return f"""\
@@ -47,7 +47,10 @@ location ~ ^{pattern}{CONTENT}/({ROLES}/[^/]+/index\\.json)$ {{
 
 
 def write_snippet(root: Path, prefix: str) -> Path:
-    """Write the snippet to `.nginx.conf` in the mirror, and return its path. Hidden files are not served."""
+    """Write the snippet to `.nginx.conf` in the mirror, and return its path.
+
+    The file is hidden, so it is not served.
+    """
     path = root.absolute() / ".nginx.conf"
     with lock_mirror(root):
         write_text(path, nginx_snippet(root, prefix))

@@ -1,7 +1,7 @@
-"""The providers in `pyplay.lock`.
+"""The Terraform providers in the lock file, `pyplay.lock`.
 
-The lock has one entry for every platform of each chosen version. The hashes are copied from a mirror's documents, so
-locking downloads no archives.
+The lock has one entry for every platform of each chosen version. The hashes are copied from a mirror's JSON files, so
+no archive has to be downloaded to write the lock.
 """
 
 from __future__ import annotations
@@ -28,8 +28,8 @@ if TYPE_CHECKING:
 class ProviderLock:
     """The provider entries of a lock.
 
-    With `upgrade`, the locked versions are not preferred, but archives must still match any hashes that are locked for
-    them.
+    If `upgrade` is true, the locked versions are not preferred. An archive must still match the lock if it has an entry
+    there.
     """
 
     def __init__(self, entries: Iterable[LockedProvider] = (), *, upgrade: bool = False) -> None:
@@ -63,7 +63,10 @@ class ProviderLock:
         return list(dict.fromkeys(selected))
 
     def check_hashes(self, address: ProviderAddress, version: str, platform: str, hashes: Sequence[str]) -> None:
-        """Raise ContentError if the archive is locked, and `hashes` conflict with the lock or share no hash with it."""
+        """Raise ContentError if `hashes` do not match the archive's entry in the lock. Without an entry, do nothing.
+
+        To match, at least one hash must be equal, and no two hashes of the same type may differ.
+        """
         entry = self.archives(address, version).get(platform)
         if entry and (hashes_conflict(hashes, entry.hashes) or not set(hashes) & set(entry.hashes)):
             help_ = "find out why the archive changed; to accept it, remove its line from the lock"
@@ -91,8 +94,9 @@ class ProviderLock:
     ) -> list[LockedProvider]:
         """Return the entries of the new lock. No archive is downloaded.
 
-        A requirement keeps its old entries if `mirror_of` finds no mirror for it. It also keeps them if they already
-        satisfy it, unless `refresh` or `upgrade` is set.
+        The old entries of a requirement are kept if they still satisfy it, unless `refresh` or `upgrade` is true.
+        Otherwise the entries are read from the mirror that `mirror_of` returns. If that is None, the old entries are
+        kept after all.
         """
         entries: dict[str, LockedProvider] = {}
         for requirement in requirements:
@@ -128,7 +132,7 @@ class ProviderLock:
                 yield from locked[version].values()
 
     def _describe_missing(self, requirement: ProviderRequirement) -> str:
-        """Return the version or platform that a requirement needs and the lock lacks, or "" if there is none."""
+        """Return a version or platform that `requirement` needs but the lock lacks, or "" if nothing is missing."""
         locked = self._entries.get(str(requirement.address), {})
         for constraint in requirement.versions:
             versions = constraint.select(locked)[: requirement.newest]

@@ -51,9 +51,10 @@ class _DownloadInfo:
 class Registry:
     """The client for provider registries.
 
-    If `url` is given, that registry is used for all addresses. Otherwise an address's host name is looked up in
-    `services`, the user's configured URLs, and then by service discovery. With `unverified`, archives without signed
-    checksums are accepted.
+    If `url` is given, that registry is used for all addresses. Otherwise the registry is found from the address's host
+    name. `services` holds the URLs that the user has configured for host names, and other hosts use service discovery.
+
+    If `unverified` is true, archives without signed checksums are accepted.
     """
 
     def __init__(
@@ -153,7 +154,7 @@ class Registry:
         )
 
     def _expected_sha256(self, download: _DownloadInfo, name: str) -> str:
-        """Return the SHA-256 that the archive must have, or "" if it is unknown and that is allowed."""
+        """Return the SHA-256 that the archive must have. Return "" if it is unknown and `unverified` is set."""
         if not download.sums_url or not download.signature_url or not download.keys:
             if not self._unverified:
                 raise ContentError.of(

@@ -48,8 +48,8 @@ class ProviderLocation:
 class ProviderRequirement:
     """One entry of `providers:`.
 
-    For each constraint in `versions`, the `newest` matching versions are required, or all matching versions if `newest`
-    is None. An empty `platforms` means all platforms.
+    `newest` is how many versions to take for each constraint in `versions`, starting with the newest. None means all
+    matching versions. An empty `platforms` means all platforms.
     """
 
     address: ProviderAddress

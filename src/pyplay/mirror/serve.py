@@ -28,7 +28,10 @@ _CHUNK = 1 << 18
 
 
 class MirrorHttpServer(ThreadingHTTPServer):
-    """Serves the directory `root`. Each TLS handshake runs in its connection's thread, so it cannot block others."""
+    """Serves the directory `root`.
+
+    Each TLS handshake runs in its connection's thread, so that a slow client cannot block the others.
+    """
 
     daemon_threads = True
     request_queue_size = 128
@@ -53,7 +56,8 @@ class MirrorHttpServer(ThreadingHTTPServer):
 
 class _Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True  # headers and body are separate writes: the second would wait 40 ms
+    # Headers and body are written separately, so Nagle's algorithm would delay the body by 40 ms.
+    disable_nagle_algorithm = True
     server: MirrorHttpServer  # pyright: ignore[reportIncompatibleVariableOverride]
 
     def do_GET(self) -> None:
@@ -102,8 +106,8 @@ class _Handler(BaseHTTPRequestHandler):
         return path / "index.json" if path.is_dir() else path
 
     def _send_file(self, stream: BinaryIO, path: Path, *, body: bool) -> None:
-        status = os.fstat(stream.fileno())
-        size, tag = status.st_size, f'"{status.st_mtime_ns:x}-{status.st_size:x}"'
+        stat_result = os.fstat(stream.fileno())
+        size, tag = stat_result.st_size, f'"{stat_result.st_mtime_ns:x}-{stat_result.st_size:x}"'
         if tag in self.headers.get("If-None-Match", ""):
             self.send_response(HTTPStatus.NOT_MODIFIED)
             self.send_header("ETag", tag)
@@ -140,7 +144,10 @@ class _Handler(BaseHTTPRequestHandler):
 
 
 def _parse_range(text: str | None, size: int) -> tuple[int, int]:
-    """Return the start and end of the requested `Range`; the whole file if it is absent or may be ignored."""
+    """Return the start and end offsets that the `Range` header `text` requests.
+
+    A missing or unsupported header selects the whole file.
+    """
     match = _RANGE.fullmatch(text or "")
     if match is None or match[0] == "bytes=-":
         return 0, size

@@ -15,7 +15,10 @@ _SERVICE = "providers.v1"
 
 
 def read_services(environ: Mapping[str, str]) -> dict[str, str]:
-    """Return the URLs of registries by host name, which bypass discovery. Raises ContentError."""
+    """Return the configured registry URLs by host name. They are used instead of service discovery.
+
+    Raises ContentError.
+    """
     path = cli_config_path(environ)
     services: dict[str, str] = {}
     for block in read_cli_config(path).blocks if path.is_file() else ():

@@ -16,12 +16,16 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
 _MAX_KEYS, _MAX_KEY = 20, 1 << 20
-_GOOD_STATUSES = frozenset({"GOODSIG", "EXPKEYSIG"})  # a key may expire after signing; a revoked one is rejected
+# An expired key is accepted, because it may have expired after it made the signature. A revoked key is rejected.
+_GOOD_STATUSES = frozenset({"GOODSIG", "EXPKEYSIG"})
 _BAD_STATUSES = frozenset({"BADSIG", "REVKEYSIG", "EXPSIG", "ERRSIG"})
 
 
 def check_signature(content: bytes, signature: bytes, keys: Sequence[str], name: str) -> None:
-    """Raise ContentError unless one of `keys` made the detached `signature` of `content`; `name` is for messages."""
+    """Raise ContentError unless `signature` is a detached signature of `content` by one of `keys`.
+
+    `name` identifies the content in error messages.
+    """
     if len(keys) > _MAX_KEYS or any(len(key) > _MAX_KEY for key in keys):
         raise ContentError.of("signature", f"the keys for {name} are too many or too large")
     with tempfile.TemporaryDirectory(prefix="pyplay-gpg-") as directory:

@@ -25,29 +25,32 @@ def lock_mirror(root: Path) -> Generator[None]:
     """Lock the mirror at `root` for writing, and remove partial files left by a killed process."""
     try:
         root.mkdir(parents=True, exist_ok=True)
-        descriptor = os.open(root / _LOCK_FILE, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
+        fd = os.open(root / _LOCK_FILE, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     except OSError as error:
         raise _unwritable_error(root, error) from error
     try:
-        fcntl.flock(descriptor, fcntl.LOCK_EX)
+        fcntl.flock(fd, fcntl.LOCK_EX)
         for old in root.rglob(f"{_STAGE_PREFIX}*"):
             old.unlink(missing_ok=True)
         yield
     except OSError as error:
         raise _unwritable_error(root, error) from error
     finally:
-        os.close(descriptor)
+        os.close(fd)
 
 
 def download_path(root: Path, group: str, source: str, name: str) -> Path:
-    """Return where the file `name` from `source` is downloaded; it stays there until `remove_downloads`."""
+    """Return the path to which the file `name` from `source` is downloaded.
+
+    The file stays there until `remove_downloads` is called for its `group`, so that a later build can resume.
+    """
     directory = root / f"{_DOWNLOADS_PREFIX}-{group}"
     directory.mkdir(mode=0o700, exist_ok=True)
     return directory / f"{hashlib.sha256(source.encode()).hexdigest()[:16]}-{name}"
 
 
 def remove_downloads(root: Path, group: str) -> None:
-    """Remove the downloads of one group, providers or content, once all of it is published."""
+    """Remove the downloads of `group`, which is `providers` or `content`. Call this after publishing all of them."""
     shutil.rmtree(root / f"{_DOWNLOADS_PREFIX}-{group}", ignore_errors=True)
 
 
@@ -91,16 +94,16 @@ def move_file(source: Path, target: Path) -> None:
 
 @contextmanager
 def _replacing(target: Path) -> Generator[Path]:
-    """Yield a temporary file that replaces `target` once it is written, and is removed on failure."""
-    descriptor, name = tempfile.mkstemp(prefix=_STAGE_PREFIX, dir=target.parent)
+    """Yield a temporary file. If the block succeeds, the file replaces `target`. Otherwise it is removed."""
+    fd, name = tempfile.mkstemp(prefix=_STAGE_PREFIX, dir=target.parent)
     stage = Path(name)
     try:
         yield stage
-        os.fsync(descriptor)
+        os.fsync(fd)
         stage.chmod(0o644)
         stage.replace(target)
     finally:
-        os.close(descriptor)
+        os.close(fd)
         stage.unlink(missing_ok=True)
 
 

@@ -57,7 +57,7 @@ class ZipDirectory:
     def _scan(self, address: ProviderAddress) -> dict[str, dict[str, Path]]:
         """Return a provider's archives by version and platform.
 
-        Its own subdirectory is used if it exists, else `root`.
+        If the provider has its own subdirectory, only that is searched. Otherwise `root` is searched.
         """
         provider_directory = self.root / str(address)
         archives: dict[str, dict[str, Path]] = {}

@@ -1,6 +1,7 @@
-"""Parse Terraform's CLI configuration file (`.terraformrc`), in HCL or JSON.
+"""Parse Terraform's CLI configuration file (`.terraformrc`), which is JSON or HCL, Terraform's own syntax.
 
-pyplay reads credentials and registry URLs from it, so only blocks and literal values are supported.
+pyplay reads only credentials and registry URLs from the file, so only blocks and literal values are supported.
+
 Source: the HCL native syntax specification (lexical elements, structural elements); Terraform's documentation of the
 CLI configuration file.
 """
@@ -64,7 +65,7 @@ def cli_config_path(environ: Mapping[str, str]) -> Path:
 
 
 def read_cli_config(path: Path) -> Block:
-    """Parse the file at `path` into a block without a type. Raises ContentError if it is invalid."""
+    """Parse the file at `path` into a root block, whose type is "". Raises ContentError if the file is invalid."""
     try:
         raw = path.read_bytes()
         text = raw.decode("utf-8-sig")
@@ -79,7 +80,7 @@ def read_cli_config(path: Path) -> Block:
 
 
 def _parse_json(text: str, path: Path) -> Block:
-    """Parse the JSON form of the file, `{"TYPE": {"LABEL": {…}}}`, into a block without a type."""
+    """Parse the JSON form of the file, `{"TYPE": {"LABEL": {…}}}`, into a root block."""
     try:
         data = json.loads(text)
     except json.JSONDecodeError as error:
@@ -135,7 +136,7 @@ class _Parser:
     def _body(self, type_: str, labels: tuple[str, ...], origin: Origin, *, depth: int) -> Block:
         values: dict[str, Any] = {}
         blocks: list[Block] = []
-        while (token := self._next(lines=True)) is not None and token.value != "}":
+        while (token := self._next(skip_newlines=True)) is not None and token.value != "}":
             if token.kind not in {"word", "text"}:
                 raise self._syntax_error(token)
             if self._peek() == "=":
@@ -171,42 +172,42 @@ class _Parser:
 
     def _list(self, depth: int) -> list[Any]:
         values: list[Any] = []
-        while self._peek(lines=True) != "]":
+        while self._peek(skip_newlines=True) != "]":
             values.append(self._value_after_lines(depth + 1))
-            if self._peek(lines=True) == ",":
-                self._next(lines=True)
-            elif self._peek(lines=True) != "]":
-                raise self._syntax_error(self._next(lines=True))
-        self._next(lines=True)
+            if self._peek(skip_newlines=True) == ",":
+                self._next(skip_newlines=True)
+            elif self._peek(skip_newlines=True) != "]":
+                raise self._syntax_error(self._next(skip_newlines=True))
+        self._next(skip_newlines=True)
         return values
 
     def _map(self, depth: int) -> dict[str, Any]:
         values: dict[str, Any] = {}
-        while self._peek(lines=True) != "}":
-            key, sign = self._next(lines=True), self._next()
+        while self._peek(skip_newlines=True) != "}":
+            key, sign = self._next(skip_newlines=True), self._next()
             if key is None or key.kind not in {"word", "text"} or sign is None or sign.value not in {"=", ":"}:
                 raise self._syntax_error(sign or key)
             values[key.value] = self._value(depth + 1)
-            if self._peek(lines=True) == ",":
-                self._next(lines=True)
-        self._next(lines=True)
+            if self._peek(skip_newlines=True) == ",":
+                self._next(skip_newlines=True)
+        self._next(skip_newlines=True)
         return values
 
     def _value_after_lines(self, depth: int) -> Any:
-        self._peek(lines=True)
+        self._peek(skip_newlines=True)
         return self._value(depth)
 
-    def _peek(self, *, lines: bool = False) -> str | None:
-        """Return the next punctuation token, "" for any other token, or None at the end; `lines` skips newlines."""
-        while lines and self._position < len(self._tokens) and self._tokens[self._position].kind == "line":
+    def _peek(self, *, skip_newlines: bool = False) -> str | None:
+        """Look at the next token. Return its text if it is punctuation, "" if it is not, or None at the end."""
+        while skip_newlines and self._position < len(self._tokens) and self._tokens[self._position].kind == "line":
             self._position += 1
         if self._position >= len(self._tokens):
             return None
         token = self._tokens[self._position]
         return token.value if token.kind == "sign" else ""
 
-    def _next(self, *, lines: bool = False) -> _Token | None:
-        if self._peek(lines=lines) is None:
+    def _next(self, *, skip_newlines: bool = False) -> _Token | None:
+        if self._peek(skip_newlines=skip_newlines) is None:
             return None
         self._position += 1
         return self._tokens[self._position - 1]

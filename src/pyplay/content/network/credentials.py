@@ -35,7 +35,7 @@ class Credentials:
     by_host: Mapping[str, str]
 
     def authorization(self, url: str) -> str:
-        """Return the Authorization value for `url`, or "" if its server has none."""
+        """Return the Authorization header for `url`, or "" if there are no credentials for its server."""
         return self.by_host.get(host_key(url), "") if url.startswith("https:") else ""
 
 
@@ -96,7 +96,10 @@ def _read_netrc(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, s
 
 
 def _normalize_host(text: str) -> str:
-    """Return a server's key: lower case, punycode, without port 443; "" for an invalid name."""
+    """Return the form of a host name under which credentials are stored, or "" for an invalid name.
+
+    The name is converted to lower case and punycode, and the port 443 is dropped.
+    """
     match = _HOST.fullmatch(text)
     if match is None:
         return ""

@@ -59,7 +59,7 @@ class Download:
         return {"Range": f"bytes={self.size}-", "If-Range": self._validator}
 
     def discard_resume_state(self) -> None:
-        """Discard the resume state."""
+        """Forget the validator, so that the next request starts from the beginning."""
         self._validator = ""
         self._resume_file.unlink(missing_ok=True)
 
@@ -139,7 +139,11 @@ def _translating_disk_errors(path: Path) -> Generator[None]:
 def chunks(
     response: Any, *, timeout: float, clock: Callable[[], float] = time.monotonic, total: float = float("inf")
 ) -> Iterator[bytes]:
-    """Yield the response body. Raises SlowError if it only trickles in, or takes more than `total` seconds."""
+    """Yield the response body in chunks.
+
+    Raises SlowError if the transfer takes more than `total` seconds, or if its average rate over `timeout` seconds is
+    below `MIN_BYTES_PER_SECOND`.
+    """
     start_time = window_start = clock()
     received = 0
     while chunk := response.read1(CHUNK):

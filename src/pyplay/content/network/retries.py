@@ -35,13 +35,13 @@ class SlowError(TimeoutError):
 
 @dataclass(frozen=True, slots=True)
 class RetryPolicy:
-    """The retry policy. `sleep` waits, and `now` returns the Unix time."""
+    """Retries requests with exponential backoff. Tests replace `sleep` and `now`, which returns the Unix time."""
 
     sleep: Callable[[float], None] = time.sleep
     now: Callable[[], float] = time.time
 
     def run(self, url: str, request: Callable[[], _T], bytes_done: Callable[[], int] = lambda: 0) -> _T:
-        """Return the result of `request()`, retrying after transient errors. Raises ContentError when it gives up.
+        """Return the result of `request()`, retrying after transient errors. Raises ContentError if the retries fail.
 
         `bytes_done` returns how much has been downloaded so far. Progress of 64 KiB or more resets the count of
         attempts.
@@ -90,7 +90,7 @@ def _unwrap(error: BaseException) -> BaseException:
 
 
 def _is_retryable(error: BaseException) -> bool:
-    """Whether a retry may help: not for certificate errors, unknown names or closed ports."""
+    """Whether a retry may help. It cannot help with certificate errors, unknown host names or closed ports."""
     reason = _unwrap(error)
     if isinstance(reason, ssl.SSLError):
         return isinstance(reason, (ssl.SSLEOFError, ssl.SSLZeroReturnError)) or str(reason.reason) in _TLS_EOF_REASONS

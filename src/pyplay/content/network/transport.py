@@ -24,7 +24,7 @@ _SECRET_HEADERS = frozenset({"authorization", "proxy-authorization", "cookie"})
 
 
 class Transport:
-    """Sends requests. `verify` enables certificate checks; `https_only` rejects other URLs."""
+    """Sends requests. `verify` enables certificate checks. If `https_only` is true, http URLs are rejected."""
 
     def __init__(self, timeout: float, *, verify: bool, https_only: bool) -> None:
         self._timeout, self._verify, self._https_only = timeout, verify, https_only
@@ -32,9 +32,11 @@ class Transport:
     def open(self, url: str, headers: Mapping[str, str], authorization: Callable[[str], str]) -> Any:
         """GET `url`, follow redirects, and return the response.
 
-        Secret `headers`, such as Authorization, are sent only to the server of `url`. A request that has no
-        Authorization header gets one from `authorization(its_url)`, unless that returns "". Raises urllib's errors for
-        error responses and failed connections.
+        Secret `headers`, such as Authorization, are sent only to the server of `url`. If a request then has no
+        Authorization header, `authorization` is called with the request's URL. It returns the header's value, or "" for
+        no header.
+
+        Raises urllib's errors for error responses and failed connections.
         """
         url = first_url = checked_url(url, https_only=self._https_only)
         for _ in range(MAX_REDIRECTS + 1):
@@ -58,7 +60,7 @@ class Transport:
     def post(self, url: str, headers: Mapping[str, str], body: bytes) -> Any:
         """POST `body` to `url` and return the response.
 
-        Raises the same errors as `open`, and treats a redirect as one.
+        Raises the same errors as `open`. A redirect is not followed, and counts as an error response.
         """
         url = checked_url(url, https_only=self._https_only)
         return self._send(url, self._headers(url, headers, same_origin=True, authorization=lambda _: ""), body)
@@ -111,7 +113,7 @@ class _NoRedirects(urllib.request.HTTPRedirectHandler):
         """Do not follow the redirect."""
 
     def http_error_302(self, req: urllib.request.Request, fp: Any, code: int, msg: str, headers: Any) -> None:
-        """Do not follow the redirect. The standard library would first validate its target."""
+        """Do not follow the redirect. This override also skips the standard library's check of the target URL."""
 
     http_error_301 = http_error_303 = http_error_307 = http_error_308 = http_error_302
 

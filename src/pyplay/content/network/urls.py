@@ -59,7 +59,7 @@ def origin_of_url(url: str) -> tuple[str, str, int]:
 
 
 def host_key(url: str) -> str:
-    """Return the credential key of `url`: its host, with the port unless that is the default."""
+    """Return the key under which credentials for `url` are stored: `host`, or `host:port` for a non-default port."""
     scheme, host, port = origin_of_url(url)
     host = f"[{host}]" if ":" in host else host
     return host if port == _DEFAULT_PORTS.get(scheme) else f"{host}:{port}"

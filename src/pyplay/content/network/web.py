@@ -47,9 +47,12 @@ class Web(Protocol):
 class HttpWeb:
     """The implementation of `Web` with urllib.
 
-    `timeout` is how many seconds a server may stay silent. `verify` enables certificate checks. `https_only` rejects
-    other schemes, and `json_type` rejects documents without a JSON content type. `credentials` are sent for documents,
-    never for archives. Tests replace `sleep`, `now` and `clock`.
+    - `timeout` is how many seconds a server may stay silent.
+    - `verify` enables certificate checks.
+    - `https_only` rejects URLs with any other scheme.
+    - `json_type` rejects JSON responses that have another content type.
+    - `credentials` are sent with requests for JSON, but never with downloads of archives.
+    - `sleep`, `now` and `clock` are replaced in tests.
     """
 
     def __init__(
@@ -74,7 +77,7 @@ class HttpWeb:
         return _parse_json(body, url), final_url
 
     def content(self, url: str, max_bytes: int) -> bytes:
-        """Fetch `url` without credentials. More than `max_bytes` is an error."""
+        """Return the body of `url`, fetched without credentials. A body larger than `max_bytes` is an error."""
         return self._retries.run(url, lambda: self._read_body(url, {}, max_bytes, _no_authorization))[0]
 
     def download(
@@ -105,7 +108,7 @@ class HttpWeb:
     def _read_body(
         self, url: str, headers: Mapping[str, str], max_bytes: int, authorization: Callable[[str], str]
     ) -> tuple[bytes, str, str]:
-        """Return the content of `url`, its URL after redirects, and its type."""
+        """Return the body of `url`, the final URL after redirects, and the content type."""
         with self._transport.open(url, headers, authorization) as response:
             _check_encoding(response, url)
             expected = response.headers.get("Content-Length", "")
