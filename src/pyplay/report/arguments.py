@@ -9,5 +9,5 @@ if TYPE_CHECKING:
 
 
 def arguments_text(task: TaskStart) -> str:
-    """Return the task's arguments as written, "" for a task under no_log."""
+    """Return the task's arguments as they are written in the playbook, or "" if the task has `no_log`."""
     return "" if task.private else ", ".join(f"{name}={value}" for name, value in task.args.items())

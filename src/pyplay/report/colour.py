@@ -25,7 +25,7 @@ _NUMBERED = late_pattern(r"color(\d{1,3})|gr[ae]y(\d{1,2})|rgb([0-5])([0-5])([0-
 
 
 def palette(overrides: Mapping[str, str]) -> Mapping[str, str]:
-    """Return the default palette with overrides from `overrides`, which maps kinds of text to colour names.
+    """Return the default palette with some colours replaced. `overrides` maps kinds of text to colour names.
 
     Colour names are as in Ansible's settings: `bright red`, `color9`, `gray3`, `rgb512`. Unknown names are ignored.
     """

@@ -22,10 +22,12 @@ def diff_text(
     context: int = 3,
     palette: Mapping[str, str] | None = None,
 ) -> str:
-    """Return the unified diff for a result's `diff`, which is one mapping or a list of mappings.
+    """Return the unified diff for a result's `diff`, or "" if there is nothing to show.
 
-    Returns "" if there is nothing to show. `safe` escapes text from hosts for the output stream. `context` is the
-    number of unchanged lines around each change. The lines are coloured only if a `palette` is given.
+    - `diff` is one mapping or a list of mappings.
+    - `safe` escapes text from hosts for the output stream.
+    - `context` is the number of unchanged lines around each change.
+    - `palette` gives the colours. Without it, the lines are not coloured.
     """
     parts = cast("list[object]", diff if isinstance(diff, list) else [diff])
     shown = (_diff_lines(part, safe, context, palette) for part in parts if isinstance(part, dict))  # pyright: ignore[reportUnknownArgumentType]  # any keys
@@ -85,7 +87,7 @@ def _split_lines(text: str) -> list[str]:
 
 
 def _safe_line(line: str, safe: Callable[[str], str]) -> str:
-    """Return `line` escaped, including any carriage return before its newline."""
+    """Escape `line` except for its final newline, so that a carriage return before the newline stays visible."""
     return safe(line.removesuffix("\n")) + "\n" if line.endswith("\n") else safe(line)
 
 

@@ -13,8 +13,8 @@ class ResultFormat:
 
     Attributes:
         yaml: Whether to write YAML instead of JSON.
-        pretty: Whether JSON is indented over several lines. With None, only verbose results are. For YAML, False turns
-            off the simplifications that make output easier to read.
+        pretty: Whether JSON is indented over several lines. If it is None, only results such as those of `debug` are
+            indented. For YAML, False turns off the simplifications that make output easier to read.
         yaml_width: The column at which YAML lines are wrapped.
     """
 

@@ -1,4 +1,7 @@
-"""Print the output of `pyplay drift` as text. The input is the document that `pyplay drift --json` prints."""
+"""Print the output of `pyplay drift` as text. The input is the data that `pyplay drift --json` prints.
+
+*Drift* is a difference between a resource's current state and the state that was last applied.
+"""
 
 from __future__ import annotations
 

@@ -12,9 +12,7 @@ from pyplay.startup.patterns import late_pattern
 _JSON_LITERALS: dict[Any, str] = {True: "true", False: "false", None: "null"}
 _SURROGATES = late_pattern("[\ud800-\udfff]")
 _FLAT_TYPES = frozenset({str, bool, type(None)})
-_MAX_DECIMAL_BITS = (
-    4096  # bits; longer numbers are shown in hexadecimal, because Python refuses to write them in decimal
-)
+_MAX_DECIMAL_BITS = 4096  # longer numbers are shown in hexadecimal, because Python limits conversion to decimal
 
 
 def dump(value: Any, *, indent: int | None = None, separators: tuple[str, str] | None = None) -> str:
@@ -51,7 +49,7 @@ def _dump_flat(value: dict[Any, Any], indent: str) -> str | None:
 
 
 def make_serializable(value: Any) -> Any:
-    """Return a copy of `value` that has only string keys and types that YAML can represent.
+    """Return a copy of `value` in which all keys are strings, and all values have types that YAML can represent.
 
     JSON can represent the same types, except for dates.
     """

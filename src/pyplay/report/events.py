@@ -1,7 +1,7 @@
 """The events of a run, and the `Reporter` interface that receives them.
 
-In the controller, `engine.announcer` creates the events and passes them to a `Fanout`, which masks secrets (see
-`masking`) and calls each reporter. Events are immutable, and they are all that a reporter learns about the run.
+In the controller, `engine.announcer` creates the events and passes them to a `Fanout`. The `Fanout` masks secrets (see
+`masking`) and calls each reporter. Events are immutable, and they are a reporter's only source of information.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ class HostStats:
 
 @dataclass(frozen=True, slots=True)
 class Subject:
-    """Identifies the run, play and task that an event belongs to. `play` and `task` are 0 if there is none.
+    """Identifies the run, play and task that an event belongs to. `play` and `task` are 0 outside a play or task.
 
     The ids of plays and tasks are valid only within one run. `address` is a name for the task that stays the same from
     run to run (see `playbook.addresses`).
@@ -108,14 +108,14 @@ class TaskStart(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HostStart(Event):
-    """A host has begun the task. It is sent only with a progress line, or with `show_per_host_start`."""
+    """A host has begun the task. This event is sent only if there is a progress line or `show_per_host_start` is on."""
 
     host: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Running(Event):
-    """The names of the tasks that the graph strategy is currently running. It is sent only with a progress line."""
+    """The tasks that the graph strategy is currently running. This event is sent only if there is a progress line."""
 
     names: tuple[str, ...]
 
@@ -129,7 +129,10 @@ class ItemEnd(Event):
 
     @property
     def address(self) -> str:
-        """The task's address with the item's key; under no_log and outside of loops, only the task's address."""
+        """The task's address, followed by a key for the loop item.
+
+        Under `no_log` or without a loop, there is no key.
+        """
         result, label = self.item.result, self.item.label
         if self.item.private or "ansible_loop_var" not in result:
             return self.subject.address
@@ -177,7 +180,7 @@ class ForHosts(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Notification(Event):
-    """The task has notified the handlers with these ids on `host`."""
+    """The task has notified handlers on `host`. `handlers` holds their task ids."""
 
     host: str
     handlers: tuple[int, ...]
@@ -194,7 +197,7 @@ class Prompt(Event):
 class Warned(Event):
     """A warning or deprecation.
 
-    Its subject is the current task, or empty if the warning came from outside the engine.
+    `subject` identifies the current task. It is empty if the warning came from outside the engine.
     """
 
     diagnostic: Diagnostic
@@ -225,7 +228,7 @@ class RunEnd(Event):
 
 
 class Reporter(Protocol):
-    """Receives the events of one run, in order. Subclasses ignore the events that they do not override."""
+    """Receives the events of one run, in order. Each method does nothing unless a subclass overrides it."""
 
     def run_started(self, event: RunStart) -> None:
         """Report that the run begins."""
@@ -302,8 +305,8 @@ EVENTS = tuple(name for name in vars(Reporter) if not name.startswith("_"))
 class Fanout(Reporter):
     """A reporter that forwards every event to several reporters, in order.
 
-    An event goes only to the reporters that override its method. If there is just one, it is called directly.
-    `prepare` is applied to each event first, and is used to mask secrets.
+    For speed, an event goes only to the reporters that override its method. Each event is first passed through
+    `prepare`, which masks secrets.
     """
 
     def __init__(self, reporters: Sequence[Reporter] = (), prepare: Prepare | None = None) -> None:
@@ -330,6 +333,7 @@ class Fanout(Reporter):
         self.warned(Warned(time=time(), diagnostic=diagnostic))
 
     def _bind(self) -> None:
+        """Replace each event method of this instance with a function that calls the reporters that handle the event."""
         for name in EVENTS:
             default_method = getattr(Reporter, name)
             targets = [getattr(r, name) for r in self._reporters if getattr(type(r), name) is not default_method]

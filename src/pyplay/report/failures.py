@@ -19,8 +19,8 @@ _MAX_MESSAGE_LINES = 12
 class FailureFormatter:
     """Formats the details of failures, and remembers which details were already shown.
 
-    `safe` escapes text from hosts for the output stream. With `core_form`, messages start with ansible-core's prefix
-    `[ERROR]:` instead of `error[task-failed]`.
+    `safe` escapes text from hosts for the output stream. If `core_form` is true, messages start with ansible-core's
+    prefix `[ERROR]:` instead of `error[task-failed]`.
     """
 
     def __init__(self, safe: Callable[[str], str], *, core_form: bool = False) -> None:
@@ -36,7 +36,10 @@ class FailureFormatter:
         self._shown_failures.clear()
 
     def text(self, result: Mapping[str, Any], *, private: bool) -> str:
-        """Return the message and source excerpt of a failed `result`, or "" if already shown for another host."""
+        """Return the message and source excerpt of a failed `result`.
+
+        Return "" if the same message was already shown for another host. `private` means that the task has `no_log`.
+        """
         message = "" if private else failure_reason(result)
         if message in self._shown_failures or not self._path:
             return ""
@@ -49,12 +52,12 @@ class FailureFormatter:
     def place(self, result: Mapping[str, Any], *, private: bool) -> str:
         """Return the source excerpt and hint to print below the output line of a failed `result`.
 
-        That line already contains the failure message. The message is repeated above the excerpt only if it has several
-        lines, which are hard to read inside JSON, or if it differs from the result's `msg`. Text that was already shown
+        The output line already contains the result's `msg`, so the failure message is repeated in only two cases: if it
+        differs from `msg`, or if it has several lines, which are hard to read inside JSON. Text that was already shown
         for another host is left out.
         """
         message = "" if private else failure_reason(result).strip()
-        repeats = "\n" not in message and message == str(result.get("msg") or "").strip()  # the result line has it
+        repeats = "\n" not in message and message == str(result.get("msg") or "").strip()  # already in the output line
         lines = [] if repeats or private else self._truncate(message.removeprefix("Task failed: ")).split("\n")
         source_excerpt = self._source_excerpt(result, private=private)
         text = "\n".join([*(f"  {line}" for line in lines), *([source_excerpt] if source_excerpt else [])])
@@ -81,10 +84,10 @@ class FailureFormatter:
 
 
 def failure_reason(result: Mapping[str, Any]) -> str:
-    """Return why `result` failed: normally its `msg`.
+    """Return why `result` failed. Normally that is its `msg`.
 
-    If `failed_when` was true or a condition raised an error, that is returned instead, because `msg` would not explain
-    it.
+    If `failed_when` was true or a condition raised an error, `msg` does not explain the failure. The condition's
+    outcome is then returned instead.
     """
     if result.get("failed_when_result") is True:
         return "failed_when is true"

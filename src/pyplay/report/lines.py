@@ -22,7 +22,7 @@ def host_and_delegate(result: ItemResult | TaskResult, safe: Callable[[str], str
 
 
 def item_label(item: ItemResult, safe: Callable[[str], str]) -> str:
-    """Return a loop item's label, or else its value, escaped by `safe`."""
+    """Return a loop item's label, escaped by `safe`. An item without a label is shown by its value."""
     if item.private:
         return CENSORED_ITEM
     if item.label is not None:

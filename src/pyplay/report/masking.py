@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     Mask = Callable[[str], str]
 
-_MAX_DECIMAL_BITS = 4096  # bits; Python refuses to write longer numbers in decimal
+_MAX_DECIMAL_BITS = 4096  # longer numbers are skipped, because Python limits conversion to decimal
 
 
 _UNMASKED_FIELDS = frozenset(
@@ -55,7 +55,10 @@ _RESULT_KEYS = frozenset({
     "origin", "prepared", "results", "retries", "skip_reason", "skipped", "src_binary", "src_larger", "stderr",
     "stderr_lines", "stdout", "stdout_lines", "unreachable", "warnings",
 })  # fmt: skip
-"""Keys by which reporters and programs read a result. A host that knows a secret must not be able to hide them."""
+"""The keys that reporters and other programs look for in a result. They are never masked.
+
+Otherwise a host could hide a key such as `failed` by causing that word to be treated as a secret.
+"""
 
 _EVENT_TYPES = (Event, Subject, TaskResult, ItemResult, JobReport, Diagnostic)
 
@@ -76,7 +79,7 @@ def mask_event(event: Any, mask: Mask) -> Any:
 
 @cache
 def _maskable_fields(kind: Any) -> tuple[str, ...]:
-    # reporters open `path` to show the task's source line
+    # A task's `path` must stay intact, because reporters open that file to show the source line.
     unmasked = _UNMASKED_FIELDS | {"path"} if kind is TaskStart else _UNMASKED_FIELDS
     return tuple(field.name for field in fields(kind) if field.name not in unmasked)
 
@@ -107,15 +110,15 @@ def mask_value(value: Any, mask: Mask) -> Any:
 
 
 def _mask_key(key: Any, mask: Mask) -> Any:
-    is_ours = isinstance(key, str) and (key in _RESULT_KEYS or key.startswith("_ansible_"))
-    return key if is_ours else mask_value(key, mask)
+    is_standard_key = isinstance(key, str) and (key in _RESULT_KEYS or key.startswith("_ansible_"))
+    return key if is_standard_key else mask_value(key, mask)
 
 
 def _mask_member(members: dict[Any, Any], key: Any, mask: Mask) -> Any:
     """Return `members[key]` with secrets masked.
 
-    A short secret is recognised only together with the name of its key. After `dict2items`, that name is in
-    `members["key"]` and the secret is in `members["value"]`.
+    A short secret is too common a string to mask everywhere, so it is recognised only together with the name of its
+    key. After `dict2items`, that name is in `members["key"]` and the secret is in `members["value"]`.
     """
     pair = pair_of(members.get("key") if key == "value" and "key" in members else key, members[key])
     return MASK if pair is not None and mask(pair) == MASK else mask_value(members[key], mask)

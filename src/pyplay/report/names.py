@@ -64,10 +64,10 @@ class ReporterChoice:
 
 
 def select_reporters(stdout: str, enabled: Sequence[str]) -> ReporterChoice:
-    """Return the reporters for the `stdout` callback and the `enabled` callbacks, given by short or full name.
+    """Return the reporters for the settings `stdout_callback` (`stdout`) and `callbacks_enabled` (`enabled`).
 
-    If `stdout` names an additional reporter such as `timer`, it runs, and the main output is suppressed. Unknown names
-    are looked up among the plugins when the run starts.
+    Callbacks may be given by short or full name. If `stdout` names an additional reporter such as `timer`, that
+    reporter runs and the main output is suppressed. Unknown names are looked up among the plugins when the run starts.
     """
     stdout_name = _builtin_name(stdout, STDOUT_REPORTERS | ADDITIONAL_REPORTERS)
     additional = [name for name in map(_strip_collection, enabled) if name in ADDITIONAL_REPORTERS]
@@ -116,6 +116,6 @@ def _builtin_name(name: str, reporters: Collection[str]) -> str:
 
 
 def _strip_collection(name: str) -> str:
-    """Return `name` without its collection, if built-in reporters replace that collection's callbacks."""
+    """Return `name` without its collection prefix if pyplay has built-in reporters for that collection."""
     collection, _, short = name.strip().rpartition(".")
     return short if not collection or collection in _REPLACED_COLLECTIONS else name

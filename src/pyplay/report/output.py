@@ -20,20 +20,20 @@ class Output:
     """Standard output and standard error of a command, and the settings for writing to them.
 
     Attributes:
-        out: Writes finished text, including its newline, to standard output. `err` does so for standard error.
+        out: Writes text, including its newline, to standard output. `err` writes to standard error.
         colour: Whether standard output gets colours. `colour_err` is the same for standard error.
-        exact: Whether standard output is not a terminal, so control characters from hosts need no escaping. `exact_err`
-            is the same for standard error.
+        exact: Whether control characters from hosts are written unescaped, which is safe if standard output is not a
+            terminal. `exact_err` is the same for standard error.
         verbosity: The number of `-v` options.
         width: The number of columns that banners fill.
-        mask: Removes secrets from a text.
+        mask: Removes secrets from text that was built from an event. It skips secrets that a host could have chosen.
+            Those were already masked in the event, and a host could use them to hide pyplay's own words.
+        mask_all: Removes all secrets. Use it for text that did not come from an event.
         muted: The codes and severities of the warnings to suppress.
         palette: The ANSI colour code for each kind of text.
         diff_context: The number of unchanged lines around each change in a diff.
         core_form: Whether warnings start with ansible-core's prefix, `[WARNING]:`.
         warned: The warnings shown so far. Reporters that are created later do not repeat them.
-
-    `mask` leaves out derived secrets, which were masked in the event. Other text needs `mask_all`.
     """
 
     out: Callable[[str], object]

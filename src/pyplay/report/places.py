@@ -35,7 +35,7 @@ def line_of(path: str) -> str:
 def excerpt(origin: Origin | None, *, private: bool = False) -> str:
     """Return the location `origin` and its source line with a caret under it, or "" if `origin` is None.
 
-    The source line of a `private` (no_log) task is left out, because it may contain a secret.
+    If `private` is true, the task has `no_log`. The source line is then left out, because it may contain a secret.
     """
     if not origin:
         return ""

@@ -1,7 +1,12 @@
-"""Print a plan as text. The input is the document that `pyplay plan --json` prints (see `plan.document`).
+"""Print a plan as text. The input is the *document* that `pyplay plan --json` prints (see `plan.document`).
 
-A *step* is one task or loop item on one host. It is *settled* if no earlier step can affect it, *undecided* if it
-cannot be predicted at all, and *contingent* if it runs only after a failure.
+A *step* is one task or loop item on one host. A step is:
+
+- *settled* if no earlier step can affect it;
+- *undecided* if it cannot be predicted at all;
+- *contingent* if it runs only after a failure.
+
+An *orphan* is a resource from an earlier apply that no task manages any more.
 """
 
 from __future__ import annotations
@@ -192,6 +197,7 @@ def pluralize(count: int, noun: str) -> str:
 
 
 def _advice_lines(document: JsonObject) -> Iterator[str]:
+    """Yield a hint if the plan would be more complete if it were allowed to run certain tasks."""
     steps = (step for group in document["groups"] for step in group["steps"])
     names = dict.fromkeys(f"'{step['decided_by']}'" for step in steps if step["decided_by"] and not step["harmless"])
     if names:

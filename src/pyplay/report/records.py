@@ -17,13 +17,13 @@ if TYPE_CHECKING:
     from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 _STATE_KEYS = ("failed", "skipped")
-"""Keys that are left out of loop items, and appear in a task's record only if they are true."""
+"""Keys that a task's record has only if they are true. The records of loop items never have them."""
 _CALLBACK_KEYS = ("_ansible_verbose_always", "_ansible_verbose_override")
 """Internal keys that `register` drops, but that callbacks receive."""
 
 
 def identifier(number: int) -> str:
-    """Return the id of the task or play `number`, unique within a run, in the form of a UUID."""
+    """Return the task or play id `number` in the form of a UUID. It is unique only within a run."""
     return f"00000000-0000-4000-8000-{number:012x}"
 
 
@@ -116,7 +116,7 @@ def stats_record(stats: Mapping[str, HostStats]) -> dict[str, dict[str, int]]:
 
 
 def custom_records(custom: Mapping[str, Any], *, shown: bool) -> dict[str, Any]:
-    """Return the set_stats values per host and for the run, if they are to be `shown`."""
+    """Return the `set_stats` values per host and for the run. If `shown` is false, both are empty."""
     if not shown:
         return {"custom_stats": {}, "global_custom_stats": {}}
     per_host = {host: values for host, values in custom.items() if host != "_run"}

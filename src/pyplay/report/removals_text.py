@@ -1,6 +1,7 @@
 """Print the removals of `--prune`, `destroy` and `undo` as text. The input comes from `plan.removals.document`.
 
-Each removal has a *fate*: the resource is removed, restored, forgotten by the ledger or kept, or the removal fails.
+A removal's *fate* says whether the resource is removed, restored, forgotten by the ledger or kept, or whether the
+removal fails. A resource is *implied* if a task affected it without naming it, such as a file from an archive.
 """
 
 from __future__ import annotations

@@ -18,8 +18,8 @@ def result_text(
 ) -> str:
     """Format `result` in the format `form`. The caller must escape the text, which may come from a host.
 
-    JSON is indented if `form.pretty` is true. If that is None, the argument `pretty` decides. If both are None, verbose
-    results such as those of `debug` are indented.
+    Whether JSON is indented depends on `form.pretty`, or on the argument `pretty` if `form.pretty` is None. If both are
+    None, only results such as those of `debug` are indented. At -vvv, JSON is indented unless `form.pretty` is False.
     """
     shown = clean(result, verbosity=verbosity, action=action)
     if form.sections:

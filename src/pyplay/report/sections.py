@@ -13,7 +13,7 @@ _SECTION_KEYS = ("stdout", "stderr", "msg", "module_stdout", "module_stderr", "e
 
 
 def with_sections(shown: Mapping[str, Any], indent: int) -> str:
-    """Return the result `shown` as JSON, with `stdout`, `msg` and similar keys moved to titled sections below it."""
+    """Format `shown`, a result, as JSON. `stdout`, `msg` and similar keys go into titled sections below the JSON."""
     hidden = {*_SECTION_KEYS, "stdout_lines", "stderr_lines"}
     rest = {key: value for key, value in shown.items() if key not in hidden}
     texts = ((name, str(shown[name])) for name in _SECTION_KEYS if shown.get(name))

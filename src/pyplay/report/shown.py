@@ -20,7 +20,7 @@ _HARMLESS_CHARACTERS = frozenset("\n\t\u00a0\u1680\u202f\u205f\u3000\u200c\u200d
 
 
 def clean(result: Mapping[str, Any], *, verbosity: int = 0, action: str = "") -> dict[str, Any]:
-    """Return `result` without internal keys and, below -vvv, without the keys that only -vvv shows."""
+    """Return `result` without its internal keys. Below -vvv, `invocation` and tracebacks are removed too."""
     shown = {key: value for key, value in result.items() if not str(key).startswith("_ansible_")}
     if verbosity < 3:
         shown.pop("invocation", None)
@@ -52,9 +52,10 @@ def _without_state(item: Any) -> Any:
 
 
 def censor(result: Mapping[str, Any], *, private: bool, looped: bool = False) -> Mapping[str, Any]:
-    """Apply no_log: if `private`, reduce `result` to a notice, `changed` and the number of attempts.
+    """Return `result` as it may be shown. `private` means that the task has `no_log`.
 
-    If `looped`, the results of the loop items are reduced in the same way.
+    Under `no_log`, only a notice, `changed` and the number of attempts remain. If `looped` is true, the results of the
+    loop items are reduced in the same way.
     """
     if not private:
         return result
@@ -74,12 +75,12 @@ def is_gathered_facts(result: Mapping[str, Any], action: str) -> bool:
 
 
 def is_debug(action: str) -> bool:
-    """Whether `action`, a short or full name, is the `debug` module, whose results show only their message."""
+    """Whether `action` is the short or full name of the `debug` module."""
     return traits_of(action).shown == "message"
 
 
 def is_verbose(result: Mapping[str, Any]) -> bool:
-    """Whether the values of `result` are shown even without -v, as those of `debug` are."""
+    """Whether the values of `result` are shown even without -v, like the results of `debug`."""
     return bool(result.get("_ansible_verbose_always"))
 
 

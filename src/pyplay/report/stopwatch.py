@@ -12,7 +12,7 @@ _TIME_FORMAT = "%A %d %B %Y  %H:%M:%S %z"
 
 
 class Stopwatch:
-    """Accumulates elapsed seconds by name; a name may recur. `clock` returns seconds."""
+    """Adds up the time spent under each key. A key may be timed more than once. `clock` returns seconds."""
 
     def __init__(self, clock: Callable[[], float] = time.monotonic) -> None:
         self._clock = clock
@@ -21,7 +21,10 @@ class Stopwatch:
         self.seconds: dict[str, float] = {}
 
     def lap(self, key: str | None) -> tuple[float, float]:
-        """Start timing `key`; return the seconds since the last lap, and in total."""
+        """Stop timing the previous key, and start timing `key` unless it is None.
+
+        Return the seconds since the last lap, and the seconds since the start.
+        """
         now = self._clock()
         elapsed = now - self._last
         if self._key is not None:

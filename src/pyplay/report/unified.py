@@ -12,9 +12,9 @@ if TYPE_CHECKING:
     Change = tuple[str, int, int, int, int]
 
 MAX_COMPARISONS = 3_000_000
-"""How many pairs of equal lines a diff may examine: about half a second of work.
+"""How many pairs of equal lines a diff may examine. That is about half a second of work.
 
-Texts of a million lines stay below this limit if they barely differ.
+Even texts of a million lines stay below this limit if they have few differences.
 """
 
 
@@ -83,7 +83,10 @@ def _range(start: int, end: int) -> str:
 
 
 def _one_change(before: Sequence[str], after: Sequence[str], context: int) -> list[Change]:
-    """Return one change between the texts' common prefix and suffix, with `context` lines around it."""
+    """Return a single change that covers everything between the common prefix and the common suffix of the texts.
+
+    The change is surrounded by `context` unchanged lines.
+    """
     common_length = min(len(before), len(after))
     head = next((n for n in range(common_length) if before[n] != after[n]), common_length)
     tail = next((n for n in range(common_length - head) if before[-1 - n] != after[-1 - n]), common_length - head)

@@ -33,8 +33,8 @@ def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:
 class Warner:
     """Writes warnings to standard error, once per message and source location.
 
-    A warning whose code is in `ONCE_PER_RUN` is shown once per message, wherever it occurs. One whose code is in
-    `ONCE_PER_LOCATION` is shown once per location, whatever its message.
+    There are two exceptions, chosen by the warning's code. `ONCE_PER_RUN` ignores the location, and `ONCE_PER_LOCATION`
+    ignores the message.
     """
 
     def __init__(self, output: Output) -> None:
@@ -60,7 +60,7 @@ class Warner:
     def of_result(self, result: Mapping[str, Any], path: str, *, private: bool) -> None:
         """Write the warnings in `result`, which comes from the task at `path`.
 
-        Under no_log, report only that there are some.
+        If `private` is true, the task has `no_log`, so report only that there are warnings.
         """
         if private:
             if result.get("warnings") or result.get("deprecations"):
@@ -75,9 +75,9 @@ class Warner:
 
 
 def _deprecation(entry: Any, path: str) -> Diagnostic:
-    """Convert an `entry` of a result's `deprecations` to a Diagnostic.
+    """Convert one `entry` of a result's `deprecations` to a Diagnostic.
 
-    It is located at the task's `path`, unless the entry has its own origin, as deprecations in templates do.
+    The location is the task's `path`, unless the entry has its own origin. Deprecations in templates have one.
     """
     fields: Mapping[str, Any] = cast("Mapping[str, Any]", entry) if isinstance(entry, dict) else {"msg": entry}
     return Diagnostic(

@@ -21,8 +21,10 @@ _yaml: Any = yaml  # PyYAML's type stubs for dumping are incomplete
 def dump_yaml(value: Any, form: ResultFormat) -> str:
     """Return `value` as indented YAML, preceded by a newline.
 
-    Unless `form.pretty` is False, the output is simplified for reading. Multi-line strings become block scalars, with
-    trailing spaces removed because they would force quoting. A command's `stdout_lines` and `stderr_lines` are omitted.
+    Unless `form.pretty` is False, the output is simplified for reading:
+
+    - Multi-line strings become block scalars. Trailing spaces are removed, because they would force quoting.
+    - A command's `stdout_lines` and `stderr_lines` are omitted.
     """
     exact = form.pretty is False
     text: str = _yaml.dump(

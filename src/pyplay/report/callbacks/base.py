@@ -35,8 +35,8 @@ def ignore(*_: Any, **__: Any) -> None:
 class CallbackBase(callback_base.CallbackBase):
     """The base class of callback plugins.
 
-    Plugins inherit from a subclass that `modules.register_modules` creates, which sets the three `_pyplay_*`
-    attributes.
+    Plugins do not inherit from it directly. `modules.register_modules` creates a subclass that sets the three
+    `_pyplay_*` attributes, and plugins import that subclass.
     """
 
     _pyplay_console: Console
@@ -55,7 +55,7 @@ class CallbackBase(callback_base.CallbackBase):
         return {}
 
     def set_options(self, task_keys: Any = None, var_options: Any = None, direct: Any = None) -> None:
-        """Read all options. Their definitions are looked up again, because a plugin may have added some."""
+        """Read all options. Their definitions are looked up again, because a plugin may have added definitions."""
         config = self._pyplay_config
         self._options = config.new_options(config.get_configuration_definitions("callback", self._load_name))
         super().set_options(task_keys, var_options, direct)
@@ -194,7 +194,7 @@ _V2_ONLY_METHODS = (
 
 
 def default_methods() -> dict[str, Callable[..., None]]:
-    """Return the default `v2_` methods. Each calls the plugin's legacy method, if it has one."""
+    """Return the default callback methods. Each `v2_` method calls the plugin's legacy method, if it defines one."""
 
     def make_forwarder(name: str) -> Callable[..., None]:
         def forward(self: Any, *args: Any, **kwargs: Any) -> None:

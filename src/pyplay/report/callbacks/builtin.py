@@ -100,7 +100,7 @@ class Default(_StdoutCallback):
         self._display.banner("NO MORE HOSTS LEFT")
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: Any) -> None:
-        """Write the task's banner. If some results may be hidden, the banner is delayed until one is shown."""
+        """Write the task's banner. If ok or skipped results are hidden, delay the banner until a result is shown."""
         del is_conditional
         self._task_start(task, prefix="TASK")
 

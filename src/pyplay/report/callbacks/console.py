@@ -23,7 +23,8 @@ _HOST_COLUMNS = 26
 class Console:
     """The destination of everything that a callback plugin prints through `Display`.
 
-    `output` writes to the screen only, and `log` writes to the log file, because a plugin may choose either or both.
+    `output` writes only to the screen, and `log` only to the log file. They are separate because a plugin can choose
+    either or both.
     """
 
     output: Output

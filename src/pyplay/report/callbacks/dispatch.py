@@ -22,9 +22,9 @@ _START_EVENTS = ("playbook_on_start", "playbook_on_task_start", "playbook_on_han
 
 
 class Callback:
-    """The callback plugin in `file`.
+    """The callback plugin that is defined in `file`.
 
-    An exception in one of its methods does not stop the run. It is reported as a warning, once per method.
+    An exception in one of the plugin's methods does not stop the run. It is reported as a warning, once per method.
     """
 
     def __init__(self, file: PluginFile, run: RunAccess, warn: Callable[[Diagnostic], None]) -> None:
@@ -34,9 +34,9 @@ class Callback:
         self._pacer = runner_pace.AnsibleRunnerPacer(os.environ.get(runner_pace.DIRECTORY_VARIABLE, ""))
 
     def load(self, classes: ClassPlugins, *, named: bool, stdout: bool) -> bool:
-        """Instantiate the plugin if it should run, and return whether it should. Raises AuthorError.
+        """Return whether the plugin should run, and instantiate it if so. Raises AuthorError.
 
-        `named` means that the settings list the plugin, and `stdout` that it is the stdout callback.
+        `named` says whether the settings list the plugin. `stdout` says whether it is the stdout callback.
         """
         with contain_errors(self._file, "its setup", self._run.settings.plugin_timeout):
             loaded = classes.load(self._file)
@@ -54,7 +54,10 @@ class Callback:
         return named or not getattr(cls, "CALLBACK_NEEDS_ENABLED", getattr(cls, "CALLBACK_NEEDS_WHITELIST", False))
 
     def send(self, event_name: str, *args: Any, **kwargs: Any) -> None:
-        """Call the plugin's `v2_<event_name>` and then `v2_on_any`, unless it is disabled. Raises PluginLostError."""
+        """Call the plugin's `v2_<event_name>` and then its `v2_on_any`. Raises PluginLostError.
+
+        Nothing is called if the plugin has set its `disabled` attribute.
+        """
         plugin = self._plugin
         if self._file.name == runner_pace.CALLBACK and event_name in _START_EVENTS:
             owner, name = (plugin, "playbook_uuid") if event_name == _START_EVENTS[0] else (args[0], "_uuid")

@@ -1,6 +1,9 @@
-"""Translate pyplay's events into calls of a callback plugin's `v2_*` methods.
+"""Translate pyplay's events into calls of a callback plugin's `v2_*` methods. This runs in the plugin's own process.
 
-This runs in the plugin's own process. Source of the order of the calls: observed with ansible-core 2.21.
+To *announce* a task is to call the plugin's `v2_playbook_on_task_start`. Plugins receive *views*, which are objects
+that imitate Ansible's plays and tasks (see `views`).
+
+Source of the order of the calls: observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -36,9 +39,10 @@ class CallbackReporter(Reporter):
         self._plays = {play.id: views.Play(play, run) for play in run.plays}
         self._playbooks = iter(run.playbooks)
         self._started_task_ids: set[int] = set()
-        self._notified: dict[str, dict[int, None]] = {}  # by host: the handlers to announce at the next flush
-        # The id of the task whose start was announced last, until a host begins it. Meta tasks and tasks under `free`
-        # are announced once per host, and this keeps the first host from getting two announcements.
+        # host → the ids of its notified handlers, sent at the next flush
+        self._notified: dict[str, dict[int, None]] = {}
+        # The id of the task that was announced last, as long as no host has begun it. Meta tasks and tasks under `free`
+        # are announced once per host. This attribute keeps the first host from getting a second announcement.
         self._unclaimed_start: int | None = None
         self._handler_task_ids: set[int] = set()
 
@@ -81,8 +85,8 @@ class CallbackReporter(Reporter):
     def task_started(self, task: events.TaskStart) -> None:
         """Announce the start of a task.
 
-        Under a strategy without lock-step, such as `free`, this event recurs whenever the task's banner must be printed
-        again. Those repeats are ignored here, and `task_sent` announces the task once per host instead.
+        Under a strategy such as `free`, this event is repeated whenever the task's banner must be printed again. The
+        repeats are ignored here. Instead, `task_sent` announces the task once per host.
         """
         view = self._task_view(task.id)
         if task.handler:
@@ -157,7 +161,7 @@ class CallbackReporter(Reporter):
         self._send(f"runner_on_async_{job.state.value}", self._make_result(item))
 
     def notified(self, event: events.Notification) -> None:
-        """Store a notification until handlers are flushed. If a handler made the notification, send it at once."""
+        """Store a notification until handlers are flushed. A notification from a handler is sent at once."""
         self._notified.setdefault(event.host, {}).update(dict.fromkeys(event.handlers))
         if event.subject.task in self._handler_task_ids:
             self._send_notifications(event.host)
@@ -168,7 +172,7 @@ class CallbackReporter(Reporter):
             self._send_notifications(host)
 
     def meta_acted(self, event: events.MetaAction) -> None:
-        """Announce a meta task once per host that ran it. For `flush_handlers`, also send the host's notifications."""
+        """Announce a meta task once for each host that ran it. For `flush_handlers`, also send the notifications."""
         for host in event.hosts:
             self._start_meta_for_host(self._task_view(event.subject.task))
             if event.action == "flush_handlers":

@@ -72,7 +72,7 @@ class RunAccess:
     def written_at(self, origin: Origin) -> Any:
         """Return the YAML mapping of the play, block or task at `origin`, as the user wrote it.
 
-        The file is parsed again for this. Returns None if it is encrypted or can no longer be read.
+        This parses the file again. Returns None if the file is encrypted or can no longer be read.
         """
         if origin.path not in self._mappings:
             self._mappings[origin.path] = {}
@@ -87,7 +87,7 @@ class RunAccess:
         return Host(name, inventory=self.inventory)
 
     def render(self, play: Play, raw: Any) -> Any:
-        """Render `raw`, the value of a keyword of `play`. If rendering fails, return it unchanged."""
+        """Render `raw`, the value of one of `play`'s keywords. If rendering fails, return `raw` unchanged."""
         try:
             return Renderer(self.variables, play).value(raw)
         except AuthorError:
@@ -116,5 +116,5 @@ class _Loader(DataLoader):
 
     @property
     def default_templar(self) -> Templar:
-        """The templar behind a `Templar` that a plugin creates with this loader."""
+        """The templar that does the rendering when a plugin creates Ansible's `Templar` with this loader."""
         return self._run.variables.templar(None, self._run.plays[0])

@@ -1,8 +1,8 @@
 """Slow a run down where necessary, so that ansible-runner loses no events.
 
 ansible-runner's callback writes each event to a file named after the event's id. ansible-runner reads and removes that
-file later. If an id is used again before then, the first event is overwritten. Ids are reused when a handler runs
-again, when a task runs under `strategy: free`, and for each further playbook.
+file later. If the id is used again before then, the first event is overwritten. An id is reused when a handler runs
+again, when a task runs under `strategy: free`, and when the next playbook starts.
 """
 
 from __future__ import annotations
@@ -16,9 +16,9 @@ _POLL_SECONDS = 0.002
 
 
 class AnsibleRunnerPacer:
-    """Waits until ansible-runner has read an event file in its artifacts `directory`.
+    """Waits until ansible-runner has read an event file. `directory` is ansible-runner's artifacts directory.
 
-    If one wait takes longer than `seconds`, it never waits again.
+    If one wait takes longer than `seconds`, all later waits are skipped.
     """
 
     def __init__(self, directory: str, seconds: float = 10) -> None:

@@ -1,7 +1,9 @@
 """Playbooks, plays, tasks and roles with the attributes and methods that callback plugins expect.
 
-Each of these *views* wraps one of pyplay's own objects, its `source`. A plugin that changes a view does not change the
-run. Source: the attributes that published callbacks read, observed with ansible-core 2.21.
+Each of these *views* wraps one of pyplay's own objects, which is in the view's `source` attribute. A plugin that
+changes a view does not change the run.
+
+Source: the attributes that published callbacks read, observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -98,7 +100,10 @@ class Task(_View, playbook.Task):
         return {} if self.no_log else super().get_include_params()
 
     def get_ds(self) -> dict[str, Any]:
-        """Return the task as written. Under no_log it is rebuilt from the keywords that may be shown."""
+        """Return the task as it is written in the playbook.
+
+        Under `no_log`, return a mapping that is rebuilt from only the keywords that may be shown.
+        """
         task = self.source
         is_hidden = self.no_log or task.implicit or task.origin == self.play.source.origin
         written = None if is_hidden else self._run.written_at(task.origin)

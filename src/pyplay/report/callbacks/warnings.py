@@ -20,9 +20,9 @@ if TYPE_CHECKING:
 
 
 class DisplayWarnings(QuietReporter):
-    """A reporter that shows the warnings that the stdout callback plugin has not shown itself.
+    """A reporter for the warnings that the stdout callback plugin has not shown itself.
 
-    It is used only after `activate` has been called.
+    It takes effect only after `activate` has been called.
     """
 
     def __init__(self, output: Output, display: Any) -> None:
@@ -37,7 +37,10 @@ class DisplayWarnings(QuietReporter):
         self.active = True
 
     def warned(self, event: Warned) -> None:
-        """Pass a warning, a deprecation or a message from a plugin in a worker to the matching `Display` method."""
+        """Pass the diagnostic to the matching `Display` method.
+
+        It may be a warning, a deprecation, or a message that another plugin printed in a worker.
+        """
         diagnostic = event.diagnostic
         if diagnostic.code == PLUGIN_MESSAGE:
             self._display.display(diagnostic.message)

@@ -15,8 +15,8 @@ if TYPE_CHECKING:
 class DenseReporter(QuietReporter):
     """Writes one line per task, such as `task 3: web1 web2`.
 
-    The task's name is added if it changed something or failed, and failures are shown with their location. Without
-    colours, `*` after a host marks a change and `!` a failure. Hosts that skip the task are left out.
+    If the task changed something or failed, its name is added. Failures are shown with their location. Without colours,
+    `*` after a host marks a change, and `!` marks a failure. Hosts that skip the task are left out.
     """
 
     def __init__(self, output: Output) -> None:

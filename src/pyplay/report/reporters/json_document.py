@@ -44,8 +44,7 @@ class _Play:
 class JsonReporter(QuietReporter):
     """Encodes each result as JSON when it arrives, and writes the whole document when the run ends.
 
-    Storing text needs only as much memory as the report itself. Storing the results as objects would need many times
-    more.
+    Encoding early saves memory, because Python objects are many times larger than their JSON text.
     """
 
     def __init__(self, output: Output, *, indent: int = 4, custom_stats: bool = False) -> None:

@@ -1,4 +1,4 @@
-"""The reporter `junit`: each task on each host as a test case, in an XML file that CI servers read."""
+"""The reporter `junit`: writes an XML file for CI servers, with one test case for each task on each host."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ class JunitReporter(Reporter):
         self._tasks.setdefault(task.id, (task, self._start_time))
 
     def included(self, event: Include) -> None:
-        """Add a test case for the include task on each host, and one more with the name of the included file."""
+        """Add a test case for the include task on each host, and one more test case that names the included file."""
         path, hosts = event.path, event.hosts
         for host in hosts:
             self._add_case(self._task, self._start_time, host, "ok", _output_element(dump({"changed": False})))

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 class MinimalReporter(Reporter):
-    """Writes `host | STATE => {...}`, or `host | STATE | rc=N >>` and the output for commands."""
+    """Writes `host | STATE => {...}`. For a command, writes `host | STATE | rc=N >>` followed by its output."""
 
     def __init__(self, output: Output, display_options: OutputOptions = OutputOptions()) -> None:  # noqa: B008  # a frozen value
         self._output, self._display_options = output, display_options
@@ -34,7 +34,7 @@ class MinimalReporter(Reporter):
         self._failures.start(task.path)
 
     def warned(self, event: Warned) -> None:
-        """Write a warning to standard error, once per message and place."""
+        """Write a warning to standard error, once per message and source location."""
         self._warner.warn(event.diagnostic)
 
     def host_ended(self, event: HostEnd) -> None:
@@ -86,7 +86,7 @@ def is_command(result: TaskResult, action: str) -> bool:
 
 
 def host_state(result: TaskResult) -> tuple[str, str]:
-    """Return the word for how a task ended on a host, and its colour."""
+    """Return the label for a task's outcome, such as `CHANGED`, and the label's colour."""
     if result.unreachable:
         return "UNREACHABLE!", "unreachable"
     if result.failed:

@@ -18,8 +18,11 @@ if TYPE_CHECKING:
 class ProfileOptions:
     """The options of `profile_tasks`.
 
-    `time_format` is the strftime format of timestamps. `limit` is the number of tasks in the final list, or None for
-    all. `order` is `descending`, `ascending` or `none`. With `summary_only`, only the final list is printed.
+    Attributes:
+        time_format: The strftime format of timestamps.
+        limit: The number of tasks in the final list, or None for all.
+        order: `descending`, `ascending` or `none`.
+        summary_only: Whether to print only the final list.
     """
 
     time_format: str

@@ -26,10 +26,12 @@ _DIM, _PLAIN, _ERASE = "\x1b[2m", "\x1b[0m", "\r\x1b[2K"
 
 
 class LiveLine(Reporter):
-    """Draws the progress line and updates it from events. Other output goes through `write`, and appears above it.
+    """Draws the progress line and updates it from events.
 
-    The line is redrawn whenever the engine is about to wait. A thread cannot do this, because the process may fork at
-    any time.
+    Other output goes through `write`, and appears above the line.
+
+    The line is redrawn whenever the engine is about to wait. A background thread would be unsafe, because the process
+    may fork at any time.
     """
 
     def __init__(
@@ -135,7 +137,7 @@ class LiveLine(Reporter):
             self._drawn = ""
 
     def _text(self, columns: int) -> str:
-        """Return the line for a width of `columns`, truncating everything but the counts and the time."""
+        """Return the line, at most `columns` wide. The names are truncated to make room for the counts and the time."""
         waiting = list(self._running)
         total = max(len(self._hosts), self._done + len(waiting))
         counts = f"{self._done}/{total}  {_format_duration(self._clock() - self._start)}"

@@ -29,5 +29,5 @@ class QuietReporter(Reporter):
         self._warner.of_result(event.result.result, self._path, private=event.result.private)
 
     def warned(self, event: Warned) -> None:
-        """Write a warning to standard error, once per message and place."""
+        """Write a warning to standard error, once per message and source location."""
         self._warner.warn(event.diagnostic)

@@ -49,7 +49,7 @@ class TextReporter(Reporter):
         self._failures = FailureFormatter(output.safe_error if display_options.failed_stderr else output.safe)
         self._task = TaskStart(name="")
         self._pending_banner = ""
-        self._items_shown: set[str] = set()  # hosts that have shown an item line for their current task
+        self._items_shown: set[str] = set()  # hosts for which a loop item of the current task was printed
 
     # -- the run -------------------------------------------------------------------------------------------------
 
@@ -62,7 +62,7 @@ class TextReporter(Reporter):
                 self._write_line(f"\n{format_banner(self._output.safe(f'PLAYBOOK: {playbook}'), self._output.width)}")
 
     def play_started(self, play: PlayStart) -> None:
-        """Write the play's banner, dropping the pending banner of a task that showed nothing."""
+        """Write the play's banner. If the previous task's banner is still delayed, it is discarded."""
         self._pending_banner = ""
         title = self._output.safe(f"PLAY [{play.name}]") if play.name else "PLAY"
         self._write_line(f"\n{format_banner(title + self._check_mode_marker(play), self._output.width)}")
@@ -78,13 +78,12 @@ class TextReporter(Reporter):
         self._write_line(f"\n{format_banner('NO MORE HOSTS LEFT', self._output.width)}")
 
     def task_started(self, task: TaskStart) -> None:
-        """Write the task's banner. If some results may be hidden, the banner is delayed until one is shown."""
+        """Write the task's banner. If ok or skipped results are hidden, delay the banner until a result is shown."""
         self._task = task
         self._failures.start(task.path)
         kind = "RUNNING HANDLER" if task.handler else "TASK"
-        arguments = (
-            f" {arguments_text(task)}" if self._display_options.arguments and not task.private else ""
-        )  # like ansible-core, add the space even if there are no arguments
+        # Like ansible-core, add the space even if there are no arguments.
+        arguments = f" {arguments_text(task)}" if self._display_options.arguments and not task.private else ""
         title = self._output.safe(f"{kind} [{task.name}{arguments}]") + self._check_mode_marker(task)
         self._pending_banner = f"\n{format_banner(title, self._output.width)}"
         if self._output.verbosity >= 2 and task.path:
@@ -163,7 +162,10 @@ class TextReporter(Reporter):
                 )
 
     def _format_attempt(self, item: ItemResult) -> str:
-        """Return the text `Result was: …` for a failed attempt. Below -vvv, only actions such as `debug` get it."""
+        """Return `Result was: …` for a failed `until` attempt.
+
+        Below -vvv, return "" unless the result is always shown, like that of `debug`.
+        """
         result = item.result
         if self._output.verbosity < 3 and (item.private or not is_verbose(result)):
             return ""
@@ -179,7 +181,7 @@ class TextReporter(Reporter):
         self._write_line(line, "verbose" if report.state is not JobState.FAILED else "error")
 
     def host_ended(self, event: HostEnd) -> None:
-        """Write a host's result line; for a loop, only the details that its items did not show."""
+        """Write a host's result line. For a loop, write only what the lines of its items have not shown."""
         result, action = event.result, event.action
         host = host_and_delegate(result, self._output.safe)
         shown = censor(result.result, private=result.private, looped=result.looped)

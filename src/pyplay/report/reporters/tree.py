@@ -18,9 +18,9 @@ if TYPE_CHECKING:
 
 
 class TreeReporter(Reporter):
-    """Writes each host's last result to a JSON file in `directory`, which it creates, when the run ends.
+    """When the run ends, writes each host's last result to a JSON file in `directory`.
 
-    Write errors go to `warn`.
+    The directory is created if necessary. Write errors are reported to `warn`.
     """
 
     def __init__(self, output: Output, directory: str, warn: Callable[[Diagnostic], None]) -> None:

@@ -1,4 +1,4 @@
-"""The reporter `unixy`: short lines, outputs and messages after the host name."""
+"""The reporter `unixy`: one short line per host, with the output and message after the host name."""
 
 from __future__ import annotations
 
