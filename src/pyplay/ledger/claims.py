@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.drift import drifted_attributes, groups_of, watched_groups
-from pyplay.ledger.model import Claim, Entry, Key, Ownership
+from pyplay.ledger.model import Claim, Entry, Key, Ownership, Unreadable
 from pyplay.resources.model import FILE_CONTENT, Change, Resource
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -97,7 +97,9 @@ def _updated_attributes(entry: Entry, report: Report) -> Mapping[str, Any] | Non
     if appended := watched_groups(report.claim.watched):
         # Leave out the groups that someone else has added, or reverting the user would take them away.
         managed["groups"] = sorted(groups_of(entry.attributes) | (appended & groups_of(after)))
-    return {**after, **entry.attributes, **managed}
+    # A value that was lost with the key is read anew. Content is not, because pyplay may not have written it.
+    lost = {name for name, value in entry.attributes.items() if isinstance(value, Unreadable) and name != "content"}
+    return {**after, **entry.attributes, **{name: after[name] for name in lost & after.keys()}, **managed}
 
 
 def _updated_claims(entry: Entry, report: Report, run: str, order: int) -> tuple[Claim, ...]:

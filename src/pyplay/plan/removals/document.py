@@ -9,6 +9,7 @@ import json
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.model import Unreadable
 from pyplay.plan.removals.model import Fate, Orphans, Removal
 
 if TYPE_CHECKING:
@@ -66,7 +67,7 @@ def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, 
             "after": None if name in secret else hide(value),
         }
         for name, value in former.items()
-        if now.get(name) != value
+        if now.get(name) != value and not isinstance(value, Unreadable)
     ]
     return {
         "kind": entry.key.kind,

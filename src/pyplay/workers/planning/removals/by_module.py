@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.model import Unreadable
 from pyplay.plan.model import Call
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
 from pyplay.resources.model import Change, Resource, ResourceId
@@ -44,10 +45,12 @@ class ModuleUndo:
             self._undo_options, self._expected = self._fill_placeholders(rule.roll_back), dict(applied)
         else:
             restorable = () if isinstance(rule.restore, bool) else rule.restore
+            known = {name: value for name, value in former.items() if not isinstance(value, Unreadable)}
             differing = [name for name in altered if former.get(name) != altered[name]]
-            self._undo_options = {name: former[name] for name in differing if name in restorable and name in former}
+            self._undo_options = {name: known[name] for name in differing if name in restorable and name in known}
             self._expected |= {name: altered[name] for name in self._undo_options}
-            self._unrestorable = sorted(set(differing) - self._undo_options.keys() - _DERIVED_ATTRIBUTES)
+            lost = (former.keys() - known.keys()).intersection(removal.claim.watched)
+            self._unrestorable = sorted({*differing, *lost} - self._undo_options.keys() - _DERIVED_ATTRIBUTES)
             unaltered = {name: value for name, value in self._expected.items() if name in restorable}
             # Pass the unchanged options, too. For example, selinux does not accept `state` without `policy`.
             self._undo_options = self._undo_options and unaltered | self._undo_options

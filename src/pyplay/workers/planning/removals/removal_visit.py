@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 from functools import reduce
-from itertools import groupby
+from itertools import chain, groupby
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -132,8 +132,20 @@ class RemovalVisit:
             lost.pop("written", None)
         return lost | kept
 
+    def _arguments(self, removal: Removal) -> Mapping[str, Any] | None:
+        """Return the arguments of the call that made the resource, or None if they cannot be decrypted.
+
+        An implied resource is reported only once, so its arguments are not encrypted again when the key changes. Those
+        of the resource that it came with are used instead.
+        """
+        own = removal.claim
+        sources = (other.claim for other in self._removals if other.key.id in own.along)
+        claims = chain([own], (claim for claim in sources if claim.module == own.module))
+        readings = (self._ledger.arguments(claim.arguments) for claim in claims)
+        return next((arguments for arguments in readings if arguments is not None), None)
+
     async def _remove_by_module(self, connect: Connect, removal: Removal) -> Outcome:
-        arguments = self._ledger.arguments(removal.claim.arguments)
+        arguments = self._arguments(removal)
         if arguments is None:
             return Outcome(Status.FAILED, "its arguments are encrypted with another key")
         remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
