@@ -40,7 +40,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def _as_assemble_result(result: dict[str, Any], data: bytes, src: str, folder: str) -> dict[str, Any]:
-    """Convert copy's result to assemble's: a single, content-only diff, and always an MD5 sum."""
+    """Convert copy's result to assemble's, which has only one diff (for the content) and always an MD5 sum."""
     diff: Any = result.pop("diff", None)
     converted = {**result, "src": src}
     unchanged_path = converted.pop("path", None)  # copy sets `path` only if the content was already correct

@@ -1,4 +1,7 @@
-"""async_status: query a background job in the directory set by `ansible_async_dir` or its setting."""
+"""async_status: query a background job.
+
+The job's directory comes from the variable `ansible_async_dir`, or else from the setting `async_dir`.
+"""
 
 from __future__ import annotations
 

@@ -25,11 +25,14 @@ if TYPE_CHECKING:
 REQUEST_KEY = "_ansible_asks"
 """The result key with which an action asks the controller for a change: "add_host", "add_group" or "stats".
 
-Only built-in actions can set it, because `_ansible_` keys are stripped from host results (`shipping.sanitizer`).
+Only built-in actions can set this key, because `shipping.sanitizer` strips `_ansible_` keys from a host's results.
 """
 
 NO_LOG_KEY = "_ansible_no_log"
-"""The result key with which a built-in action hides its result, as `no_log` does. `register` still gets all of it."""
+"""The result key with which a built-in action hides its result from the output, as `no_log` does.
+
+`register` still gets the whole result.
+"""
 
 NO_JOB_KEY = "_ansible_no_job"
 """The result key that marks an action plugin's result as final, although the task has `async`.
@@ -60,16 +63,17 @@ class Prompter(Protocol):
     """Prompts the user at the controller's terminal. Implemented in `workers`."""
 
     async def ask(self, text: str, *, echo: bool, keep: bool = False) -> str | None:
-        """Show `text` and return the line that was typed, None at the end of the input.
+        """Show `text`, and return the line that the user typed, or None at the end of the input.
 
-        With `keep` the answer is reused for identical questions for the rest of the run.
+        If `keep` is true, the answer is reused for identical questions for the rest of the run.
         """
         ...
 
     async def pause(self, text: str, *, echo: bool, seconds: float | None) -> str | None:
-        """Show `text` and return the line that was typed; None if there is no terminal, or `seconds` have passed.
+        """Show `text`, and return the line that the user typed.
 
-        Raises ActionFailed if the user aborts.
+        Returns None if there is no terminal, or if `seconds` pass without an answer. Raises ActionFailed if the user
+        aborts.
         """
         ...
 
@@ -114,7 +118,7 @@ class Remote(Protocol):
         ...
 
     async def raw(self, command: str, *, executable: str | None = None, stdin: bytes = b"") -> dict[str, Any]:
-        """Run a shell line over the connection without Python on the host; return rc, stdout, stderr (text)."""
+        """Run a shell command line on the host, without using Python there. Return `rc`, `stdout` and `stderr`."""
         ...
 
     async def reset(self, connect_timeout: float | None = None) -> None:
@@ -126,7 +130,7 @@ class Remote(Protocol):
         ...
 
     def action_plugin(self) -> Action | None:
-        """Return the action plugin of a user or a collection that runs the task, or None if it has none."""
+        """Return the task's action plugin (from the user or a collection), or None if the task has no such plugin."""
         ...
 
     async def is_local(self) -> bool:

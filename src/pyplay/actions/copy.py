@@ -173,7 +173,7 @@ class _TreeCopy:
         return {**summary, "diff": diffs} if diffs else summary
 
     def _leaf_results(self, results: list[dict[str, Any]]) -> list[dict[str, Any]]:
-        """Return the results of the directories that have no subdirectories, except the root."""
+        """Return the results of the directories that have no subdirectories. The root is left out."""
         names = [entry.relative_path for entry in self._directories]
         return [
             {**result, "dest": result.get("path")}
@@ -182,7 +182,7 @@ class _TreeCopy:
         ]
 
     def _walk(self) -> None:
-        """Collect the entries to copy. Raises ActionFailed for a link to an ancestor of the whole tree."""
+        """Collect the entries to copy. Raises ActionFailed if a link points to a directory that contains the tree."""
         for entries in (self._directories, self._files, self._links):  # `render` may call this again, in a thread
             entries.clear()
         self._walk_directory("", (outside.realpath(self._path),))
@@ -194,7 +194,7 @@ class _TreeCopy:
         """
         base = os.path.join(self._path, relative_path)  # noqa: PTH118  # plain strings
         if len(self._directories) >= outside.MANY_DIRECTORIES:
-            require_thread()
+            require_thread()  # a large tree would block the event loop, so `render` starts again in a thread
         if len(self._directories) >= outside.MAX_DIRECTORIES:
             raise ActionFailed(f"{self._path} has more than {outside.MAX_DIRECTORIES} directories; use synchronize")
         self._directories.append(_LocalPath(base, relative_path))
@@ -211,7 +211,11 @@ class _TreeCopy:
             self._walk_directory(entry_path, (*ancestors, real))
 
     def _should_follow(self, link: str, ancestors: tuple[str, ...]) -> bool:
-        """Whether to copy the link's target instead of the link. Raises ActionFailed if that would recurse forever."""
+        """Whether to copy the link's target instead of the link.
+
+        A link to one of its `ancestors` is copied as a link, because following it would recurse forever. Raises
+        ActionFailed if the link points to a directory that contains the whole tree.
+        """
         if not self._follow or not outside.exists(link):
             return False
         real = outside.realpath(link)

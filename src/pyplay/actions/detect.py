@@ -1,7 +1,7 @@
 """Find the fact that decides which module to run on a host, such as `pkg_mgr` for the package action.
 
-A host could report any text, so callers must look the value up in a table of their own. Only a `Trusted` value, which
-is text that the user wrote in a playbook or inventory, may name an arbitrary module.
+A host could report any text, so callers must check the value against a list of allowed modules. Only a `Trusted` value
+may name an arbitrary module. `Trusted` marks text that the user wrote in a playbook or inventory.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ async def host_fact(call: ActionCall, name: str) -> str | None:
 
 
 def _fact_from_variables(call: ActionCall, name: str) -> Any:
-    """Return the fact from earlier gathering or from a variable. With a delegate, use the delegate's."""
+    """Return the fact if it is already gathered or set as a variable. If the task is delegated, use the delegate's."""
     if call.delegate:
         delegate_vars = f"hostvars[{call.delegate!r}]"
         return _evaluate_or_none(

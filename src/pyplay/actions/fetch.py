@@ -57,6 +57,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 def _finish(
     module_result: dict[str, Any], incoming: _IncomingFile, target: Path, src: str, *, validate: bool
 ) -> dict[str, Any]:
+    """Move the received file into place if the host sent one, and return the task's result."""
     result = {
         "changed": bool(module_result.get("changed")),
         "checksum": module_result.get("checksum"),
@@ -93,7 +94,10 @@ def _local_path(call: ActionCall, src: str, dest: str, *, flat: bool) -> Path:
 
 
 def _safe_parts(path: str) -> list[str]:
-    """Return the parts of a path, or of a host's name, which may hold slashes. Raises ActionFailed for `..`."""
+    """Split a path at its slashes. Raises ActionFailed if a part is `..`.
+
+    Host names are split in the same way, because they may contain slashes too.
+    """
     parts = [part for part in path.split("/") if part not in ("", ".")]
     if ".." in parts:
         raise ActionFailed(f"fetch: {path} escapes its directory with '..'")
@@ -151,7 +155,7 @@ class _IncomingFile:
 
 
 def _mode_for(target: Path) -> int:
-    """Return the mode for a fetched file: the default for new files, but no wider than that of the file it replaces."""
+    """Return the mode for a fetched file: 0666 minus the umask, and minus any bits that the old file lacks."""
     umask = os.umask(0o077)
     os.umask(umask)
     return 0o666 & ~umask & (target.stat().st_mode if is_file(target) else 0o666)

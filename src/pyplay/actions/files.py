@@ -19,7 +19,11 @@ _CHUNK_SIZE = 1 << 20
 
 @dataclass(frozen=True, slots=True)
 class Content:
-    """The desired content of a file. `source` is bytes, or the path of a local file that is streamed on request."""
+    """The desired content of a file, with its SHA-1 and size.
+
+    `source` is either the bytes themselves, or the path of a local file. That file is sent only if the host asks for
+    it.
+    """
 
     source: bytes | str
     checksum: str
@@ -32,7 +36,10 @@ class Content:
 
 
 def search(call: ActionCall, subdir: str, name: str) -> str:
-    """Return the path of the file or directory `name`, searched as Ansible does. Raises ActionRefused."""
+    """Return the path of the local file or directory `name`. Raises ActionRefused if it is not found.
+
+    As in Ansible, each directory of the task's search path is tried, with and without `subdir` (such as `files`).
+    """
     basedir = call.templar.basedir
     path = find_file(call.search_path, basedir, subdir, name)
     if path is None:
@@ -61,7 +68,7 @@ def read_content(call: ActionCall, path: str, *, decrypt: bool) -> Content:
 
 
 def read_bytes(call: ActionCall, path: str, *, decrypt: bool = True) -> bytes:
-    """Return a local file's bytes, decrypted if it is a vault file and `decrypt` says so. Raises ActionFailed."""
+    """Return a local file's bytes, decrypted if it is a vault file and `decrypt` is true. Raises ActionFailed."""
     reader = call.templar.environment.read_bytes
     try:
         return reader(path) if decrypt and reader is not None else outside.read_bytes(path)
@@ -77,7 +84,8 @@ def preserved_mode(path: str) -> str:
 def with_mode(args: dict[str, Any], path: str) -> dict[str, Any]:
     """Return `args` with `mode: preserve` replaced by the mode of the local file `path`.
 
-    For inline content, which has no path, the mode is 0600, because Ansible uses a temporary file with that mode.
+    For inline content, `path` is "" and the mode is 0600. That is the mode of the temporary file that Ansible would
+    use.
     """
     if args.get("mode") != "preserve":
         return args

@@ -28,7 +28,10 @@ _GATHERED_FACT = "_ansible_facts_gathered"
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Run the modules in `ansible_facts_modules`, or else in the `facts_modules` setting. `smart` means setup."""
+    """Run the modules listed in `ansible_facts_modules`, or else in the `facts_modules` setting.
+
+    The name `smart` stands for the setup module.
+    """
     args = {name: value for name, value in call.args.items() if value is not None and name != "parallel"}
     names = await call.render(_module_names, call)
     modules = list(dict.fromkeys("setup" if name == "smart" else name for name in names)) or ["setup"]
@@ -61,7 +64,7 @@ def _merge_results(results: dict[str, dict[str, Any]]) -> dict[str, Any]:
     warnings: list[Any] = []
     failed = {_full_name(name): result for name, result in results.items() if result.get("failed")}
     for result in results.values():
-        if is_map(result.get("ansible_facts")):  # other types have not been sanitized as facts
+        if is_map(result.get("ansible_facts")):  # only a mapping has been checked for unsafe facts
             facts.update(result["ansible_facts"])
         warnings += result.get("warnings") or []
     merged: dict[str, Any] = {"ansible_facts": {**facts, _GATHERED_FACT: True}}

@@ -23,7 +23,7 @@ def module_name(task: Task) -> str:
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Run the task's module on the host, or its action plugin if it has one."""
+    """Run the task's module on the host. If the module comes with an action plugin, run that instead."""
     if not traits_of(call.task.resolved_action).name and (plugin := call.remote.action_plugin()):
         return await plugin(call)
     return await call.remote.module(module_name(call.task), call.args, main=True)

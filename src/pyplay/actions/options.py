@@ -28,9 +28,11 @@ _RULES = ("required_together", "required_one_of", "required_by", "required_if")
 class Options:
     """Checks the arguments of one action. The table is prepared once, because `check` runs for every host and task.
 
-    `table` has the same form as a module's OPTIONS (see `remote.module_utils.options`), with two extra keys. `others`
-    allows options that the table does not list: it is "taken" if the action uses them, and "ignored" if it does not.
-    `also` lists single names that are accepted without being checked.
+    `table` has the same form as a module's OPTIONS (see `remote.module_utils.options`), with two extra keys:
+
+    - `others`: allows options that the table does not list. Its value is "taken" if the action uses those options, and
+      "ignored" if it does not.
+    - `also`: individual names that are accepted without being checked.
     """
 
     def __init__(self, name: str, table: Mapping[str, Any]) -> None:
@@ -98,7 +100,7 @@ def _constant_defaults(table: Mapping[str, Any], options: Mapping[str, Any]) -> 
 
 
 def _fast_path_types(table: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]]) -> dict[str, type]:
-    """Map the names of unconstrained options to the Python type that makes a value valid."""
+    """Return {option name: Python type} for the options whose value is valid whenever it has that type."""
     if any(table.get(rule) for rule in _RULES) or any(option.get("required") for option in options.values()):
         return {}
     kinds = {
@@ -112,7 +114,8 @@ def _fast_path_types(table: Mapping[str, Any], options: Mapping[str, Mapping[str
 def _is_never_unknown(_value: object) -> bool:
     """Return False, because all templates have been rendered by now.
 
-    Passing any such function to the validator also keeps it from filling in defaults, which `check` does faster.
+    This is the `dynamic` argument of `validate_args`. It is passed for its side effect: the validator then leaves out
+    the defaults, which `check` fills in faster.
     """
     return False
 
@@ -140,7 +143,7 @@ def boolean(args: Mapping[str, Any], option: str, *, default: bool = False) -> b
 
 
 def integer(args: Mapping[str, Any], option: str, default: int = 0) -> int:
-    """Return a whole number. Raises ActionRefused for an invalid value."""
+    """Return an integer option. Raises ActionRefused for an invalid value."""
     value = args.get(option)
     if value is None:
         return default
@@ -151,7 +154,7 @@ def integer(args: Mapping[str, Any], option: str, default: int = 0) -> int:
 
 
 def strings(args: Mapping[str, Any], option: str) -> list[str]:
-    """Return a list of strings; a string is split on commas."""
+    """Return a list option as strings. If the value is a single string, it is split on commas."""
     value = args.get(option)
     if value is None:
         return []

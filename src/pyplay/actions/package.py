@@ -64,7 +64,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 async def _detect_manager(call: ActionCall) -> str:
-    """Return the host's package manager. Raises ActionFailed if the host names one outside `MANAGERS`."""
+    """Return the host's package manager. Raises ActionFailed if the host reports one that is not in `MANAGERS`."""
     manager = await host_fact(call, "pkg_mgr") or "unknown"
     if not isinstance(manager, Trusted) and manager not in MANAGERS:
         raise ActionFailed(

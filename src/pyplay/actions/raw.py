@@ -25,7 +25,7 @@ _OPTIONS = Options("raw", OPTIONS)
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Run the line; its output is the result."""
+    """Run the command line, and return its exit status and output."""
     args = _OPTIONS.check(call.args)
     command = text(args, "_raw_params")
     if not command:

@@ -42,9 +42,8 @@ async def wait_until(
         except (HostUnreachable, BecomeError, RunnerError, HostNotReadyError) as error:
             last_error = str(error)
         except TimeoutError:
-            if (
-                limit == attempt_timeout or not last_error
-            ):  # an attempt that was cut short is less informative than the previous one
+            # If the deadline cut this attempt short, keep the previous error, which is more informative.
+            if limit == attempt_timeout or not last_error:
                 last_error = f"no answer within {limit:.3g} seconds"
         else:
             return

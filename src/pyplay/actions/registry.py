@@ -14,12 +14,15 @@ if TYPE_CHECKING:
 
 
 ACTIONS = {name: row.file for name, row in SHORT_NAMES.items() if row.file}
-"""Maps each action's short name to its file in this package, without `.py`: "debug" to "local/debug"."""
+"""Maps each action's short name to its file in this package, without `.py`.
+
+For example, "debug" maps to "local/debug".
+"""
 
 
 @cache
 def find_action(name: str) -> Action | None:
-    """Return the action of the module called `name` (short or full), or None if the module has none."""
+    """Return the action of the module called `name` (short or full), or None if it has no action."""
     module_path = traits_of(name).file.replace("/", ".")
     return cast("Action", import_module(f"pyplay.actions.{module_path}").run) if module_path else None
 

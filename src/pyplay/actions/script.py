@@ -39,12 +39,12 @@ _COMMAND_TEMPLATE = (
     'm=$(umask); umask 077; d=$(mktemp -d "${{TMPDIR:-/tmp}}/pyplay-XXXXXXXXXX") || exit 1; trap \'rm -rf "$d"\' EXIT; '
     "trap 'exit 129' HUP; trap 'exit 143' TERM; "
     'head -c {size} > "$d"/{name} && chmod 700 "$d"/{name} || exit 1; umask "$m"; '
-    '{chdir}{executable}"$d"/{name} {words} < /dev/null'
+    '{chdir}{executable}"$d"/{name} {arguments} < /dev/null'
 )
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Run the script; its output is the result."""
+    """Run the script, and return its exit status and output."""
     args = _OPTIONS.check(call.args)
     line = text(args, "_raw_params") or text(args, "cmd")
     if not line:
@@ -59,7 +59,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
         if args.get("creates") or args.get("removes"):
             return {"changed": True}
         return {"skipped": True, "msg": "Check mode is not supported for this task."}
-    path, words = _split_command(call, line)
+    path, arguments = _split_command(call, line)
     content = read_bytes(call, path, decrypt=args["decrypt"])
     executable = text(args, "executable")
     command = _COMMAND_TEMPLATE.format(
@@ -67,7 +67,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
         name=shlex.quote(os.path.basename(path)),  # noqa: PTH119  # a plain string from a user
         chdir=f"cd {_quote_path(chdir)} || exit; " if chdir else "",
         executable=f"{executable} " if executable else "",
-        words=words,
+        arguments=arguments,
     )
     result = {"changed": True, **await call.remote.raw(command, stdin=content)}
     if result["rc"]:
@@ -76,7 +76,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def _split_command(call: ActionCall, line: str) -> tuple[str, str]:
-    """Return the path of the script and its arguments, as they were written."""
+    """Return the script's local path, and the rest of `line` (its arguments) as written."""
     try:
         first = shlex.split(line)[0]
     except (ValueError, IndexError) as error:

@@ -50,7 +50,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 async def _shutdown_command(call: ActionCall, args: dict[str, Any]) -> str:
-    """Return the command that shuts the host down. Raises ActionFailed if it has none."""
+    """Return the command that shuts the host down. Raises ActionFailed if no suitable program is found."""
     result = await call.remote.raw(
         _FIND_PROGRAM_SCRIPT.format(folders=" ".join(map(shlex.quote, args["search_paths"])))
     )
@@ -75,6 +75,7 @@ async def _shut_down(call: ActionCall, command: str) -> None:
         result = await call.remote.raw(command)
     except (HostUnreachable, RunnerError):
         return
+    # A silent exit status of 255 only means that the shutdown ended the SSH session.
     if result["rc"] > 0 and not (result["rc"] == 255 and not result["stderr"].strip()):
         output = f"{result['stdout']} {result['stderr']}".strip()
         raise ActionFailed(f"Shutdown command failed, error was: {output}", shutdown=False)

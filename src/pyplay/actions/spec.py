@@ -18,7 +18,7 @@ class Fault(Protocol):
 
     @property
     def code(self) -> str:
-        """A stable word such as `unknown-option`."""
+        """A stable identifier for the kind of error, such as `unknown-option`."""
         ...
 
     @property
@@ -28,7 +28,7 @@ class Fault(Protocol):
 
     @property
     def message(self) -> str:
-        """One sentence."""
+        """The error, in one sentence."""
         ...
 
     @property
@@ -53,10 +53,10 @@ def options_in(table: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
 def validate_args(
     table: Mapping[str, Any], args: Mapping[str, Any], dynamic: Callable[[Any], bool] | None = None
 ) -> ValidationResult:
-    """Check `args` against a table.
+    """Check `args` against an OPTIONS table.
 
-    Values for which `dynamic(value)` is true are not known yet and are not checked. With `dynamic`, no defaults are
-    filled in.
+    If `dynamic` is given, it returns whether a value is still unknown, such as a template. Unknown values are not
+    checked. In that mode, defaults are not filled in either.
     """
     validate = _host_side.validate
     checked = validate(table, args) if dynamic is None else validate(table, args, dynamic, complete=False)

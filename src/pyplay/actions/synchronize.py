@@ -41,7 +41,7 @@ _ENVIRONMENT_VARIABLE = late_pattern(r"\$\{?([A-Za-z0-9_]+)")
 async def run(call: ActionCall) -> dict[str, Any]:
     """Copy between the controller (or delegate) and the host.
 
-    A local host, or one that is its own delegate, copies locally.
+    If the host is the controller itself, or is its own delegate, both paths are on the same machine.
     """
     if not call.args.get("src") or not call.args.get("dest"):
         raise ActionFailed("missing required arguments: src and dest are both needed")
@@ -72,10 +72,10 @@ async def _run_through_engine(
     prefix = command_prefix_for(connection)
     if prefix.private is not None:
         raise ActionFailed("synchronize cannot log in to the engine with a token or password: use its configuration")
-    # rsync appends a host name, which the engine does not need, and a shell command
-    words = [*prefix.words, connection.shell_executable, "-c", 'shift; eval "exec $*"', "sh"]
+    # rsync appends a host name and a shell command. `shift` drops the host name, which the engine does not need.
+    rsh_argv = [*prefix.argv, connection.shell_executable, "-c", 'shift; eval "exec $*"', "sh"]
     module_args = _remote_args_with_become(args, {"host": connection.kind}, become)
-    module_args["rsync_opts"] = ["--rsh=" + shlex.join(words), *(module_args.get("rsync_opts") or ())]
+    module_args["rsync_opts"] = ["--rsh=" + shlex.join(rsh_argv), *(module_args.get("rsync_opts") or ())]
     return await _run_on_controller(call, module_args, prefix.environment)
 
 
@@ -84,8 +84,8 @@ async def _run_on_controller(
 ) -> dict[str, Any]:
     """Run the synchronize module as a subprocess on the controller, and return its result.
 
-    Other hosts continue in the meantime, and cancelling the task kills the subprocess. It has no terminal, so a host
-    cannot show prompts to the user through ssh.
+    Other hosts continue in the meantime, and cancelling the task kills the subprocess. The subprocess has no terminal,
+    so a host cannot show prompts to the user through ssh.
     """
     from pyplay.connection.local import LocalConnection  # noqa: PLC0415  # checking a playbook does not need it
 
@@ -115,13 +115,14 @@ async def _read_all(read: Callable[[int], Awaitable[bytes]]) -> bytes:
 def _check_expansion(call: ActionCall) -> None:
     """Raise ActionFailed if a `$NAME` in `src` or `dest` may have come from a task result or a fact.
 
-    The module expands environment variables in paths, so a host could use this to read the controller's environment.
+    The module expands environment variables in paths. A host that controls a path could therefore read the controller's
+    environment.
     """
     for option in ("src", "dest"):
         path, raw = str(call.args[option]), call.task.args.get(option, call.args[option])
         names = [name for name in _ENVIRONMENT_VARIABLE.findall(path) if call.delegate or name in os.environ]
-        written_names: list[str] = _ENVIRONMENT_VARIABLE.findall(raw) if isinstance(raw, Trusted) else []
-        if names and not set(names) <= set(written_names) and resolve_tracking_data(raw, call.templar)[1]:
+        trusted_names: list[str] = _ENVIRONMENT_VARIABLE.findall(raw) if isinstance(raw, Trusted) else []
+        if names and not set(names) <= set(trusted_names) and resolve_tracking_data(raw, call.templar)[1]:
             raise ActionFailed(
                 f"{option} contains an environment variable but comes from a result or a fact: {path}. If you meant "
                 "the variable, write lookup('env', 'NAME') instead"
@@ -129,7 +130,10 @@ def _check_expansion(call: ActionCall) -> None:
 
 
 def _with_local_paths(call: ActionCall, *, both: bool = False) -> dict[str, Any]:
-    """Return the arguments with their local paths resolved through the search path."""
+    """Return the arguments with the controller's path resolved: `src` for a push, and `dest` for a pull.
+
+    If `both` is true, both paths are resolved.
+    """
     args = dict(call.args)
     pull = args.get("mode") == _PULL
     for name in ("src", "dest") if both else ("dest",) if pull else ("src",):
@@ -138,9 +142,10 @@ def _with_local_paths(call: ActionCall, *, both: bool = False) -> dict[str, Any]
 
 
 def _local_path(call: ActionCall, path: str, *, exists: bool) -> str:
-    """Resolve a local path. With `exists`, it is looked up in the task's search path first.
+    """Resolve a local path.
 
-    Otherwise, or if it is not found, it is taken as relative to the playbook. rsync then reports a missing source.
+    If `exists` is true, the path is looked up in the task's search path first. In all other cases it is taken as
+    relative to the playbook. A missing source is left for rsync to report.
     """
     path = os.path.expanduser(path)  # noqa: PTH111  # a trailing slash is significant
     if os.path.isabs(path) or ":" in path.split("/", 1)[0]:  # noqa: PTH117  # a trailing slash is significant
@@ -159,8 +164,8 @@ def _ssh_args(args: dict[str, Any], connection: ConnectionOptions, become: Becom
     login = {"host": connection.address, "user": connection.user, "port": connection.port}
     login["key"] = connection.private_key_file
     if boolean(args, "use_ssh_args"):
-        words = (connection.ssh_args, connection.ssh_common_args, connection.ssh_extra_args)
-        login["ssh_args"] = " ".join(filter(None, words))
+        argument_lines = (connection.ssh_args, connection.ssh_common_args, connection.ssh_extra_args)
+        login["ssh_args"] = " ".join(filter(None, argument_lines))
     return _remote_args_with_become(args, login, become)
 
 

@@ -7,7 +7,7 @@ The controller uses the tables to check tasks before the run, and for `pyplay do
 - `loose`: if true, that module's options are all optional and its rules (`required_if` …) are dropped.
 - `others`: allows options that the table does not list. It is "taken" if the action uses them, and "ignored" if it does
   not. Without this key, they are errors.
-- `also`: single names that are accepted without being checked, because Ansible accepts them.
+- `also`: individual names that are accepted without being checked, because Ansible accepts them.
 """
 
 from __future__ import annotations
@@ -71,16 +71,17 @@ def _takes_anything(option: Mapping[str, Any]) -> bool:
 
 
 def _value_check(option: Mapping[str, Any]) -> str:
-    """Return which of an option's values are known to be valid without validating each of them.
+    """Return the kind of values that are always valid for an option.
 
-    "words" means any string or list of strings, and "int" means any integer. "" means that each value has to be
-    validated.
+    - "strings": any string or list of strings is valid.
+    - "int": any integer is valid.
+    - "": each value has to be validated.
     """
     kind = option.get("type", "str")
     if option.get("choices"):
         return ""
     if kind == "list" and option.get("elements", "raw") in ("str", "path", "raw"):
-        return "words"
+        return "strings"
     return "int" if kind == "int" else ""
 
 
@@ -100,12 +101,15 @@ def read_table(path: str | Path, *, builtin: bool = True) -> dict[str, Any] | No
 
 
 def _evaluate_literal(literal: str) -> Any:
-    """Evaluate a literal from our own source. `literal_eval` validates every node and takes twice as long."""
+    """Evaluate a literal from pyplay's own source.
+
+    The text is trusted, so `eval` is safe. `ast.literal_eval` would take twice as long.
+    """
     return eval(literal, {"__builtins__": {}})  # noqa: S307  # a file of this package
 
 
 def action_table(short: str) -> dict[str, Any] | None:
-    """Return the table that the action of the built-in `short` declares, or None if there is none."""
+    """Return the OPTIONS table of the built-in action named `short`, or None if there is no such table."""
     if short in STATEMENTS:
         return STATEMENTS[short]
     name = traits_of(short).file if short == DATA else ACTIONS.get(short)
@@ -169,7 +173,7 @@ class OptionTables:
         return self._by_action[short]
 
     def _is_overridden(self, name: str, role_paths: Sequence[str]) -> bool:
-        """Whether a user's module overrides the host side of the built-in."""
+        """Whether a user's module replaces the built-in module `name`."""
         if name.startswith(BUILTIN_PREFIX):
             return False
         file = self._find_module(name, role_paths)

@@ -38,7 +38,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 async def _prepare_form_field(call: ActionCall, field: str, value: Any, blobs: dict[str, bytes | str]) -> Any:
-    """Return a form field for the module. If it names a local file, add that file to `blobs`."""
+    """Return a form field for the module. If the field names a local file, offer that file to the module in `blobs`."""
     if not isinstance(value, dict) or value.get("content") is not None or not value.get("filename"):  # type: ignore[arg-type]
         return value  # pyright: ignore[reportUnknownVariableType]  # as the task wrote it
     part = cast("dict[str, Any]", value)

@@ -27,7 +27,8 @@ OPTIONS = {
 }
 _OPTIONS = Options("wait_for_connection", OPTIONS)
 
-_RUNNER_START_SECONDS = 30.0  # seconds for a Runner to start on a slow host, in addition to the connect timeout
+# The time that a slow host gets to start the program that runs modules, in addition to the connect timeout.
+_RUNNER_START_SECONDS = 30.0
 
 
 async def run(call: ActionCall) -> dict[str, Any]:

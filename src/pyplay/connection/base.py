@@ -43,7 +43,10 @@ class Process(Protocol):
         ...
 
     async def wait(self) -> int:
-        """Wait for the program to exit. Return its exit status, minus the signal's number, or -1 if unknown."""
+        """Wait for the program to exit, and return its exit status.
+
+        Returns -N if signal N killed the program, and -1 if the status is unknown.
+        """
         ...
 
     def close(self) -> None:
@@ -65,7 +68,7 @@ class Connection(Protocol):
 
     @property
     def alive(self) -> bool:
-        """Whether the connection is usable as far as is known without asking the host."""
+        """Whether the connection is still believed to be usable. This does not contact the host."""
         ...
 
     @property
@@ -89,7 +92,8 @@ class Completed(NamedTuple):
 class CommandConnection(Connection, Protocol):
     """A connection that a plugin provides.
 
-    Ansible's plugin API only runs a command to completion, so `execute` always works, but `start` may not.
+    Ansible's plugin API can only run a command to completion. So `execute` always works, but `start` works only if
+    `keeps_processes` returns true.
     """
 
     def keeps_processes(self, become: BecomeOptions | None) -> bool:
@@ -101,7 +105,7 @@ class CommandConnection(Connection, Protocol):
         ...
 
     def reset_on_close(self) -> None:
-        """Make `close` also drop resources that would outlive it, such as a shared tunnel."""
+        """Make `close` also release resources that normally outlive the connection, such as a shared tunnel."""
         ...
 
 
@@ -127,7 +131,7 @@ class BecomePlugin(Protocol):
 
 
 DEFAULT_SHELL = "/bin/sh"
-"""The default shell."""
+"""The shell that runs commands on a host, unless `ansible_shell_executable` names another."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -148,7 +152,7 @@ class ConnectionOptions:
     ssh_args: str = ""
     ssh_common_args: str = ""
     ssh_extra_args: str = ""
-    host_key_checking: bool | None = None  # None leaves it to ssh_config, and is strict by default
+    host_key_checking: bool | None = None  # if None, ssh_config decides, and the default is to check
     timeout: float = field(default=10.0, compare=False)  # different timeouts still share a connection
     retries: int = 0
     shell_executable: str = DEFAULT_SHELL

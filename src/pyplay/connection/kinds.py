@@ -17,7 +17,10 @@ KINDS = {
     "openssh": "openssh",
     **dict.fromkeys(_spellings("local"), "local"),
 }
-"""The kind of connection that each name means. All other names are engines (docker, chroot …), or unknown."""
+"""The kind of connection that each name means.
+
+Any other name is a container tool (see `engines`), a plugin or unknown.
+"""
 
 SSH_KINDS, OPENSSH_KINDS, LOCAL_KINDS = (
     frozenset(name for name in KINDS if KINDS[name] == kind) for kind in ("ssh", "openssh", "local")
@@ -28,6 +31,8 @@ LOGIN_KINDS = SSH_KINDS | OPENSSH_KINDS
 WINDOWS_KINDS = ("winrm", "psrp")
 NETWORK_KINDS = ("network_cli", "netconf", "httpapi", "grpc", "persistent")
 REFUSED_KINDS = WINDOWS_KINDS + NETWORK_KINDS
+"""Ansible's connections that pyplay does not support."""
 
 BECOME_METHODS = ("sudo", "su", "doas")
 REFUSED_METHODS = ("runas", "enable")
+"""Ansible's become methods that pyplay does not support. They are for Windows and for network devices."""

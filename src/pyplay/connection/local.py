@@ -113,13 +113,13 @@ class LocalProcess:
         return await self._error.read(size)
 
     async def wait(self) -> int:
-        """Return the exit status, or minus the signal's number."""
+        """Return the exit status, or -N if signal N killed the program."""
         if self._child.poll() is None:
             await _wait_for_exit(self._child)
         return self._child.returncode
 
     def close(self) -> None:
-        """Close the streams at once and hang up on the program, like a closing terminal."""
+        """Close the streams at once and send SIGHUP to the program, as a closing terminal does."""
         for transport in self._transports:
             transport.close()
         self._out.end()
@@ -129,7 +129,7 @@ class LocalProcess:
                 os.killpg(self._child.pid, signal.SIGHUP)
 
     async def reap(self) -> None:
-        """Wait briefly for the program to exit; after that it is left to the system."""
+        """Wait briefly for the program to exit. If it does not, stop waiting and leave it running."""
         try:
             async with asyncio.timeout(REAP_SECONDS):
                 await self.wait()
@@ -146,7 +146,10 @@ class _ProcessInputs:
 
 
 def _environment(extra: Mapping[str, str] | None, directory: str | None) -> Mapping[str, str] | None:
-    """Return the environment with PWD set to `directory`, as a shell would. None means our own environment."""
+    """Return the environment `extra`, with PWD set to `directory` as a shell would set it.
+
+    As an argument and as the result, None stands for this process's own environment.
+    """
     if directory is None:
         return extra
     base = os.environ if extra is None else extra
@@ -174,8 +177,8 @@ class LocalConnection:
     ) -> LocalProcess:
         """Start `argv`. As in a shell, a program that cannot be started prints the reason and exits with 127.
 
-        `environment` is the program's whole environment; None means that it inherits ours. It also inherits the open
-        file `descriptors`.
+        `environment` is the program's whole environment. If it is None, the program inherits ours. `descriptors` are
+        extra file descriptors for the program to inherit.
         """
         if self._closed:
             raise HostUnreachable(self._options.host, "local", "the connection was closed")
@@ -196,7 +199,7 @@ class LocalConnection:
         return False
 
     async def close(self) -> None:
-        """Close the streams of all started programs, which makes Runners exit."""
+        """Close the streams of all started programs. A program that reads its standard input then exits."""
         self._closed = True
         children, self._children = self._children, set()
         for process in children:
@@ -259,7 +262,7 @@ class LocalConnection:
 
 
 async def _wait_for_exit(child: subprocess.Popen[bytes]) -> None:
-    """Wait for a child without blocking the loop: by its pidfd where the kernel has them, else by polling."""
+    """Wait for a child without blocking the event loop. Use a pidfd if the kernel supports that, and poll otherwise."""
     loop = asyncio.get_running_loop()
     if hasattr(os, "pidfd_open"):
         with suppress(OSError):

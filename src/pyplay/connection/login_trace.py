@@ -31,13 +31,13 @@ _OPENSSH_COMMAND = re.compile(r"debug\d: .*(?:command|env |exec)", re.IGNORECASE
 
 
 class LoginTrace(logging.Handler):
-    """Passes the steps of each login to `report`. With `protocol`, it also reports the traffic after the login."""
+    """Passes the steps of each login to `report`. If `protocol` is true, later traffic is reported too."""
 
     def __init__(self, report: Callable[[Diagnostic], None], *, protocol: bool) -> None:
         super().__init__()
         self._report, self.protocol = report, protocol
-        # asyncio runs a connection's callbacks in the context that opened it, which identifies the host of each log
-        # record.
+        # asyncio runs a connection's callbacks in the context that opened the connection. So a context variable
+        # identifies the host that each log record is about.
         self._current: ContextVar[ConnectionOptions | None] = ContextVar("login", default=None)
         self._connections: dict[str, ConnectionOptions | None] = {}  # by asyncssh's connection number
 

@@ -41,7 +41,7 @@ class Connector:
     known hosts, keys, agents and jump hosts.
 
     Args:
-        ask_host_key: Asks the user whether to trust an unknown host key. Without it, such keys are refused.
+        ask_host_key: Asks the user whether to trust an unknown host key. If None, unknown keys are refused.
         ask_passphrase: Asks the user for the passphrase of a key.
         report: Receives warnings about unknown ssh keywords, and a note whenever a host falls back to the system's ssh.
         trace: Shows the steps of each login.
@@ -168,7 +168,7 @@ def _engine_connection(options: ConnectionOptions) -> Connection:
 
 
 def _reason_for_system_ssh(options: ConnectionOptions) -> str | None:
-    """Return why the system's ssh is needed, if the options alone decide that."""
+    """Return why the options need the system's ssh, or None if they do not. ssh_config is not consulted here."""
     if options.ssh_executable not in STANDARD_SSH_PROGRAMS:
         return f"ssh_executable is {options.ssh_executable}"
     if options.pkcs11_provider:

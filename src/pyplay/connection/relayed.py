@@ -1,4 +1,4 @@
-"""A remote program whose streams are relayed by a local process: an engine or ssh."""
+"""A remote program whose streams are relayed by a local process, such as `ssh` or `docker exec`."""
 
 from __future__ import annotations
 

@@ -18,10 +18,10 @@ MAX_STARTUP_OUTPUT = 1 << 20  # bytes of both outputs before a program's marker:
 WINDOW = 1 << 21  # bytes that an SSH server may send before a window adjustment: asyncssh's default
 LOW_WATER = 1 << 18
 HIGH_WATER = LOW_WATER + WINDOW
-"""The queue size at which the transport is paused. It resumes below LOW_WATER.
+"""The queue size at which the transport is paused. The transport resumes below LOW_WATER.
 
-On resuming, asyncssh reopens the whole window although most of the buffered data is still unread, so a whole window
-must fit at that point.
+When it resumes, asyncssh lets the server send a whole WINDOW again, although most of the buffered data is still unread.
+So the two limits must be a whole window apart.
 """
 
 
@@ -104,7 +104,7 @@ class ByteQueue:
         return self._take(size)
 
     def _take(self, size: int) -> bytes:
-        """Return the first `size` bytes; only the last piece that they need is cut."""
+        """Remove and return up to `size` bytes. Resume the transport if the queue now has room."""
         taken: list[bytes] = []
         while self._pieces and size > 0:
             piece = self._pieces.popleft()

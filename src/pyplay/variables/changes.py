@@ -16,8 +16,11 @@ if TYPE_CHECKING:
 def change_inventory(inventory: Inventory, values: Mapping[str, Any]) -> None:
     """Apply the changes in `values` to `inventory`.
 
-    `values` maps the kind of a change to its details: "add_host" to {name, groups, vars}, "add_group" to {host, group,
-    parents}, and "refresh" to a whole new inventory, which replaces the old one.
+    `values` maps the kind of a change to its details:
+
+    - "add_host": {name, groups, vars}
+    - "add_group": {host, group, parents}
+    - "refresh": a whole new inventory, which replaces the old one
     """
     for kind, change in values.items():
         if kind == "add_host":

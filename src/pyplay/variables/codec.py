@@ -26,10 +26,10 @@ class UnknownReferenceError(Exception):
 
 
 def known(kind: str, number: int) -> Any:
-    """Stand for a play, role or task in a pickle.
+    """Represent a play, role or task in a pickle.
 
-    An object is pickled as a call of this function with its type and id. `Codec.decode` substitutes its own lookup for
-    this function, so the function itself runs only if the data is unpickled in another way.
+    Such an object is pickled as a call of this function, with the object's type and id as arguments. `Codec.decode`
+    replaces the function with its own lookup. So this body runs only if the data is unpickled without a `Codec`.
     """
     raise UnknownReferenceError(f"{kind} {number}")
 
@@ -89,7 +89,10 @@ class Codec:
 
 
 class _Unpickler(pickle.Unpickler):
-    """Caches the lookup of classes and functions in `replacements`, which starts with the substitute for `known`."""
+    """An unpickler that caches the classes and functions that it looks up.
+
+    `replacements` is that cache. `Codec` fills it in advance, so that the name `known` resolves to its own lookup.
+    """
 
     def __init__(self, buffer: io.BytesIO, replacements: dict[tuple[str, str], Any]) -> None:
         super().__init__(buffer)
@@ -107,7 +110,7 @@ _DEFAULT_CODEC = Codec()
 
 
 def encode(value: Any) -> bytes:
-    """Return `value` as bytes, with plays, roles and tasks in full."""
+    """Return `value` as bytes, including whole plays, roles and tasks instead of their ids."""
     return _DEFAULT_CODEC.encode(value)
 
 

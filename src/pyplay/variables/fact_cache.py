@@ -23,10 +23,13 @@ if TYPE_CHECKING:
 
 
 class FactCache:
-    """Stores facts in `directory`. `timeout` is in seconds (0: no expiry); `prefix` is prepended to host names.
+    """Stores each host's facts in a JSON file.
 
-    `on_warning` is called at the first failed write (a full disk, another user's directory); nothing is saved after
-    that.
+    Args:
+        directory: The directory of the files.
+        timeout: The seconds after which cached facts expire, or 0 if they never expire.
+        prefix: The text that precedes the host's name in each file name.
+        on_warning: Called when a write first fails, for example on a full disk. Nothing is saved after that.
     """
 
     def __init__(
@@ -94,6 +97,7 @@ def fact_cache(
         )
     prefix = settings.fact_caching_prefix if "fact_caching_prefix" in settings.origins else ""
     if settings.config_file and settings.origins.get("fact_caching_connection", "").startswith("["):
+        # The setting comes from a section of the configuration file, so it is relative to that file.
         base = os.path.dirname(settings.config_file)  # noqa: PTH120  # text, as users wrote it
         directory = os.path.join(base, os.path.expanduser(os.path.expandvars(directory)))  # noqa: PTH111, PTH118
     return FactCache(directory, timeout=settings.fact_caching_timeout, prefix=prefix, on_warning=on_warning)
@@ -102,7 +106,7 @@ def fact_cache(
 def _plugin_options(settings: Settings) -> dict[str, Any]:
     """Return the cache options that were set through a `PYPLAY_*` variable or the `[pyplay]` section.
 
-    A plugin finds its other options by itself, but it only knows Ansible's names for them.
+    A plugin reads its options by itself, but only under Ansible's names. So it would miss these.
     """
     names = {"_uri": "fact_caching_connection", "_prefix": "fact_caching_prefix", "_timeout": "fact_caching_timeout"}
     return {

@@ -15,5 +15,8 @@ _MAGIC_NAMES = MAGIC.keys() | HOST_MAGIC.keys() | FALLBACKS.keys()
 
 @lru_cache(NAME_CACHE_SIZE)
 def may_be_injected(name: str) -> bool:
-    """Whether the fact `name` may become a variable. Names that pyplay defines or reads as options may not."""
+    """Whether the fact `name` may also be a variable.
+
+    This is false for magic variables, and for most that pyplay reads.
+    """
     return name not in _MAGIC_NAMES and may_be_fact(name)

@@ -19,16 +19,22 @@ class HostTemplars(Protocol):
     inventory: Inventory
 
     def host_templar(self, name: str, basedir: str) -> Templar:
-        """Return a templar with a host's variables, outside any play. Raises KeyError for an unknown host."""
+        """Return a templar, which renders templates, for a host outside any play.
+
+        Raises KeyError for an unknown host.
+        """
         ...
 
 
 class HostVars(NameView):
-    """Hosts by name. Iterating yields the inventory's hosts; the implicit localhost can also be looked up.
+    """Maps host names to their variables. The implicit localhost can be looked up, but iterating does not yield it.
 
-    Each host exposes its inventory variables, facts, set facts and registered results, and the magic variables that do
-    not depend on a play. It exposes no variables of plays, roles or tasks. `basedir` is the calling play's directory,
-    whose `group_vars` and `host_vars` apply. Source: observed in ansible-core 2.21.
+    Each host has its inventory variables, facts, set facts and registered results. It also has the magic variables that
+    do not depend on a play. It has no variables of plays, roles or tasks.
+
+    `basedir` is the calling play's directory, whose `group_vars` and `host_vars` apply.
+
+    Source: observed in ansible-core 2.21.
     """
 
     def __init__(self, manager: HostTemplars, basedir: str, wrap: Callable[[Templar], Templar] | None = None) -> None:

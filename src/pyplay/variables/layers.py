@@ -3,8 +3,10 @@
 A role sees the defaults, variables and parameters of its parent roles. It also sees the defaults and variables of its
 dependencies. All tasks of a play see the defaults and variables of the play's roles.
 
-An entry in `roles` or `dependencies` may give a role `vars`. In that role's own tasks, they override all role
-variables. In the tasks of its dependencies, the role's variables override them.
+An entry in `roles` or `dependencies` may have a `vars` key. In the role's own tasks, these *entry variables* override
+all role variables. In the tasks of the role's dependencies, they rank below the role's variables.
+
+A *layer* is one mapping of variables. Layers are searched in order instead of being merged.
 
 Source: Ansible documentation, "Understanding variable precedence". Which roles see whose variables was observed in
 ansible-core 2.21.
@@ -37,8 +39,7 @@ class RoleLayers:
 def role_layers(play: Play) -> tuple[RoleLayers, ...]:
     """Return the layers that the play's roles expose to all of the play's tasks, last role first.
 
-    Roles without variables are left out. The layers are built once per play, so many roles with few variables do not
-    slow down its tasks.
+    Roles without variables are left out, so that they do not slow down lookups.
     """
     every_role = (
         RoleLayers(
@@ -59,8 +60,10 @@ class StaticVars:
     Each method returns the mappings of one precedence level, highest precedence first. `roles` is the result of
     `role_layers`.
 
-    `merging` means `hash_behaviour = merge`. Even then, the variables of a task and its blocks replace each other
-    instead of merging, and so do the variables of nested includes. Source: observed with ansible-core 2.21.
+    `merging` is true if `hash_behaviour` is `merge`. Even then, the variables of a task and its blocks replace each
+    other instead of merging. The same goes for the variables of nested includes.
+
+    Source: observed with ansible-core 2.21.
     """
 
     extra_vars: Values
@@ -134,6 +137,7 @@ def _role_defaults(role: Role) -> Iterator[Values]:
 
 
 def _own_and_dependencies(role: Role, attribute: str) -> Iterator[Values]:
+    """Yield the `vars` or `defaults` of `role`, and then of its dependencies, highest precedence first."""
     yield getattr(role, attribute)
     for dependency in reversed(role.dependencies):
         yield from _own_and_dependencies(dependency, attribute)

@@ -4,7 +4,8 @@ The log is a memfd, or an unlinked temporary file if the system has no memfd. Wo
 so more workers take no more memory. A *position* is an offset in bytes. The controller sends the current position with
 each task, and the worker reads the log up to there (see `store`).
 
-An entry consists of a header (payload length, host name length, layer number), the host's name, and the encoded values.
+An entry has three parts: a header, the host's name, and the *payload*, which is the encoded values. The header holds
+the lengths of the other two parts, and the kind of change as an index into `LAYERS`.
 If the values are the same object as in the previous entry, the payload is only a reference to that entry's payload. So
 values that are set on all hosts are stored once.
 """
@@ -30,7 +31,7 @@ LAYERS = ("facts", "set_facts", "include_vars", "vars_files", "prompts", "play",
 - `vars_files`, `prompts`, `play`, with "" as the host: variables of all hosts in the current play.
 - `play_start`: clears the previous play's `vars_files`, `prompts` and `play`.
 - `inventory`: a change to hosts or groups (see `changes`).
-- `reset`: clears those layers of a host that the values name.
+- `reset`: clears some layers of one host. The keys of the values name the layers.
 """
 
 _LAYER_NUMBERS = {layer: number for number, layer in enumerate(LAYERS)}
@@ -63,7 +64,7 @@ class LogEntry(NamedTuple):
 
 
 def open_memory() -> int:
-    """Return the descriptor of a new anonymous file, in memory if the system supports that."""
+    """Return the file descriptor of a new anonymous file, in memory if the system supports that."""
     if hasattr(os, "memfd_create"):
         return os.memfd_create("pyplay-variables")
     import tempfile  # noqa: PLC0415  # rarely needed, and slow to import
@@ -123,9 +124,10 @@ class LogReader:
         self._shared: tuple[int, dict[str, Any]] | None = None
 
     def advance(self, position: int) -> Iterator[LogEntry]:
-        """Yield the entries between the last position and `position`, oldest first; going back yields none.
+        """Yield the entries from the current position up to `position`, oldest first.
 
-        Exhaust the iterator: the position advances only as entries are consumed.
+        An earlier `position` yields nothing. The caller must exhaust the iterator, because the current position
+        advances only as entries are consumed.
         """
         if position > self._size:
             self._size = os.fstat(self._fd).st_size

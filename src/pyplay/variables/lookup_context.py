@@ -1,6 +1,6 @@
-"""What magic variables and precedence layers can read when a variable is looked up.
+"""The interfaces through which `magic` and `precedence` read the state of the run when a variable is looked up.
 
-These are protocols, so that `magic` and `precedence` need not import `scope` and `manager`, which import them.
+`scope` and `manager` implement them. Importing those two modules directly would create an import cycle.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ class RunState(Protocol):
 class LookupContext(Protocol):
     """The host, play and task for which a variable is looked up. `VariableScope` implements it.
 
-    `name` is the host's name, and `host` is its inventory entry. These two, `play` and `task` may each be None.
+    `name` is the host's name, and `host` is its inventory entry. Any of `name`, `host`, `play` and `task` may be None.
     """
 
     manager: RunState
@@ -54,5 +54,5 @@ class LookupContext(Protocol):
     inventory_vars: Sequence[Mapping[str, Any]]
 
     def find(self, name: str) -> Any:
-        """Return the raw value that users, facts or the inventory give to `name`, or MISSING."""
+        """Return the unrendered value that users, facts or the inventory give to `name`, or MISSING."""
         ...

@@ -1,8 +1,11 @@
 """Magic variables: those that pyplay itself defines for the run, play, role and host.
 
-Each is a getter function that computes the value from a `LookupContext`, or returns MISSING if the variable is
-undefined there. There are three tables, with different precedence. `MAGIC` overrides all other variables. `HOST_MAGIC`
-ranks with host variables. `FALLBACKS` applies only if nothing else defines the name.
+Each has a getter function, which computes the value from a `LookupContext`. The getter returns MISSING if the variable
+is undefined in that context. There are three tables of getters, with different precedence:
+
+- `MAGIC` overrides all other variables.
+- `HOST_MAGIC` ranks just above inventory variables.
+- `FALLBACKS` applies only if nothing else defines the name.
 
 Source: Ansible documentation, "Special variables". The precedence was observed in ansible-core 2.21.
 """
@@ -47,7 +50,10 @@ def _play_hosts(name: str) -> Getter:
 
 
 def _matched_hosts(scope: LookupContext, play: Play) -> AtomList:
-    """Return the hosts that match the pattern of a play that has not started; all hosts if it is a template."""
+    """Return the hosts of a play that has not started yet, by matching its `hosts` pattern.
+
+    If the pattern is a template, all hosts are returned.
+    """
     pattern = play.hosts if isinstance(play.hosts, str) else ",".join(map(str, play.hosts or ()))
     manager = scope.manager
     return AtomList(
@@ -92,7 +98,10 @@ def _parent_role_attribute(attribute: str) -> Getter:
 
 
 def _including_roles(role: Role) -> Iterator[Role]:
-    """Yield the roles that included `role`, directly or not, nearest first. Depending on a role is not including it."""
+    """Yield the roles that included `role`, directly or indirectly, nearest first.
+
+    A role that only lists another role as a dependency does not count as including it.
+    """
     child = role
     for parent in role.parents:
         if not any(child is dependency for dependency in parent.dependencies):
@@ -191,21 +200,21 @@ def _password(alias: str) -> Getter:
 
 
 def _port(alias: str) -> Getter:
-    """Return a getter for the variable `alias`. The `port` keyword is no fallback (observed in ansible-core)."""
+    """Return a getter for the variable `alias`. As in ansible-core, it does not fall back to the `port` keyword."""
     return lambda scope: scope.find(alias)
 
 
 def _as_variable_value(raw: Any) -> Any:
-    """Return a keyword's raw value, for use as the value of the matching variable.
+    """Return a keyword's unrendered value, for use as the value of the matching variable.
 
-    The keyword may refer to that very variable, as in `remote_user: "{{ ansible_user | default('admin') }}"`. So a
-    template is marked to see the variable as undefined, instead of recursing.
+    The keyword may refer to that same variable, as in `remote_user: "{{ ansible_user | default('admin') }}"`. To avoid
+    endless recursion, a template is wrapped in `SelfReference`. The variable is then undefined inside it.
     """
     return SelfReference(raw, origin_of(raw)) if isinstance(raw, Trusted) and has_template(raw) else raw
 
 
 def _as_trusted(text: str | None) -> str | None:
-    """Mark a string from an option or the inventory as written by the user."""
+    """Mark a string from an option or the inventory as trusted, because the user wrote it."""
     return mark_trusted(text)
 
 

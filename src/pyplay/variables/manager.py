@@ -41,10 +41,14 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class _HostIndependent:
-    """The part of a task's scope that is the same on every host, cached by the manager.
+    """The part of a task's scope that is the same on every host. The manager caches it.
 
-    `role_count` is the number of the play's roles at the time. A public `include_role` adds a role, which makes this
-    entry stale.
+    Attributes:
+        role_count: The number of the play's roles when this was computed. A public `include_role` adds a role, which
+        makes the cached value stale.
+        stack: The precedence layers that apply to the task (see `precedence`).
+        vars_roots: The directories whose `group_vars` and `host_vars` apply.
+        search_path: The directories in which the task's files are searched.
     """
 
     role_count: int
@@ -105,8 +109,10 @@ class VariableManager:
     def scope(self, host: str | None, play: Play | None, task: Task | None = None) -> VariableScope:
         """Return the variables that `task` of `play` sees on `host`.
 
-        Without a host, these are the extra, play, role and task variables. A host outside the inventory, such as a
-        delegate, gets its name, the variables of the group `all`, and the values gathered for it during the run.
+        If `host` is None, these are the extra, play, role and task variables.
+
+        A host may be missing from the inventory, as a delegate can be. It then has only its name, the variables of the
+        group `all`, and the values gathered for it during the run.
         """
         return self._scope(host, play, task, self._host_independent(play, task, with_host=host is not None))
 
@@ -169,7 +175,7 @@ class VariableManager:
 
     @property
     def groups(self) -> dict[str, AtomList]:
-        """Host names by group name (the magic variable `groups`). Shared: do not change it."""
+        """Host names by group name (the magic variable `groups`). The result is shared, so do not change it."""
         self._refresh()
         if self._groups is None:
             self._groups = {name: AtomList(hosts) for name, hosts in self.inventory.groups_map().items()}
@@ -178,7 +184,7 @@ class VariableManager:
     def _host_independent(self, play: Play | None, task: Task | None, *, with_host: bool) -> _HostIndependent:
         """Return the host-independent layers of `task` in `play`."""
         key = (play.id if play is not None else -1, task.id if task is not None else -1, with_host)
-        role_count = len(play.roles) if play is not None else 0  # an include with `public` adds to them
+        role_count = len(play.roles) if play is not None else 0  # a public `include_role` adds a role
         shared = self._by_task.get(key)
         if shared is None or shared.role_count != role_count:
             shared = self._by_task[key] = self._host_independent_for_file(play, task, role_count, with_host=with_host)
@@ -237,9 +243,13 @@ class VariableManager:
     def _vars_roots(self, play: Play | None, task: Task | None) -> tuple[str, ...]:
         """Return the directories whose `group_vars` and `host_vars` apply, highest precedence last.
 
-        The setting `playbook_vars_root` chooses them. `top` means the directory of the play's file. `bottom` means the
-        directory of the task's role, or else of the task's file. `all` means the directories of the role, of the
-        enclosing roles (inner ones first) and of the task's file. Source: observed with ansible-core 2.21.
+        The setting `playbook_vars_root` chooses them:
+
+        - `top`: the directory of the play's file.
+        - `bottom`: the directory of the task's role, or else of the task's file.
+        - `all`: the directories of the role, of the enclosing roles (inner ones first) and of the task's file.
+
+        Source: observed with ansible-core 2.21.
         """
         if play is None:
             return (self.basedir,)

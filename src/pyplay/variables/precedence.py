@@ -42,9 +42,10 @@ class Layer:
     Attributes:
         name: The layer's name in the documentation.
         static: Returns the mappings that are written in the playbook for a task. It is called once for all hosts.
-        read: Returns the mappings that may contain a name, or all mappings for None. It is called at each lookup.
+        read: Returns the mappings that may contain the given name. If the name is None, it returns all mappings. It is
+            called at each lookup.
         store_layer: The layer of the `Store` that `read` uses. Lookups skip it until something is stored there.
-        with_host: True if the layer applies only with a host, False if only without one, and None if always.
+        with_host: True if the layer needs a host. False if it applies only without a host. None if it always applies.
         needs_play: Whether the layer applies only within a play, and therefore not in `hostvars`.
     """
 
@@ -85,6 +86,10 @@ def _read_facts(context: LookupContext, name: str | None) -> Sequence[Values]:
 
 
 def _injected_facts(context: LookupContext, name: str | None, *, unexpected: bool) -> Sequence[Values]:
+    """Return the facts that are visible as top-level variables, if they include `name`; all of them if `name` is None.
+
+    `unexpected` selects either the ordinary facts or the unexpected ones (see `UNEXPECTED_FACTS`).
+    """
     facts: Values = context.manager.store.layer("facts", context.name or "") if context.manager.inject_facts else {}
     if name is None:
         return (
@@ -106,7 +111,7 @@ def _read_host_magic(context: LookupContext, name: str | None) -> Sequence[Value
 
 FACTS = Layer("facts", read=_read_facts, with_host=True)
 UNEXPECTED_FACTS = Layer("unexpected facts", read=partial(_injected_facts, unexpected=True), with_host=True)
-"""Facts from a third-party module whose names appear neither in its code nor in the task.
+"""Facts that a third-party module returned, although neither its code nor the task mentions their names.
 
 The host may have made them up, so they have the lowest precedence and cannot override any variable.
 """
@@ -135,9 +140,9 @@ PRECEDENCE: tuple[Layer, ...] = (
 
 
 def build_stack(static_vars: StaticVars, *, with_host: bool) -> Stack:
-    """Return the layers that apply to a task, highest precedence first.
+    """Return (layer, static mappings) for each layer that applies to a task, highest precedence first.
 
-    Each comes with its static mappings, which are empty for a layer that is read at each lookup.
+    The static mappings are empty for a layer that is read at each lookup.
     """
     stack: list[tuple[Layer, tuple[Values, ...]]] = []
     for layer in PRECEDENCE:

@@ -40,9 +40,10 @@ class ValueSource:
 
 
 class VariableScope:
-    """The variables of `task` in `play` on the host called `name`; each of these may be None.
+    """The variables of `task` in `play`, on the host called `name`. Any of the three may be None.
 
-    `host` is that host in the inventory, or None if it is missing. Implements `templating.scope.Scope`.
+    `host` is the host's inventory entry, or None if it has no entry. `stack` lists the precedence layers to search.
+    This class implements `templating.scope.Scope`.
     """
 
     __slots__ = ("_merging", "_stack", "host", "inventory_vars", "manager", "name", "play", "task")
@@ -143,7 +144,7 @@ class VariableScope:
                 yield name
 
     def is_injected(self, name: str, /) -> bool:
-        """Whether `name` is a fact that is injected as a variable by default, not by an explicit setting."""
+        """Whether `name` is a fact that is also a variable, while `inject_facts_as_vars` is left at its default."""
         return self.manager.injects_by_default and self.is_fact(name)
 
     def is_fact(self, name: str, /) -> bool:
@@ -163,7 +164,7 @@ class VariableScope:
                 yield layer, values
 
     def _merged(self, name: str) -> Any:
-        """Return `name` with mappings of all layers merged, as `hash_behaviour = merge` asks for."""
+        """Return the value of `name` for `hash_behaviour = merge`, which merges mappings across all layers."""
         values_found: list[Any] = []
         for _, values in self._layers(name):
             value = values.get(name, MISSING)

@@ -44,7 +44,10 @@ _KEEP_PREFIX = frozenset({"ansible_local"})
 
 
 def new_layer(layer: str) -> dict[str, Any]:
-    """Return an empty mapping for `layer`. Layers that are read from files keep track of what was encrypted."""
+    """Return an empty mapping for `layer`.
+
+    A layer that is read from files gets a `SourceMap`, which tracks encryption.
+    """
     return SourceMap() if layer in ("vars_files", "include_vars") else {}
 
 
@@ -60,8 +63,8 @@ def strip_fact_prefixes(facts: Mapping[str, Any]) -> dict[str, Any]:
 def _sanitize_cached(cached: Mapping[str, Any]) -> dict[str, Any]:
     """Return a host's cached facts in a form that is safe to use.
 
-    Facts that pyplay itself checked and saved are returned unchanged. Any other cache entry may hold facts that a host
-    made up, so unsafe paths are dropped, and facts that no built-in module returns are marked as unexpected.
+    If pyplay itself checked and saved the facts, they are returned unchanged. Otherwise a host may have made them up.
+    Unsafe paths are then dropped, and any fact that no built-in module returns is marked as unexpected.
     """
     from pyplay.source.name_facts import CHECKED, drop_paths  # noqa: PLC0415  # only runs with a fact cache need it
 
@@ -74,15 +77,16 @@ def _sanitize_cached(cached: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _unmark(facts: dict[str, Any], names: Iterable[str]) -> None:
-    """Forget that the facts `names` were unexpected, because they are being set again."""
+    """Remove the "unexpected" marker from the facts `names`, because they are being set again."""
     for name in names:
         facts.pop(UNEXPECTED_PREFIX + name, None)
 
 
 class Store:
-    """All layers, by host. Host and group changes go to `inventory`; a worker follows `log`.
+    """The variables gathered during a run, by layer (facts, set facts …) and by host.
 
-    Facts from this run override the facts in `cache` from earlier runs.
+    Changes to hosts and groups are applied to `inventory`. In a worker, `log` supplies the controller's changes.
+    `cache` holds the facts of earlier runs, which facts from this run override.
     """
 
     def __init__(
@@ -97,7 +101,7 @@ class Store:
         self._cache_loaded: set[str] = set()  # hosts whose cached facts were loaded or cleared
         self._layers: dict[str, dict[str, dict[str, Any]]] = {layer: {} for layer in (*HOST_LAYERS, *PLAY_LAYERS)}
         self._pending: dict[tuple[str, str], list[LogEntry]] = {}
-        self._namespaced: dict[str, dict[str, Any]] = {}
+        self._unprefixed_facts: dict[str, dict[str, Any]] = {}
         self.used: set[str] = set()  # the layers that have been written to
         self._lock = threading.RLock()  # templates render in threads; only one of them may decode pending entries
 
@@ -123,7 +127,7 @@ class Store:
         self._log = log
 
     def advance(self, position: int) -> None:
-        """Follow the log to `position`; without a log there is nothing to do."""
+        """Read the log up to `position`. This does nothing in a store without a log, such as the controller's."""
         if self._log is None:
             return
         with self._lock:
@@ -135,7 +139,7 @@ class Store:
                     self.apply(Delta(entry.host, entry.layer, self._log.values(entry)))
 
     def _merge(self, layer: str, host: str, values: Mapping[str, Any]) -> None:
-        # other layers are never merged (observed with ansible-core 2.21)
+        # `hash_behaviour = merge` applies only within the include_vars layer (observed with ansible-core 2.21)
         merging = self.merging and layer == "include_vars"
         hosts = self._layers[layer]
         if host not in hosts:
@@ -145,13 +149,13 @@ class Store:
         add_vars(hosts[host], values, merging=merging)
         self.used.add(layer)
         if layer == "facts":
-            self._namespaced.pop(host, None)
+            self._unprefixed_facts.pop(host, None)
 
     def _forget(self, layer: str, host: str) -> None:
         self._layers[layer].pop(host, None)
         self._pending.pop((layer, host), None)
         if layer == "facts":
-            self._namespaced.pop(host, None)
+            self._unprefixed_facts.pop(host, None)
             self._cache_loaded.add(host)
 
     # reading
@@ -172,9 +176,9 @@ class Store:
         """Return the value of the variable `ansible_facts` for `host`."""
         with self._lock:
             facts = self.layer("facts", host)
-            without_prefix = self._namespaced.get(host)
+            without_prefix = self._unprefixed_facts.get(host)
             if without_prefix is None:
-                without_prefix = self._namespaced[host] = strip_fact_prefixes(facts)
+                without_prefix = self._unprefixed_facts[host] = strip_fact_prefixes(facts)
             return without_prefix
 
     def play_value(self, name: str, default: Any = None) -> Any:
@@ -192,12 +196,12 @@ class Store:
                 _unmark(cached, fresh)
                 cached.update(fresh)
                 self._layers["facts"][host] = cached
-                self._namespaced.pop(host, None)
-            self._cache_loaded.add(host)  # last, so that other threads wait for the lock
+                self._unprefixed_facts.pop(host, None)
+            self._cache_loaded.add(host)  # must come last, because `layer` checks this without the lock
 
     def _decode(self, layer: str, host: str) -> None:
         with self._lock:
             for entry in self._pending.get((layer, host), ()):
                 assert self._log is not None  # noqa: S101  # entries come from the log
                 self._merge(layer, host, self._log.values(entry))
-            self._pending.pop((layer, host), None)  # last, so that other threads wait for the lock
+            self._pending.pop((layer, host), None)  # must come last, because `layer` checks this without the lock

@@ -1,8 +1,10 @@
 """Find out whether a rendered value depends on untrusted data.
 
-*Data* is any value that the user did not write, such as a fact or a task result. A host controls those, so variables
-such as `ansible_ssh_executable` accept only trusted values (see `source.reads`). The functions here render a template
-while watching which variables it reads. That lets `set_fact` produce a trusted value from trusted inputs.
+A value is *trusted* if the user wrote it. Any other value, such as a fact or a task result, is called *data*. A host
+can control data, so variables such as `ansible_ssh_executable` accept only trusted values (see `source.reads`).
+
+The functions here render a *raw* (unrendered) value while watching which variables it reads. That lets `set_fact`
+produce a trusted value from trusted inputs.
 """
 
 from __future__ import annotations
@@ -34,34 +36,38 @@ def resolve_tracking_data(raw: Any, templar: Templar) -> tuple[Any, bool]:
     return value, bool(untrusted_reads) or is_data(raw)
 
 
-def reads_data(raws: Iterable[Any], templar: Templar) -> bool:
-    """Whether rendering any of `raws` reads text that no user wrote. Reads before a rendering error count too."""
+def reads_data(raw_values: Iterable[Any], templar: Templar) -> bool:
+    """Whether rendering any of `raw_values` reads an untrusted value.
+
+    If rendering fails, the variables that were read up to that point still count.
+    """
     untrusted_reads: list[str] = []
-    for raw in raws:
+    for raw in raw_values:
         with suppress(AuthorError):
-            _watching_templar(templar, untrusted_reads.append, _is_not_written).resolve(raw)
+            _watching_templar(templar, untrusted_reads.append, _is_untrusted).resolve(raw)
     return bool(untrusted_reads)
 
 
 def render_with_trust(name: str, raw: Any, templar: Templar) -> Any:
-    """Render `raw`, the new value of the variable `name`. Mark it as trusted if rendering read no data.
+    """Render `raw`, the new value of the variable `name`. Mark the result as trusted if rendering read no data.
 
     A string that looks like a template is never marked. Strings inside lists and mappings are marked only if `name` is
-    one of the variables that restrict data.
+    a variable that restricts untrusted values (see `restricts_data`).
     """
     value, untrusted = resolve_tracking_data(raw, templar)
     is_trusted = not untrusted and (type(value) is str or restricts_data(name))
     return mark_trusted(value, origin_of(raw), Computed) if is_trusted else value
 
 
-def _is_not_written(value: object) -> bool:
+def _is_untrusted(value: object) -> bool:
+    """Whether `value` lacks a mark of trust. Unlike `is_data`, this also holds for numbers and empty values."""
     return value is not MISSING and not isinstance(value, (Trusted, SourceList, SourceMap))
 
 
 def _watching_templar(
     templar: Templar, on_read: Callable[[str], object], test: Callable[[object], bool] = is_data
 ) -> Templar:
-    """Return a templar that calls `on_read` with the name of each variable read whose value passes `test`."""
+    """Return a copy of `templar` that calls `on_read(name)` whenever it reads a variable whose value passes `test`."""
     return type(templar)(
         templar.environment,
         _WatchedScope(templar.scope, on_read, test),
@@ -87,11 +93,11 @@ class _WatchedScope:
         raw = self._base.get(name)
         if isinstance(raw, HostVars):
             return raw.seen_by(lambda templar: _watching_templar(templar, self._on_read, self._test))
-        if name not in _MAGIC_NAMES and self._test(raw) and not self._is_written_scalar(name, raw):
+        if name not in _MAGIC_NAMES and self._test(raw) and not self._is_trusted_scalar(name, raw):
             self._on_read(name)
         return raw
 
-    def _is_written_scalar(self, name: str, raw: Any) -> bool:
+    def _is_trusted_scalar(self, name: str, raw: Any) -> bool:
         """Whether `raw` is a number or boolean from a user's file. Unlike strings, these carry no mark of trust."""
         base = self._base
         source = base.source_of(name) if isinstance(raw, (int, float)) and isinstance(base, VariableScope) else None
@@ -102,7 +108,7 @@ class _WatchedScope:
         return self._base.names()
 
     def is_injected(self, name: str, /) -> bool:
-        """Whether `name` is a fact that is injected as a variable by default, not by an explicit setting."""
+        """Whether `name` is a fact that is also a variable, while `inject_facts_as_vars` is left at its default."""
         return self._base.is_injected(name)
 
     def is_fact(self, name: str, /) -> bool:

@@ -148,10 +148,10 @@ def test_command_lines(
     """The arguments are the expected ones, and a program that requires exactly those runs a task."""
     found = enter(read(bench, ansible_connection=kind, **variables).connection)
     if 'exec "$0"' in words:
-        assert " ".join(found.words[:-1]) + f" '{found.words[-1]}'" == words
+        assert " ".join(found.argv[:-1]) + f" '{found.argv[-1]}'" == words
         return
-    assert " ".join(found.words) == words
-    program, *rest = found.words
+    assert " ".join(found.argv) == words
+    program, *rest = found.argv
     if program.startswith("/"):
         return
     environment = {name: value for name, value in found.environment.items() if PRIVATE_FILE not in value}
@@ -170,8 +170,8 @@ TERMINAL = [
 @pytest.mark.parametrize(("kind", "word"), TERMINAL)
 def test_a_terminal_is_asked_for(bench: Bench, kind: str, word: str) -> None:
     connection = read(bench, ansible_connection=kind).connection
-    assert word in enter(connection, pty=True).words
-    assert word not in enter(connection).words
+    assert word in enter(connection, pty=True).argv
+    assert word not in enter(connection).argv
 
 
 TASKS = """
@@ -337,7 +337,7 @@ def _state(connection: ConnectionOptions) -> tuple[Any, ...]:
     return (
         replace(connection, engine_options=()),
         connection.timeout,
-        entry.words,
+        entry.argv,
         dict(entry.environment),
         entry.private,
     )

@@ -98,7 +98,10 @@ def _source_option(task: Task) -> str:
 
 
 def _local_source(task: Task) -> str | None:
-    """Return the local file or directory that a task names literally, or None."""
+    """Return the name of the local file or directory that the task needs, or None if that is not certain.
+
+    For example, it is not certain if the name is a template, or if `module_defaults` could add `remote_src`.
+    """
     short, args = short_name(task.resolved_action), task.args
     if VARIABLE in args:
         return None
@@ -117,7 +120,7 @@ def _local_source(task: Task) -> str | None:
 
 
 def _is_remote_archive(args: Any, src: str) -> bool:
-    """Whether unarchive may not need a local file: `src` may be remote, or `creates` may skip the task."""
+    """Whether unarchive might run without a local file, because `src` may be remote or `creates` may skip the task."""
     is_remote_or_optional = "creates" in args or may_be_true(args.get("remote_src")) or "://" in src
     return is_remote_or_optional or ("copy" in args and read_boolean(args["copy"]) is not True)
 

@@ -76,6 +76,6 @@ def _flatten(values: Any) -> Iterator[Any]:
 
 
 def _notification_names(name: str, handler: Task) -> tuple[str, ...]:
-    """Return the spellings that notify `name`: bare, and prefixed with the role's short or full name."""
+    """Return the names by which a task can notify `name`: as it is, and prefixed with the role's short or full name."""
     role = handler.role
     return (name,) if role is None else (name, f"{role.name} : {name}", f"{role.fqcn} : {name}")

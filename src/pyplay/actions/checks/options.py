@@ -36,14 +36,14 @@ _PATH_PART = late_pattern(r"[^.\[\]]+")
 
 
 def is_unknown(value: Any) -> bool:
-    """Whether a raw value is known only when the task is reached: a template, or a vault value."""
+    """Whether an unrendered value is a template or a vault value, and so is known only when the task runs."""
     if isinstance(value, VaultText):
         return True
     return isinstance(value, str) and ("{{" in value or "{%" in value or "{#" in value)
 
 
 def option_diagnostics(task: Task, table: OptionTable) -> list[Diagnostic]:
-    """Return the errors in the task's known arguments, each with its location.
+    """Return the errors in the task's literal arguments, each with its location.
 
     Options that a template or `module_defaults` may supply are not reported as missing.
     """
@@ -58,7 +58,7 @@ def option_diagnostics(task: Task, table: OptionTable) -> list[Diagnostic]:
     ]
     diagnostics = list(_unknown_option_diagnostics(task, table, unknown_names))
     faults = validate_args(table.spec, known_args, is_unknown).faults
-    # A required option is probably misspelled. Do not also report it as missing.
+    # If an unknown option looks like a typo, do not also report the intended option as missing.
     if any(fault.help.startswith(("did you mean", "write:")) for fault in diagnostics):
         may_get_more = True
     diagnostics += [
@@ -70,10 +70,10 @@ def option_diagnostics(task: Task, table: OptionTable) -> list[Diagnostic]:
 
 
 def _cache_key(args: Mapping[str, Any], table: OptionTable, *, may_get_more: bool) -> Any:
-    """Return a key that is equal for all arguments that pass or fail the check alike, or None if there is none.
+    """Return a key under which the outcome of checking `args` can be cached, or None if it cannot be cached.
 
-    The key holds the option names, and only those values that can make the check fail. So a hundred `file` tasks that
-    differ only in `path` are validated once.
+    The key holds all option names, but only the values that could make the check fail. So a hundred `file` tasks that
+    differ only in `path` have the same key, and are validated once.
     """
     names, value_checks, accepts_any_name = table.names, table.value_checks, table.spec.get("others") == "taken"
     parts: list[Any] = [may_get_more]
@@ -89,7 +89,7 @@ def _cache_key(args: Mapping[str, Any], table: OptionTable, *, may_get_more: boo
             parts.append(value is None)
         elif kind == "int" and type(value) is int:
             parts.append(int)
-        elif kind == "words" and (isinstance(value, str) or _is_string_list(value)):
+        elif kind == "strings" and (isinstance(value, str) or _is_string_list(value)):
             parts.append(str)
         elif isinstance(value, (str, int, float)):
             parts.append((type(value) is bool, isinstance(value, str), value))
@@ -121,7 +121,7 @@ def _has_defaults(task: Task) -> bool:
 def _unknown_option_diagnostics(task: Task, table: OptionTable, unknown_names: list[str]) -> Iterator[Diagnostic]:
     """Yield a diagnostic for each name that the table does not list.
 
-    The table's `others` key can allow such names ("taken"), or reduce the error to a warning ("ignored").
+    If the table's `others` key is "taken", unlisted names are allowed. If it is "ignored", they cause only a warning.
     """
     policy = table.spec.get("others")
     if policy == "taken":
@@ -144,12 +144,11 @@ def _unknown_option_diagnostics(task: Task, table: OptionTable, unknown_names: l
 
 def _unknown_option_help(name: str, option_names: Sequence[str], task: Task, origin: Origin | None) -> str:
     """Return the help for an unknown option: the closest name, or where the key belongs."""
-    word = _KEY_AND_VALUE.match(name)
-    if (
-        word is not None and word[1] in option_names and origin is not None
-    ):  # in braces, `key:value` parses as a single key
+    key_and_value = _KEY_AND_VALUE.match(name)
+    # Inside braces, YAML parses `key:value` without a space as a single key.
+    if key_and_value is not None and key_and_value[1] in option_names and origin is not None:
         line = (render.source_line(origin) or "").strip()
-        return f"write: {line.replace(name, f'{word[1]}: {word[2]}', 1)}"
+        return f"write: {line.replace(name, f'{key_and_value[1]}: {key_and_value[2]}', 1)}"
     if name in KEYWORDS and TASK in KEYWORDS[name].on and origin is not None:
         if origin.line > task.origin.line and origin != origin_of(task.args.get(name)):
             return f"'{name}' is a task keyword: indent it by {task.origin.column - 1} spaces"
@@ -172,7 +171,7 @@ def _to_diagnostic(fault: Fault, task: Task, table: OptionTable) -> Diagnostic:
 
 
 def _locate(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, int]:
-    """Return the invalid argument's name as written, and the origin and length of the text to underline."""
+    """Return (the invalid argument's name as written, origin of the text to underline, length of that text)."""
     parts: list[str] = _PATH_PART.findall(fault.option)
     head = parts[0] if parts else ""
     key = next((name for name in task.args if table.names.get(name) == head), head)
@@ -196,7 +195,7 @@ def _locate(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, 
 
 
 def item_with_origin(value: Any, part: str) -> tuple[Any, Origin | None]:
-    """Return the item of `value` at a key or index, and the key's origin."""
+    """Return the item of `value` at the key or index `part`, and its origin. Both are None if there is no such item."""
     if isinstance(value, SourceMap):
         return value.get(part), value.key_origins.get(part)
     if is_list(value) and part.isdigit() and int(part) < len(value):

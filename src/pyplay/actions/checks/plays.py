@@ -67,7 +67,7 @@ class TemplateChecker(Protocol):
     """Finds errors in templates without rendering them; see `templating.inspection`."""
 
     def of_value(self, value: Any) -> Iterable[Diagnostic]:
-        """Return the errors in all templates inside a raw value."""
+        """Return the errors in all templates inside an unrendered value."""
         ...
 
     def of_condition(self, condition: Any) -> Iterable[Diagnostic]:
@@ -99,8 +99,8 @@ class EarlyCheck:
     ) -> None:
         """Prepare the checks.
 
-        `refusal` returns an error if a task needs an unsupported action plugin. `unreachable` returns an error if a
-        task needs an unsupported connection. Both return None otherwise.
+        `refusal` returns an error if a task needs an unsupported action plugin, and None otherwise. `unreachable` does
+        the same for an unsupported connection.
         """
         self._unreachable = unreachable
         self._templates, self._refusal = templates, refusal
@@ -212,9 +212,10 @@ class EarlyCheck:
         self._record(diagnostic, visited.task, uncertain=may_be_created or self._is_uncertain(visited, play))
 
     def _record(self, diagnostic: Diagnostic, task: Task, *, uncertain: bool) -> None:
-        """Record a diagnostic for `task`. Among duplicates (a role used twice), an error wins over a warning.
+        """Record a diagnostic for `task`. If `uncertain` is true, an error is recorded as a warning.
 
-        For a no_log task, the source line and file names are hidden.
+        The same diagnostic can occur twice, for example if a role is used twice. An error then replaces a warning. For
+        a no_log task, the source line and file names are hidden.
         """
         if may_be_true(task.no_log):
             diagnostic = replace(diagnostic, source="", notes=())
@@ -230,6 +231,7 @@ class EarlyCheck:
         return may_skip_or_ignore_failure(visited.task) or self._may_be_unreached(visited, play)
 
     def _may_be_unreached(self, visited: VisitedTask, play: Play) -> bool:
+        """Whether the task is uncertain because of its position, its tags or the play's hosts."""
         return visited.uncertain or not self._is_selected(visited.task) or not self._context.has_hosts(play)
 
     def _is_selected(self, task: Task) -> bool:
@@ -239,7 +241,7 @@ class EarlyCheck:
 
 
 def _may_set_connection(task: Task) -> bool:
-    """Whether a host may have another connection or become method after `task`, or may have left the play."""
+    """Whether `task` may change a host's connection or become method, or remove the host from the play."""
     traits = traits_of(task.resolved_action)
     if traits.name == "set_fact":
         names = map(str, task.args) if is_map(task.args) else [str(task.args)]
@@ -256,7 +258,7 @@ def may_skip_or_ignore_failure(task: Task) -> bool:
     return task.loop is not None and not (is_list(task.loop) and task.loop and task.loop_with in (None, "items"))
 
 
-def _walk(blocks: Iterable[Task | Block], uncertain: bool) -> Iterator[VisitedTask]:  # noqa: FBT001  # the only flag
+def _walk(blocks: Iterable[Task | Block], uncertain: bool) -> Iterator[VisitedTask]:  # noqa: FBT001  # clear at each call
     """Yield the tasks in written order. Every task after one that may end the play or the host is uncertain."""
     rest_uncertain = uncertain
     for item in blocks:

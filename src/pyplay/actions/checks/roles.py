@@ -1,7 +1,7 @@
-"""Check the variables that a statically imported role receives against its `argument_specs`, before the run starts.
+"""Check the variables of a statically imported role against its `argument_specs`, before the run starts.
 
-This finds invalid literal values in role parameters, extra vars and `vars`, and required variables that are defined
-nowhere.
+This finds invalid literal values in role parameters, extra vars and `vars`. It also finds required variables that are
+not defined anywhere.
 """
 
 from __future__ import annotations
@@ -30,9 +30,10 @@ _PATH_PART = late_pattern(r"[^.\[\]]+")
 def role_diagnostics(
     task: Task, role: Role, extra_vars: Mapping[str, Any], is_missing: Callable[[str], bool]
 ) -> Iterator[tuple[Diagnostic, bool]]:
-    """Yield each error in the values passed to `role`, and whether a later variable could override the value.
+    """Yield (error, may be overridden) for each problem with the values passed to `role`.
 
-    `is_missing(name)` returns whether a variable is certainly undefined elsewhere when the role starts.
+    The second item is true if a variable that is set during the run could replace the invalid value. `is_missing(name)`
+    returns whether a variable is certain to be undefined when the role starts.
     """
     spec: Any = task.args.get("argument_spec")
     if not is_map(spec) or _has_templates(spec):
@@ -40,7 +41,7 @@ def role_diagnostics(
     try:
         options = options_of(spec)
     except ActionFailed:
-        return  # reported when the task is reached
+        return  # an invalid specification is reported when the task runs
     sources = [role.params, extra_vars, task.vars, *reversed(task.block_vars)]
     names = names_in(options)
     source_of = {name: source for source in reversed(sources) for name in names if name in source}

@@ -38,7 +38,10 @@ _OPTIONS = Options("add_host", OPTIONS)
 _NAME_OPTIONS = ("name", "hostname", "host")
 _GROUP_OPTIONS = ("groups", "groupname", "group")
 _NON_VARIABLE_OPTIONS = frozenset({"name", "hostname", "groups", "groupname"})
-"""Options that do not become variables of the host; `host` and `group` do, as in Ansible."""
+"""Options that do not become variables of the host.
+
+As in Ansible, the aliases `host` and `group` do become variables.
+"""
 
 _HOST_AND_PORT = re.compile(r"(?P<name>\[[^\]]+\]|[^:\[\]]+):(?P<port>\d+)")
 
@@ -54,7 +57,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
     _OPTIONS.check(args)
     name, variables = _split_port(str(raw_name))
     secrets = call.templar.environment.secrets
-    if secrets.mask(name) != secrets.mask_originals(name):  # host names are masked only in finished output
+    # The name contains a secret. Host names are masked only in the final output, so mask the whole name there.
+    if secrets.mask(name) != secrets.mask_originals(name):
         secrets.add(name)
     variables.update({key: value for key, value in args.items() if key not in _NON_VARIABLE_OPTIONS})
     groups = [group for key in _GROUP_OPTIONS for group in strings(args, key)]

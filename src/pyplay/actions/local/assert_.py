@@ -51,7 +51,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def _check_message(option: str, message: Any) -> None:
-    """Refuse a message that is neither text nor a list of texts."""
+    """Raise ActionRefused unless `message` is a string or a list of strings."""
     texts: list[Any] = message if isinstance(message, list) else [message]  # pyright: ignore[reportUnknownVariableType]  # any
     if message is not None and not all(isinstance(text, str) for text in texts):
         raise ActionRefused(f"option '{option}' must be a string or a list of strings, not {message!r}")

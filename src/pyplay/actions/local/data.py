@@ -20,7 +20,10 @@ _OPTIONS = Options("pyplay.builtin.data", OPTIONS)
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Return the value as `output`. No host is contacted: `workers.planning.lifecycle` intercepts the module call."""
+    """Return the value as `output`.
+
+    No host is contacted, because `workers.planning.lifecycle` intercepts the module call.
+    """
     _OPTIONS.check(call.args)
     value = call.args.get("input")
     return {**await call.remote.module(call.task.resolved_action, {"input": value}), "output": value}

@@ -66,14 +66,14 @@ def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
 
 
 class _PartialValue:
-    """Displays a partly undefined value, with an error message in place of each undefined member."""
+    """Displays a partly undefined value, with an error message in place of each undefined item."""
 
     def __init__(self, templar: Templar) -> None:
         self._templar = templar
         self.messages: list[str] = []
 
     def resolve(self, read: Callable[[], Any]) -> Any:
-        """Return the result of `read`, resolved recursively."""
+        """Call `read`, and return its value with each undefined part replaced by an error marker."""
         try:
             value = read()
             if isinstance(value, dict):

@@ -127,9 +127,11 @@ def _check_list(option: str, value: Any) -> None:
 def _read_variables(call: ActionCall, files_read: _FilesRead) -> dict[str, Any]:
     """Return the variables of all selected files, and record the files in `files_read`.
 
-    A variable in a later file replaces one in an earlier file. The option `hash_behaviour: merge` only merges the
-    outcome with variables that existed before the task. If the setting of that name is `merge`, nothing is merged here,
-    because the variable store does it. Source: observed with ansible-core 2.21.
+    A variable in a later file always replaces one in an earlier file. With the option `hash_behaviour: merge`, the
+    result is then merged with the variables that existed before the task. That step is skipped if the global
+    `hash_behaviour` setting is `merge`, because the variable store then does the merging.
+
+    Source: observed with ansible-core 2.21.
     """
     args = call.args
     files_read.paths.clear()
@@ -186,7 +188,7 @@ def _parse_failure(diagnostic: Diagnostic, files_read: _FilesRead) -> ActionFail
 
 
 def _directory_files(call: ActionCall, root: str) -> Iterator[str]:
-    """Yield the selected files below `root` in name order: a directory's files, then its subdirectories'."""
+    """Yield the selected files below `root` in name order. A directory's files come before its subdirectories."""
     args = call.args
     depth = integer(args, "depth")
     matching, ignored = text(args, "files_matching"), strings(args, "ignore_files")
@@ -196,7 +198,7 @@ def _directory_files(call: ActionCall, root: str) -> Iterator[str]:
     role_vars = os.path.join(role.path, "vars") if role else None  # noqa: PTH118  # plain strings
     for count, (base, directories, names) in enumerate(outside.walk(root, followlinks=True)):
         if count >= outside.MANY_DIRECTORIES:
-            require_thread()
+            require_thread()  # a large tree would block the event loop, so `render` starts again in a thread
         if count >= outside.MAX_DIRECTORIES:
             raise _failure(f"{root} has more than {outside.MAX_DIRECTORIES} directories; do its links form a loop?")
         directories.sort()

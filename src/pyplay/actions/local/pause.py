@@ -74,7 +74,7 @@ async def _prompt(call: ActionCall, result: dict[str, Any], seconds: float | Non
 
 
 def _duration(args: dict[str, Any]) -> tuple[float | None, str]:
-    """Return the seconds to wait (None: until the user answers) and the unit for reporting the time."""
+    """Return (seconds to wait, unit for reporting the time). The seconds are None if the task waits for an answer."""
     units = [name for name in ("seconds", "minutes") if args.get(name) is not None]
     if len(units) > 1:
         raise ActionFailed("parameters are mutually exclusive: minutes|seconds")

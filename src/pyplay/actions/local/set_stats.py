@@ -45,7 +45,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def _render_keys(call: ActionCall, data: Mapping[Any, Any]) -> dict[str, Any]:
-    """Return `data` with its templated keys rendered, if they are written in the task itself."""
+    """Return `data` with templates in its keys rendered. Only keys that are written in the task itself are rendered."""
     values: dict[str, Any] = {}
     raw_data = call.task.args.get("data")
     origins = raw_data.key_origins if isinstance(raw_data, SourceMap) else {}

@@ -40,10 +40,13 @@ _RULES = ("mutually_exclusive", "required_together", "required_one_of", "require
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Check the variables that `argument_spec` names, preferring `provided_arguments`. Raises ActionFailed."""
+    """Check the variables that `argument_spec` names. Raises ActionFailed if any of them is invalid.
+
+    A value in `provided_arguments` is used instead of the variable of the same name.
+    """
     args = call.args
     if "argument_spec" not in args:
-        raise ActionFailed('"argument_spec" arg is required in args: %s' % sorted(args))  # noqa: UP031  # a literal % is not meant
+        raise ActionFailed('"argument_spec" arg is required in args: %s' % sorted(args))  # noqa: UP031  # avoids nested quotes
     args = _OPTIONS.check(args)
     spec: Any = args["argument_spec"]
     provided: Any = args.get("provided_arguments") or {}

@@ -57,7 +57,7 @@ class BecomeMethod(Protocol):
         ...
 
     def needs_pty(self, output: bytes) -> bool:
-        """Whether it refused because it needs a terminal."""
+        """Whether `output` shows that the method refused to run without a terminal."""
         ...
 
 
@@ -65,7 +65,7 @@ METHODS: Mapping[str, BecomeMethod] = {method.name: method for method in (Sudo()
 
 
 def method_of(become: BecomeOptions) -> BecomeMethod:
-    """Return the way of becoming another user that `become` names. Raises BecomeError if there is none of that name."""
+    """Return the built-in method that `become` names. Raises BecomeError if the name is unknown."""
     method = METHODS.get(become.method)
     if method is None:
         hint = "; ".join(
@@ -99,7 +99,7 @@ class _Transcript:
     """The output of a starting program, and the progress of the search for its marker."""
 
     marker: bytes
-    words: Sequence[str]  # the command
+    argv: Sequence[str]  # the program's command, without the become method
     out: bytearray = field(default_factory=bytearray)  # standard output, from the marker on
     output: bytearray = field(default_factory=bytearray)  # the tail of both streams
     unanswered: bytearray = field(default_factory=bytearray)  # the part of `output` since the password was sent
@@ -107,7 +107,7 @@ class _Transcript:
     answered: bool = False  # whether the password was sent
     total_bytes: int = 0
     marker_offset: int = -1  # in `out`; -1 until the marker arrives
-    searched_up_to: int = 0  # offset in `out` up to which there is no end of the marker's line
+    searched_up_to: int = 0  # `out` has been searched up to this offset for the end of the marker's line
 
     def record(self, data: bytes, *, out: bool) -> None:
         self.total_bytes += len(data)
@@ -117,7 +117,7 @@ class _Transcript:
             if self.marker_offset < 0:
                 self.marker_offset = self._find_marker()
             if len(self.out) > keep_bytes and self.marker_offset < 0:  # drop earlier output, but keep a partial marker
-                self.out[:-keep_bytes] = b" "  # a space, so that the remainder does not look like the start of a line
+                self.out[:-keep_bytes] = b" "  # the space keeps the remainder from looking like the start of a line
         else:
             self.errors += data
             del self.errors[:-MAX_STDERR_BYTES]
@@ -142,7 +142,7 @@ class _Transcript:
         return self.marker_offset >= 0
 
     def _find_marker(self) -> int:
-        """Return where the marker begins a line, or -1 if it does not.
+        """Return the offset of the marker in `out`, or -1. Only a marker at the start of a line counts.
 
         A marker in the middle of a line is only an echo of our command.
         """
@@ -150,7 +150,7 @@ class _Transcript:
 
 
 class NotStarted(RunnerError):  # noqa: N818  # named like HostUnreachable
-    """The program exited or timed out before its marker. `status` is its exit status, or None if it still runs."""
+    """The program exited or timed out before its marker. `status` is its exit status, or None after a timeout."""
 
     def __init__(self, status: int | None, output: str) -> None:
         self.status, self.output = status, output
@@ -170,8 +170,10 @@ async def start_program(
 ) -> StartedProgram:
     """Start `argv`, as another user if `become` is set, and wait for the line that begins with `marker`.
 
-    `first` is written to the program's standard input. Without `become` that happens at once. With `become` it happens
-    after the marker, because earlier input could be read as the password. `timeout` limits the wait, in seconds.
+    `first` is the data to write to the program's standard input. Without `become`, it is written at once. With
+    `become`, it is written after the marker, because earlier input could be read as the password.
+
+    `timeout` limits the wait, in seconds.
 
     Raises BecomeError if the method refused, NotStarted if the marker never came, and HostUnreachable.
     """
@@ -186,7 +188,7 @@ async def start_program(
 
 
 def _ends_in_custom_prompt(prompts: Sequence[str], output: bytes) -> bool:
-    """Whether the output ends in one of `prompts` and a colon, ASCII or full width."""
+    """Whether the output ends in one of `prompts` followed by an ASCII or full-width colon."""
     text = output.decode("utf-8", "replace").rstrip()
     return any(text.endswith(prompt.rstrip(": ") + colon) for prompt in prompts for colon in ":：")  # noqa: RUF001  # full width on purpose
 
@@ -207,8 +209,8 @@ async def _start_once(  # noqa: PLR0917  # takes the arguments of start_program
     pty: bool,
 ) -> StartedProgram:
     key = secrets.token_hex(8)
-    words = method.command(options, argv, key) if method and options else list(argv)
-    process = await connection.start(words, pty=pty)
+    full_argv = method.command(options, argv, key) if method and options else list(argv)
+    process = await connection.start(full_argv, pty=pty)
     transcript = _Transcript(marker.encode(), argv)
     try:
         if method is None:
@@ -279,7 +281,7 @@ def _handle_method_output(
         raise _NeedsTerminal
     reason = method.refusal(output)
     if reason is not None:
-        raise BecomeError(method.name, options.user, _elide_command(reason, transcript.words))
+        raise BecomeError(method.name, options.user, _elide_command(reason, transcript.argv))
     if not method.has_prompt(output, key) and not _ends_in_custom_prompt(options.prompts, output):
         return
     if transcript.answered:
@@ -296,9 +298,10 @@ def _exit_error(
 ) -> Exception:
     """Return the error for a program that exited with `status` before its marker's line was complete."""
     output = _output_for_message(transcript, options)
+    # Status 77 is `remote.bootstrap.TOO_OLD`: become has worked, but the host's Python is too old.
     if method is None or options is None or status in (0, 77) or transcript.has_marker:
         return NotStarted(status, output)
-    if transcript.words[0] in output and re.search(r"not found|No such file|unable to execute", output):
+    if transcript.argv[0] in output and re.search(r"not found|No such file|unable to execute", output):
         return NotStarted(127, output)
     if status == 127 and not transcript.answered:  # the shell's "command not found"
         return BecomeError(
@@ -331,10 +334,10 @@ def _abandoned_error(
     return BecomeError(method.name, options.user, reason)
 
 
-def _elide_command(text: str, words: Sequence[str]) -> str:
-    """Remove any echo of the command from `text`; a Runner's command is too long to be useful in a message."""
-    # Single words count too, because a shell starts its error messages with its $0 argument.
-    for command in (shlex.join(words), " ".join(words), *words):
+def _elide_command(text: str, argv: Sequence[str]) -> str:
+    """Replace any long echo of the command in `text` with an ellipsis, to keep error messages readable."""
+    # Single arguments count too, because a shell starts its error messages with its $0 argument.
+    for command in (shlex.join(argv), " ".join(argv), *argv):
         if len(command) > MAX_SHOWN_CHARS:
             text = text.replace(command, "…")
     return text
@@ -348,8 +351,8 @@ def _output_for_message(transcript: _Transcript, options: BecomeOptions | None, 
     text = (transcript.output if buffer is None else buffer)[-TAIL_BYTES:].decode("utf-8", "replace")
     if options is not None and options.password:
         text = text.replace(options.password, MASK)
-    text = _elide_command(text.replace("\r", ""), transcript.words)
-    if 20 * len(_UNREADABLE.findall(text)) > len(text):
+    text = _elide_command(text.replace("\r", ""), transcript.argv)
+    if 20 * len(_UNREADABLE.findall(text)) > len(text):  # more than one unreadable run per 20 characters
         return "binary data"
     text = _UNREADABLE.sub("…", text)
     lines = [

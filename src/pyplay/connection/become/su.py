@@ -20,7 +20,7 @@ PROMPT_WORDS = (
     "lösenord|passord|salasana|hasło|heslo|geslo|lozinka|jelszó|parolă|parolă|şifre|пароль|парола|пароль|лозинка|"
     "κωδικός|סיסמה|كلمة السر|密码|密碼|パスワード|암호|mật khẩu|sandi|parole|slaptažodis|parool|pasfhocal|pasvorto"
 )
-MAX_PROMPT_LENGTH = 80  # characters: the longest of the words, what may follow it, and a colon
+MAX_PROMPT_LENGTH = 80  # in characters; enough for the longest translation, any text after it, and the colon
 PROMPT = late_pattern(rf"(?:{PROMPT_WORDS})[^\n]{{0,40}}[:：]$", re.IGNORECASE)  # noqa: RUF001  # full width on purpose
 FAILURE_MESSAGE = re.compile(
     rb"(?i)authentication fail|incorrect password|permission denied|sorry|authentication token|fehlgeschlagen|"
@@ -35,7 +35,10 @@ class Su:
     pty = False
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:  # noqa: ARG002  # su has its own prompt
-        """Return su's argv. The line is quoted for a POSIX shell, so -s selects /bin/sh over the user's own shell."""
+        """Return su's argv.
+
+        The command is quoted for a POSIX shell, so `-s /bin/sh` is added, unless the flags choose a shell or a login.
+        """
         flags = shlex.split(options.flags) if options.flags else []
         shell = [] if {"-s", "--shell", "-", "-l", "--login"} & set(flags) else ["-s", "/bin/sh"]
         return [*shlex.split(options.exe or "su"), *flags, *shell, options.user, "-c", "exec " + shlex.join(argv)]

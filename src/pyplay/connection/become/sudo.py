@@ -51,8 +51,8 @@ class Sudo:
             flags += ["-p", prompt(key)]
         elif "-n" not in flags and "--non-interactive" not in flags:
             flags.append("-n")
-        words = for_login_shell(argv) if any(re.fullmatch(SHELL_FLAG, flag) for flag in flags) else list(argv)
-        sudo_argv = [*shlex.split(options.exe or "sudo"), *flags, "-u", options.user, "--", *words]
+        program_argv = for_login_shell(argv) if any(re.fullmatch(SHELL_FLAG, flag) for flag in flags) else list(argv)
+        sudo_argv = [*shlex.split(options.exe or "sudo"), *flags, "-u", options.user, "--", *program_argv]
         return sudo_argv if options.chdir is None else ["/bin/sh", "-c", CHDIR_SCRIPT, "sh", options.chdir, *sudo_argv]
 
     def has_prompt(self, output: bytes, key: str) -> bool:

@@ -17,14 +17,17 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 PRIVATE_FILE = "{private}"
-"""A placeholder in `CommandPrefix.environment`, replaced by the path of the file that holds `private`."""
+"""A placeholder in `CommandPrefix.environment`.
+
+It stands for the path of the file that holds `CommandPrefix.private`.
+"""
 
 ROOT = "root"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EngineTarget:
-    """The container, pod or directory to enter (`address`), and how.
+    """The container, pod or directory to enter (`address`), and the user to enter it as.
 
     `options` holds the engine options that are set.
     """
@@ -38,13 +41,13 @@ class EngineTarget:
         """Whether a boolean option is on."""
         return self.options.get(name) == "true"
 
-    def option_flags(self, **words: str) -> list[str]:
+    def option_flags(self, **flags: str) -> list[str]:
         """Return `FLAG=VALUE` for each of the given options that is set.
 
         For example, `option_flags(namespace="--namespace")` returns `["--namespace=prod"]`, or [] if that option is
         unset.
         """
-        return [f"{word}={self.options[name]}" for name, word in words.items() if self.options.get(name)]
+        return [f"{flag}={self.options[name]}" for name, flag in flags.items() if self.options.get(name)]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -55,7 +58,7 @@ class CommandPrefix:
     `environment` refers to that file with the placeholder `PRIVATE_FILE`.
     """
 
-    words: tuple[str, ...]
+    argv: tuple[str, ...]
     environment: Mapping[str, str] = field(default_factory=dict[str, str])
     private: str | None = None
 
@@ -71,11 +74,11 @@ class Engine:
         hosts: The variables that take precedence over `ansible_host`.
         users: The variables that take precedence over `ansible_user`.
         shells: The variables that name the shell inside the target.
-        options: Its options, read from variables and then from settings. If several of an option's names are set, the
-            last one wins.
+        options: The engine's options, read from variables and then from settings. If several variables of one option
+            are set, the one that is listed last wins.
         mappings: The names of the options whose values are mappings.
         takes_user: Whether the engine can run a program as a chosen user.
-        default_user: The user that programs run as otherwise, if known. Become is skipped for that user.
+        default_user: The user that programs run as if none is chosen, if known. Become is skipped for that user.
     """
 
     name: str

@@ -12,7 +12,7 @@ from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, EngineTa
 
 def enter_chroot(target: EngineTarget) -> CommandPrefix:
     """Return `chroot DIRECTORY`."""
-    return CommandPrefix(words=(*shlex.split(target.options.get("exe") or "chroot"), target.address))
+    return CommandPrefix(argv=(*shlex.split(target.options.get("exe") or "chroot"), target.address))
 
 
 def enter_nspawn(target: EngineTarget) -> CommandPrefix:
@@ -23,7 +23,7 @@ def enter_nspawn(target: EngineTarget) -> CommandPrefix:
     """
     location_flag = "--directory" if "/" in target.address else "--machine"
     return CommandPrefix(
-        words=(
+        argv=(
             *shlex.split(target.options.get("exe") or "systemd-nspawn"),
             "--quiet",
             "--as-pid2",

@@ -1,8 +1,8 @@
 """Run programs through an engine such as `docker exec`, with one engine process for each program.
 
-A shell inside the target prints a random marker line and then executes the program. Output before the marker is the
-engine's own, so it is never mistaken for the program's. If the marker never comes, the host is unreachable, and the
-engine's output gives the reason.
+A shell inside the target (the container, pod or directory) prints a random *marker* line, and then executes the
+program. Any output before the marker comes from the engine, not from the program. If the marker never comes, the host
+is unreachable, and the engine's output gives the reason.
 """
 
 from __future__ import annotations
@@ -60,18 +60,18 @@ class EngineConnection:
         return self._local.alive
 
     async def start(self, argv: Sequence[str], *, pty: bool = False) -> EngineProcess:
-        """Start `argv` in the target. Raises HostUnreachable with the engine's message if it cannot be entered."""
+        """Start `argv` in the target. Raises HostUnreachable, with the engine's message, if the engine fails."""
         if not self.alive:
             raise self._unreachable("the connection was closed")
         prefix = command_prefix_for(self._options, pty=pty)
-        if shutil.which(prefix.words[0]) is None:
+        if shutil.which(prefix.argv[0]) is None:
             problem = (
-                f"{self._options.kind} needs the program `{prefix.words[0]}`, which was not found on the controller"
+                f"{self._options.kind} needs the program `{prefix.argv[0]}`, which was not found on the controller"
             )
             raise self._unreachable(f"{problem}; install it, or add its directory to PATH")
         marker = f"PYPLAY-{secrets.token_hex(8)}"
         shell = [self._options.shell_executable, "-c", MARKER_SCRIPT_FOR_PTY if pty else MARKER_SCRIPT, "sh", marker]
-        process = await self._start([*prefix.words, *shell, *argv], prefix, pty=pty)
+        process = await self._start([*prefix.argv, *shell, *argv], prefix, pty=pty)
         return await self._wait_for_marker(process, marker.encode())
 
     @property
@@ -80,7 +80,7 @@ class EngineConnection:
         return False
 
     async def close(self) -> None:
-        """Close the streams of all started programs, which makes Runners exit."""
+        """Close the streams of all started programs. A program that reads its standard input then exits."""
         await self._local.close()
 
     async def _start(self, argv: Sequence[str], prefix: CommandPrefix, *, pty: bool) -> LocalProcess:
@@ -133,7 +133,10 @@ class EngineConnection:
 
 
 class EngineProcess(RelayedProcess):
-    """A program in the target. `rest` and `output` are its standard output and error that were already read."""
+    """A program in the target.
+
+    `rest` is the part of its standard output that was already read, and `output` is the same for its standard error.
+    """
 
     def __init__(self, local: LocalProcess, rest: bytes, output: bytes) -> None:
         super().__init__(local, output)
@@ -147,7 +150,7 @@ class EngineProcess(RelayedProcess):
         return await self._local.read(size)
 
     def close(self) -> None:
-        """Close the streams at once, and hang up on the engine."""
+        """Close the streams at once, and send SIGHUP to the engine."""
         self._rest = b""
         super().close()
 
@@ -197,7 +200,7 @@ def _last_lines(output: bytes | bytearray, lead: str = "") -> str:
 
 
 def _private_file(text: str) -> int:
-    """Return the descriptor of an anonymous file that holds `text`, in memory if possible."""
+    """Return the file descriptor of an anonymous file that holds `text`, in memory if possible."""
     if hasattr(os, "memfd_create"):
         file = os.memfd_create("private")
     else:

@@ -19,11 +19,11 @@ _CLIENT_OPTIONS = {
 def enter(target: EngineTarget) -> CommandPrefix:
     """Return `docker … exec -i … CONTAINER`.
 
-    Only the names in `extra_env` appear on the command line. docker takes their values from its own environment.
+    The values in `extra_env` are kept off the command line. `-e NAME` makes docker read each from its own environment.
     """
     options = target.options
     extra: dict[str, object] = json.loads(options.get("extra_env") or "{}")
-    words = [
+    argv = [
         "docker",
         *shlex.split(options.get("extra_args", "")),
         *target.option_flags(**_CLIENT_OPTIONS),
@@ -41,7 +41,7 @@ def enter(target: EngineTarget) -> CommandPrefix:
     environment = {name: str(value) for name, value in extra.items()}
     if options.get("api_version") not in (None, "", "auto"):
         environment["DOCKER_API_VERSION"] = options["api_version"]
-    return CommandPrefix(words=tuple(words), environment=environment)
+    return CommandPrefix(argv=tuple(argv), environment=environment)
 
 
 DOCKER = Engine(
@@ -78,7 +78,7 @@ DOCKER = Engine(
         option("api_version", "ansible_docker_api_version", "The API version to use."),
         option("ca_path", "ansible_docker_ca_cert ansible_docker_ca_path", "Trusted CA certificates."),
         option("client_cert", "ansible_docker_client_cert", "The client certificate."),
-        option("client_key", "ansible_docker_client_key", "Its key."),
+        option("client_key", "ansible_docker_client_key", "The client certificate's key."),
         option("tls", "ansible_docker_tls", "Use TLS.", kind=SettingKind.BOOL),
         option(
             "validate_certs", "ansible_docker_validate_certs", "Check the daemon's certificate.", kind=SettingKind.BOOL

@@ -7,7 +7,7 @@ from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, EngineTa
 
 def enter_jail(target: EngineTarget) -> CommandPrefix:
     """Return `jexec … JAIL`. The user is looked up inside the jail."""
-    return CommandPrefix(words=("jexec", *(["-U", target.user] if target.user else []), target.address))
+    return CommandPrefix(argv=("jexec", *(["-U", target.user] if target.user else []), target.address))
 
 
 def enter_iocage(target: EngineTarget) -> CommandPrefix:

@@ -35,7 +35,7 @@ def enter(target: EngineTarget, *, program: str) -> CommandPrefix:
     kubeconfig = options.get("kubeconfig") or environment.get("KUBECONFIG") or os.environ.get("KUBECONFIG")
     if login:
         environment["KUBECONFIG"] = f"{kubeconfig or os.path.expanduser('~/.kube/config')}:{PRIVATE_FILE}"  # noqa: PTH111  # text
-    words = [
+    argv = [
         program,
         *target.option_flags(**_FLAGS_BY_OPTION),
         *([f"--kubeconfig={options['kubeconfig']}"] if options.get("kubeconfig") and not login else []),
@@ -50,7 +50,7 @@ def enter(target: EngineTarget, *, program: str) -> CommandPrefix:
         "--",
     ]
     return CommandPrefix(
-        words=tuple(words), environment=environment, private=_private_kubeconfig(login) if login else None
+        argv=tuple(argv), environment=environment, private=_private_kubeconfig(login) if login else None
     )
 
 
@@ -64,7 +64,7 @@ def _engine(name: str, names: str, *, password: bool) -> Engine:
     var = f"ansible_{name}_"
     password_options = (
         option("username", f"{var}username {var}user", "User to log in as.", env="K8S_AUTH_USERNAME"),
-        option("password", f"{var}password", "Its password.", env="K8S_AUTH_PASSWORD", secret=True),
+        option("password", f"{var}password", "The user's password.", env="K8S_AUTH_PASSWORD", secret=True),
     )
     return Engine(
         name=name,
@@ -82,7 +82,7 @@ def _engine(name: str, names: str, *, password: bool) -> Engine:
             option("extra_args", f"{var}extra_args", "Extra arguments.", env="K8S_AUTH_EXTRA_ARGS"),
             option("ca_cert", f"{var}ssl_ca_cert {var}ca_cert", "Trusted CA certificates.", env="K8S_AUTH_SSL_CA_CERT"),
             option("client_cert", f"{var}cert_file {var}client_cert", "Client certificate.", env="K8S_AUTH_CERT_FILE"),
-            option("client_key", f"{var}key_file {var}client_key", "Its key.", env="K8S_AUTH_KEY_FILE"),
+            option("client_key", f"{var}key_file {var}client_key", "Client key.", env="K8S_AUTH_KEY_FILE"),
             option(
                 "validate_certs",
                 f"{var}verify_ssl {var}validate_certs",

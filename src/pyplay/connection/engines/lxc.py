@@ -11,13 +11,13 @@ from pyplay.source.config.setting import SettingKind
 
 def enter_lxc(target: EngineTarget) -> CommandPrefix:
     """Return `lxc-attach --name CONTAINER --clear-env --`."""
-    return CommandPrefix(words=("lxc-attach", "--name", target.address, "--clear-env", "--"))
+    return CommandPrefix(argv=("lxc-attach", "--name", target.address, "--clear-env", "--"))
 
 
 def enter_libvirt(target: EngineTarget) -> CommandPrefix:
     """Return `virsh … lxc-enter-namespace … DOMAIN --`."""
     label = ["--noseclabel"] if target.flag("noseclabel") else []
-    return CommandPrefix(words=("virsh", "-q", "-c", "lxc:///", "lxc-enter-namespace", *label, target.address, "--"))
+    return CommandPrefix(argv=("virsh", "-q", "-c", "lxc:///", "lxc-enter-namespace", *label, target.address, "--"))
 
 
 LXC = Engine(

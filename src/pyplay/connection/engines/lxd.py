@@ -21,7 +21,7 @@ def enter(target: EngineTarget, *, program: str) -> CommandPrefix:
         su = shlex.split(options.get("become_method") or "/bin/su")
         become = [*su, "-s", "/bin/sh", target.user, "-c", AS_USER]
     return CommandPrefix(
-        words=(
+        argv=(
             program,
             *(["--project", options["project"]] if options.get("project") else []),
             "exec",

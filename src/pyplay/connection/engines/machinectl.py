@@ -14,7 +14,7 @@ from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, EngineTa
 def enter(target: EngineTarget) -> CommandPrefix:
     """Return `systemd-run --machine=MACHINE … --`."""
     return CommandPrefix(
-        words=(
+        argv=(
             "systemd-run",
             f"--machine={target.address}",
             "--quiet",

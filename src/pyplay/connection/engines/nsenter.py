@@ -10,7 +10,7 @@ NAMESPACES = ("--ipc", "--mount", "--net", "--pid", "--uts")
 def enter(target: EngineTarget) -> CommandPrefix:
     """Return `nsenter … --target=PID --`. The default is PID 1, whose namespaces are the host's."""
     pid = target.options.get("pid") or "1"
-    return CommandPrefix(words=("nsenter", *NAMESPACES, "--preserve-credentials", f"--target={pid}", "--"))
+    return CommandPrefix(argv=("nsenter", *NAMESPACES, "--preserve-credentials", f"--target={pid}", "--"))
 
 
 NSENTER = Engine(

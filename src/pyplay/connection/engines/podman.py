@@ -10,7 +10,7 @@ from pyplay.connection.engines.base import CommandPrefix, Engine, EngineTarget, 
 def enter_podman(target: EngineTarget) -> CommandPrefix:
     """Return `podman … exec -i … CONTAINER`."""
     return CommandPrefix(
-        words=(
+        argv=(
             target.options.get("executable") or "podman",
             *shlex.split(target.options.get("extra_args", "")),
             "exec",
@@ -25,10 +25,10 @@ def enter_podman(target: EngineTarget) -> CommandPrefix:
 def enter_buildah(target: EngineTarget) -> CommandPrefix:
     """Return `buildah run … CONTAINER --`.
 
-    `--terminal` is always given, because buildah would otherwise allocate one whenever its own stdin is a terminal.
+    `--terminal` is always given, because buildah otherwise allocates a terminal whenever its own stdin is one.
     """
     return CommandPrefix(
-        words=(
+        argv=(
             "buildah",
             "run",
             f"--terminal={str(target.pty).lower()}",

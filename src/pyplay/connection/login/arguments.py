@@ -31,7 +31,7 @@ class SshArguments:
         self.argv += other.argv
 
     def set(self, keyword: str, value: str, place: str) -> None:
-        """Add a setting that did not come from arguments, quoted so that ssh keeps its spaces."""
+        """Add a setting from another source, such as the inventory. `place` names that source in messages."""
         self.settings.append(SshSetting(keyword.lower(), value, place))
         self.argv += ["-o", f'{keyword}="{value}"' if " " in value else f"{keyword}={value}"]
 

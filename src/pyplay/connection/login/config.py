@@ -52,8 +52,8 @@ class SshSetting:
 class ConfigBlock:
     """The settings under one `Host` or `Match` line, or those before the first such line.
 
-    `words` are the line's patterns or criteria. In an included file, `outer` holds the blocks around the `Include`
-    lines, which must all apply too.
+    `words` are that line's patterns or criteria. If the block is in an included file, `outer` holds the blocks that
+    contain the `Include` lines. The block applies to a host only if all of those apply too.
     """
 
     kind: str  # "", "host", "match"
@@ -174,7 +174,10 @@ class SshConfig:
         self._blocks = [block for path, user in chosen for block in read_blocks(path, user=user)]
 
     def evaluate(self, host: str, settings: HostSettings) -> HostSettings:
-        """Add the files' settings for `host`, as named in the inventory, to `settings`."""
+        """Add the files' settings for `host`, as named in the inventory, to `settings`.
+
+        As in OpenSSH, the files are evaluated a second time if they contain `Match final`.
+        """
         for final in (False, True):
             has_final_block = False
             for block in self._blocks:
@@ -214,7 +217,10 @@ def _block_applies(block: ConfigBlock, host: str, settings: HostSettings, *, fin
 
 
 def matches(name: str, patterns: Sequence[str]) -> bool:
-    """Whether one of the patterns (`*`, `?`) matches, and none of those that start with `!` does."""
+    """Whether `name` matches one of the patterns, and none of the negated ones (`!pattern`).
+
+    Wildcards are `*` and `?`.
+    """
     matched = False
     for pattern in patterns:
         if pattern.startswith("!"):

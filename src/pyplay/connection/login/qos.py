@@ -21,8 +21,8 @@ CLASSES = {
 def read_class(value: str, place: str) -> int | None:
     """Parse an IPQoS value, and return the class for non-interactive sessions, or None for no class.
 
-    The value has one name for all sessions, or two, of which the second is for non-interactive ones. Raises
-    SshConfigError for an unknown name.
+    The value holds one or two names. A single name applies to all sessions. Of two names, the second applies to
+    non-interactive sessions. Raises SshConfigError for an unknown name.
     """
     name = (value.lower().split() or ["none"])[:2][-1]
     if name == "none":

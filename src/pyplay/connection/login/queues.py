@@ -43,9 +43,10 @@ class LoginQueues:
         self._queues: dict[Hashable, _LoginQueue] = {}
 
     async def enter(self, server: Hashable, login: Callable[[], Awaitable[T]], seconds: float) -> T:
-        """Call `login` and return its result. If the server drops it, retry a few times before raising the error.
+        """Call `login` and return its result. If the server drops the connection, retry a few times before giving up.
 
-        `server` identifies the server. If logins to it are queued, the others wait at most `seconds` for this one.
+        `server` is a key from `server_key`. If logins to that server are queued, this login holds up the others for at
+        most `seconds`.
         """
         for pause in self._pauses:
             try:
@@ -74,7 +75,7 @@ class _LoginQueue:
         self.stalled = False
 
     async def run(self, login: Callable[[], Awaitable[T]], seconds: float) -> T:
-        """Wait for a turn and log in; the queue has stalled if the login takes longer than `seconds`."""
+        """Wait for the earlier logins, then log in. Mark the queue as stalled if the login takes over `seconds`."""
         async with self._turn:
             if not self.stalled:
                 timer = asyncio.get_running_loop().call_later(seconds, self._stall)

@@ -1,4 +1,7 @@
-"""Command lines for login shells of each family (`ansible_shell_type`). Sources: csh(1), fish-language(1)."""
+"""Quote command lines for the host's login shell, whose family (`ansible_shell_type`) is sh, csh or fish.
+
+Sources: csh(1), fish-language(1).
+"""
 
 from __future__ import annotations
 

@@ -27,8 +27,8 @@ class Handling(StrEnum):
 class SshKeyword:
     """One ssh_config keyword, spelled as in the man page.
 
-    `explanation` is the text for the documentation: how the keyword is honoured, why it has no effect, or why it needs
-    `ssh`. `harmless` lists the values that do not need `ssh` after all, such as "no".
+    `explanation` is the text for the documentation. `harmless` applies to keywords that need the system's `ssh`. It
+    lists the values for which the built-in client is enough, such as "no".
     """
 
     name: str
@@ -41,9 +41,9 @@ class SshKeyword:
 class SshFlag:
     """One command-line flag of ssh.
 
-    Most flags are short for a keyword: `-C` sets `keyword` "Compression" to `value` "yes". If `value` is None, the flag
-    takes its value from the command line, as `-p 22` does. For a flag without a keyword, `handling` and `explanation`
-    say how it is handled and why.
+    Most flags are short for a keyword. For example, `-C` has the `keyword` "Compression" and the `value` "yes". If
+    `value` is None, the flag takes its value from the command line, as `-p 22` does. If a flag has no keyword,
+    `handling` and `explanation` say how it is handled and why.
     """
 
     letter: str
@@ -151,7 +151,7 @@ _KEYWORD_ROWS = (
                 "AFSTokenPassing"),
 )  # fmt: skip
 
-SSH_KEYWORDS = {word.name.lower(): word for word in _KEYWORD_ROWS}
+SSH_KEYWORDS = {row.name.lower(): row for row in _KEYWORD_ROWS}
 """The rows of keywords, by their names in lower case."""
 
 KEYWORD_ALIASES = {
@@ -241,9 +241,9 @@ class NeedsSsh(Exception):  # noqa: N818  # selects a fallback; not an error
 def rows() -> list[tuple[str, str, str]]:
     """Return (keyword, handling, explanation) for the whole table, as the documentation shows it."""
     table = [(f"-{flag.letter}", *_describe_flag(flag)) for flag in SSH_FLAGS.values()]
-    for word in sorted(_KEYWORD_ROWS, key=lambda word: word.name.lower()):
-        unless = f" (unless set to `{'`, `'.join(word.harmless)}`)" if word.harmless else ""
-        table.append((word.name, word.handling.value, word.explanation + unless))
+    for row in sorted(_KEYWORD_ROWS, key=lambda row: row.name.lower()):
+        unless = f" (unless set to `{'`, `'.join(row.harmless)}`)" if row.harmless else ""
+        table.append((row.name, row.handling.value, row.explanation + unless))
     return table
 
 

@@ -72,7 +72,7 @@ class SshTarget:
     port: int
     user: str
     key_name: str  # the name to look up in known_hosts: the HostKeyAlias, or else `address`
-    key_port: int  # 22 with a HostKeyAlias, which has no port in known_hosts
+    key_port: int  # the port to look up in known_hosts; always 22 if HostKeyAlias is set
     checking: str  # yes, no, accept-new, ask
     known_hosts: tuple[str, ...]
     known_hosts_file: str | None
@@ -329,6 +329,7 @@ class _TargetBuilder:
         return ADDRESS_FAMILIES[value]
 
     def _environment(self) -> tuple[tuple[str, str], ...]:
+        """Return the variables to send to the host, from SendEnv and SetEnv."""
         variables: dict[str, str] = {}
         for pattern in (word for line in self._settings.lists.get("sendenv", ()) for word in words_of(line)):
             if pattern.startswith("-"):
@@ -344,7 +345,7 @@ class _TargetBuilder:
 
 
 def _matching_environment(pattern: str) -> dict[str, str]:
-    """Return the environment's variables whose names fit a pattern."""
+    """Return the environment's variables whose names match `pattern`."""
     start = re.split(r"[*?]", pattern, maxsplit=1)[0].lower()
     candidates = [name for name in os.environ if name.lower().startswith(start)]  # a quick prefilter
     return {name: os.environ[name] for name in candidates if matches(name, [pattern])}

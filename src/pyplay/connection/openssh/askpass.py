@@ -1,8 +1,8 @@
 """Answer the login prompts of the system's ssh, which runs without a terminal.
 
-ssh passes each prompt to the program in SSH_ASKPASS. Ours is a small script that forwards the prompt to the worker over
-a private Unix socket, and prints the reply. So a secret never appears in a command line, an environment or a file, and
-it is only sent in reply to the prompt that asks for it.
+ssh passes each prompt to the program in SSH_ASKPASS. pyplay's program is a small script. It forwards the prompt to the
+worker over a private Unix socket, and prints the reply. So a secret never appears in a command line, an environment or
+a file. A secret is sent only in reply to a prompt that asks for it.
 
 Source: ssh(1), SSH_ASKPASS.
 """
@@ -56,7 +56,10 @@ MAX_PROMPT_LENGTH = 4096
 
 
 def key_path(prompt: str) -> str | None:
-    """Return the key path from a passphrase prompt, possibly followed by a comment; None for other prompts."""
+    """Return the key's path from a passphrase prompt, or None for other prompts.
+
+    A comment after the path is dropped.
+    """
     stripped = prompt.rstrip()
     path = stripped[:-1].partition("key ")[2] if stripped.endswith(":") else ""
     if path.endswith(")"):
@@ -124,10 +127,14 @@ class PromptAnswerer:
         return typed
 
     def _password(self, *, pin: bool) -> str | None:
-        """Return the password; with a smart card it is used only as the PIN."""
+        """Return the connection's password if it is the kind of secret that is asked for, otherwise None.
+
+        If a smart card is configured, the password is the card's PIN. `pin` is whether the prompt asks for a PIN.
+        """
         return self.options.password if pin == bool(self.options.pkcs11_provider) else None
 
     def _send_once(self, name: str, secret: str | None, prompt: str) -> str | None:
+        """Return `secret` the first time that it is asked for. After that, record it as wrong and return None."""
         if secret is None:
             self.unanswered = prompt
         elif name in self.answered:

@@ -1,6 +1,8 @@
 """Build the command line of the system's ssh: our required options, then the arguments that Ansible would pass.
 
-ssh uses the first value that it finds, so ours override the user's arguments and files. Source: ssh(1).
+ssh uses the first value that it finds for a keyword, so our options override the user's arguments and files.
+
+Source: ssh(1).
 """
 
 from __future__ import annotations
@@ -18,7 +20,8 @@ if TYPE_CHECKING:
 
 # Always set, so that no master process stays behind. An existing master is still used.
 _FORCED_OPTIONS = ("ControlMaster=no", "ControlPersist=no", "EscapeChar=none")
-# Set only if the user's arguments or files use the keyword, because older releases reject it.
+# Each override is added only if the user's arguments or files use its keyword, because older releases of ssh reject
+# these keywords.
 _OVERRIDES = {
     "remotecommand": "RemoteCommand=none",
     "sessiontype": "SessionType=default",
@@ -57,22 +60,25 @@ def ssh_command(
     unknown = ",".join(sorted(set_keywords.keys() - SSH_KEYWORDS.keys()))
     if unknown:  # The user was already warned. Without IgnoreUnknown, ssh would refuse to run.
         settings.append(f"IgnoreUnknown={unknown},{plan.settings.values.get('ignoreunknown', unknown)}")
-    words = [options.ssh_executable, "-E", str(log)]
+    argv = [options.ssh_executable, "-E", str(log)]
     for setting in settings:
-        words += ["-o", setting]
-    words += ["-F", plan.arguments.config_file] if plan.arguments.config_file else []
-    words += plan.arguments.argv
+        argv += ["-o", setting]
+    argv += ["-F", plan.arguments.config_file] if plan.arguments.config_file else []
+    argv += plan.arguments.argv
     for keyword, value in (
         ("ServerAliveInterval", plan.target.keepalive),
         ("ServerAliveCountMax", plan.target.keepalive_count),
     ):
         if keyword.lower() not in set_keywords:
-            words += ["-o", f"{keyword}={value:.0f}"]
-    return [*words, "--", options.address or options.host, command]
+            argv += ["-o", f"{keyword}={value:.0f}"]
+    return [*argv, "--", options.address or options.host, command]
 
 
 def _prompt_options(options: ConnectionOptions, *, can_prompt: bool) -> tuple[str, ...]:
-    """Return the options that limit prompts: one attempt for a configured secret, ssh's default for a typed one."""
+    """Return the options that limit ssh's prompts.
+
+    A configured secret gets one attempt. A passphrase that the user types gets ssh's usual number of attempts.
+    """
     if options.password is not None or options.passphrase is not None or not can_prompt:
         return ("NumberOfPasswordPrompts=1",)
     return (

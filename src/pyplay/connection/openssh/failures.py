@@ -1,6 +1,6 @@
 """Explain why the system's ssh failed, from its log.
 
-Known failures get the same messages as with the built-in client. For any other, the log's last lines are shown.
+Known failures get the same messages as with the built-in client. Other failures show the last lines of the log.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ def relevant_lines(lines: Sequence[str]) -> list[str]:
 
 
 def explain_exit(lines: Sequence[str], status: int, answers: PromptAnswerer) -> LoginFailure:
-    """Return why ssh ended with `status` given `lines` (its log, then its standard error)."""
+    """Return why ssh exited with `status`. `lines` is ssh's log, followed by its standard error."""
     relevant = relevant_lines(lines)
     text = "\n".join(relevant)
     for pattern, explain in _EXPLAINERS:

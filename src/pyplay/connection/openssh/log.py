@@ -1,6 +1,6 @@
 """Read the log that the system's ssh writes during one login (`ssh -E`).
 
-The log is a named pipe. An ordinary pipe would not work, because ssh closes all inherited descriptors.
+The log is a named pipe. An ordinary pipe would not work, because ssh closes all inherited file descriptors.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ class SshLog(asyncio.Protocol):
         self._write_fd = -1  # Keeping the pipe open for writing prevents an end-of-file before ssh has opened it.
 
     async def open(self) -> None:
-        """Make the pipe and begin to read."""
+        """Create the named pipe and start reading it."""
         os.mkfifo(self.path, 0o600)
         read_fd = os.open(self.path, os.O_RDONLY | os.O_NONBLOCK)
         self._write_fd = os.open(self.path, os.O_WRONLY)

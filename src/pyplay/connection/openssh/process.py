@@ -25,7 +25,7 @@ EXIT_SECONDS = 1.0  # seconds that ssh gets to exit after its output ends
 async def spawn(argv: Sequence[str], environment: Mapping[str, str], *, pty: bool) -> LocalProcess:
     """Start ssh in a new session, so that it cannot use our terminal.
 
-    With `pty`, its stdin and stdout are a raw terminal, because ssh copies that terminal's modes to the host.
+    If `pty` is true, its stdin and stdout are a terminal. That terminal is raw, since ssh copies its modes to the host.
     """
     master, slave = os.openpty() if pty else (-1, -1)
     try:
@@ -56,7 +56,7 @@ async def spawn(argv: Sequence[str], environment: Mapping[str, str], *, pty: boo
 
 
 def _detach_descriptor(stream: object) -> int:
-    """Duplicate the descriptor of a Popen stream, and close the stream."""
+    """Duplicate the file descriptor of a Popen stream, and close the stream."""
     assert hasattr(stream, "fileno") and hasattr(stream, "close")  # noqa: PT018, S101  # PIPE was asked for
     descriptor = os.dup(stream.fileno())  # pyright: ignore[reportUnknownMemberType, reportUnknownArgumentType, reportAttributeAccessIssue]  # checked by the assert
     stream.close()  # pyright: ignore[reportUnknownMemberType, reportAttributeAccessIssue]  # checked by the assert
@@ -66,8 +66,12 @@ def _detach_descriptor(stream: object) -> int:
 class OpensshProcess(RelayedProcess):
     """A program on the host, whose streams are those of the local ssh process.
 
-    `first` is a read of standard output that was started during the login. `early_errors` is the standard error that
-    was read during the login. `lost` builds the exception for a lost connection from ssh's messages.
+    Args:
+        local: The ssh process.
+        log: The log that ssh writes.
+        first: The first read from standard output, which was started during the login.
+        early_errors: The standard error that was read during the login.
+        lost: Builds the exception for a lost connection from ssh's messages.
     """
 
     def __init__(
@@ -130,7 +134,7 @@ class OpensshProcess(RelayedProcess):
         return data
 
     def close(self) -> None:
-        """Close the streams at once and hang up on ssh."""
+        """Close the streams at once and send SIGHUP to ssh."""
         self._closed = True
         super().close()
 

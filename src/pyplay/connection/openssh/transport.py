@@ -1,7 +1,8 @@
 """Reach a host through the system's ssh, with one ssh process and login per program.
 
-Used if asyncssh cannot reach a host, or if the user selects this connection. ssh itself handles arguments, files, keys,
-agents and known hosts. `askpass` answers its prompts, and `failures` interprets its errors.
+This is used if the built-in client (asyncssh) cannot reach a host, or if the user selects the `openssh` connection. ssh
+itself handles arguments, files, keys, agents and known hosts. The module `askpass` answers ssh's prompts, and the
+module `failures` interprets its errors.
 """
 
 from __future__ import annotations
@@ -97,7 +98,7 @@ class OpensshTransport:
         return self.directory() / f"{next(self._numbers)}.{kind}"
 
     def directory(self) -> Path:
-        """Return the private directory, made when it is first needed."""
+        """Return the private directory, creating it on first use."""
         if self._directory is None:
             default = tempfile.gettempdir()
             parent = default if len(default) <= MAX_DIRECTORY_LENGTH else "/tmp"  # noqa: S108  # mkdtemp makes it private
@@ -128,7 +129,7 @@ class OpensshConnection:
         return not self._closed
 
     async def start(self, argv: Sequence[str], *, pty: bool = False) -> OpensshProcess:
-        """Log in and start `argv`, its words quoted for the login shell. Raises HostUnreachable."""
+        """Log in and start `argv`, quoted for the login shell. Raises HostUnreachable."""
         if self._closed:
             raise self._unreachable("the connection was closed")
         command = command_line(argv, self._options.shell_type)

@@ -1,11 +1,12 @@
 """Save 40 ms per login by sending TCP acknowledgements at once, until the server runs its first program.
 
-Until then sshd leaves Nagle's algorithm on, so it holds back a small packet until the previous one is acknowledged.
-After a login it sends two packets in a row: its host keys and the channel confirmation. Our kernel delays the
-acknowledgement of the first by 40 ms, hoping to combine it with a reply.
+Until then, sshd leaves Nagle's algorithm on, and so holds back a small packet until the previous one is acknowledged.
+After a login, sshd sends two packets in a row: its host keys and the channel confirmation. Our kernel delays the
+acknowledgement of the first packet by 40 ms, in case it can be combined with a reply. The second packet is delayed as a
+result.
 
 TCP_QUICKACK (see tcp(7)) turns that delay off. The kernel soon resets the option, so it is set again after every
-receive. From the first program on, sshd sets TCP_NODELAY and this is no longer needed.
+receive. Once the first program runs, sshd sets TCP_NODELAY, and the option is no longer needed.
 """
 
 from __future__ import annotations

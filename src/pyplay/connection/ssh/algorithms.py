@@ -1,9 +1,9 @@
 """Convert ssh_config(5) algorithm lists to the algorithms that asyncssh supports.
 
-A leading `+`, `-` or `^` appends to, removes from or prepends to the default. Names unknown to asyncssh are dropped,
-leaving the ones that can be negotiated. Source: ssh_config(5), Ciphers.
+A list replaces the default list, unless it starts with `+` (append), `-` (remove) or `^` (prepend). Names that asyncssh
+does not support are dropped. Source: ssh_config(5), Ciphers.
 
-asyncssh can parse such lists itself, but repeats the matching for every host, at 1 ms each.
+asyncssh can parse these lists itself, but it would repeat the work for every host, at 1 ms each.
 """
 
 from __future__ import annotations
@@ -41,9 +41,9 @@ DEFAULT: Mapping[str, Callable[[], list[bytes]]] = {
 
 @cache
 def list_algorithms(keyword: str, text: str | None) -> tuple[str, ...]:
-    """Return the names that the list `text` of `keyword` expands to, in their order; () for the default.
+    """Expand `text`, the value of `keyword`, into algorithm names in order of preference.
 
-    Raises NeedsSsh if there are none that asyncssh knows.
+    Returns () if asyncssh's default applies. Raises NeedsSsh if asyncssh supports none of the algorithms.
     """
     usable_text = fit_algorithms(keyword, text)
     if usable_text is None:
@@ -66,9 +66,9 @@ def list_algorithms(keyword: str, text: str | None) -> tuple[str, ...]:
 
 
 def fit_algorithms(keyword: str, text: str | None) -> str | None:
-    """Return the list `text` of `keyword` without unsupported names, None for the default.
+    """Return `text`, the value of `keyword`, without the names that asyncssh does not support.
 
-    Raises NeedsSsh if asyncssh knows none of a list that is to replace the default.
+    Returns None if the default applies. Raises NeedsSsh if the list replaces the default and has no supported name.
     """
     if not text:
         return None

@@ -1,12 +1,17 @@
 """Log in with a key in fewer round trips, by skipping the `none` request and the key query.
 
-asyncssh and ssh send three requests: `none` to list the methods, the public key to ask whether it is acceptable, and
-the key with a signature. If the private key is in memory, the last one is enough. RFC 4252 (§7) allows that ("The
-client MAY send the signature directly"), and paramiko has always done it. This saves two round trips, plus the 5 to 9
-ms that sshd sleeps per request. Server logs and MaxAuthTries are unaffected: a rejected key is one failure, signed or
-not. `none` is tried if no key is accepted, since some servers allow nothing else.
+asyncssh and ssh normally send three requests:
 
-Keys in agents, smart cards and security keys are still queried first, because signing may require a touch.
+1. the method `none`, to learn which methods the server accepts;
+2. the public key, to ask whether the server would accept it (the *query*);
+3. the public key with a signature.
+
+If the private key is in memory, the third request is enough. RFC 4252 (§7) allows that ("The client MAY send the
+signature directly"), and paramiko has always done it. This saves two round trips, plus the 5 to 9 ms that sshd sleeps
+per request. Server logs and MaxAuthTries are unaffected, because a rejected key counts as one failure either way.
+
+If no key is accepted, `none` is tried afterwards, since some servers allow nothing else. Keys in agents, smart cards
+and security keys are still queried first, because signing may require the user to touch a device.
 """
 
 from __future__ import annotations
@@ -25,9 +30,13 @@ if TYPE_CHECKING:
     from pyplay.connection.ssh.keys import OfferedKeys
 
 MAX_KEYS_FIRST = 3
-"""The most keys to try before `none`. With more, a server may disconnect before other methods are tried."""
+"""The maximum number of keys to try before `none`.
 
-# asyncssh has no hooks for the order of methods. These are its private names; if they disappear, its default applies.
+With more, a server may disconnect before other methods are tried.
+"""
+
+# asyncssh has no hooks for the order of methods, so its private names are used. If a future version drops them, logins
+# simply use asyncssh's default order.
 _METHODS_ATTRIBUTE = "_auth_methods"  # a connection's remaining methods, initially only `none`
 _HANDLERS: Any = getattr(auth, "_client_auth_handlers", {})
 _BY_KEY, _NONE = b"publickey", b"none"
@@ -60,7 +69,7 @@ def sign_at_once() -> None:
 def begins_with_keys(target: SshTarget, offered: OfferedKeys, options: ConnectionOptions) -> bool:
     """Whether keys are the expected login method, so that listing the methods can be skipped.
 
-    Debian enables GSSAPI by default, but it does not count unless its library is installed.
+    Debian's ssh_config enables GSSAPI by default, so GSSAPI counts as another method only if its library is installed.
     """
     may_use_gssapi = target.gssapi and has_gssapi()
     has_other_methods = options.password is not None or may_use_gssapi or target.preferred
@@ -75,5 +84,5 @@ def try_keys_first(connection: asyncssh.SSHClientConnection) -> None:
 
 
 def _is_in_memory(pair: Any) -> bool:
-    """Whether a key is decrypted and in memory. Other keys sign externally and may require a touch."""
+    """Whether a key is decrypted and in memory. Other keys are used through an agent or a device."""
     return pair.get_key_type() == "local" and not pair.use_executor

@@ -1,8 +1,8 @@
 """Combine all writes to a transport from one iteration of the event loop into one system call.
 
 asyncssh sends an empty MSG_IGNORE packet before every packet, to protect CBC ciphers, and calls `send` for each. So one
-message costs two system calls and, with TCP_NODELAY, two TCP segments. Combined, it costs one of each, and messages of
-tasks that start in the same iteration share even those.
+message costs two system calls and, with TCP_NODELAY, two TCP segments. Combining the writes halves both. If several
+tasks send messages in the same iteration, those messages also share one call.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import asyncio
 from typing import Any
 
 MAX_UNSENT_BYTES = 1 << 28
-"""The most bytes to buffer for a server. A server that keeps requesting but never reads is disconnected."""
+"""The maximum number of bytes to buffer for a server. If it stops reading and this fills up, we disconnect."""
 
 
 class CoalescingTransport:

@@ -42,11 +42,11 @@ class SshConnection:
 
     @property
     def alive(self) -> bool:
-        """Whether a connection is up as far as is known."""
+        """Whether at least one of the SSH connections is still open."""
         return not self._closed and any(not connection.is_closed() for connection in self._connections)
 
     async def start(self, argv: Sequence[str], *, pty: bool = False) -> SshProcess:
-        """Start `argv` on the host; the words are quoted for its login shell."""
+        """Start `argv` on the host, quoted for its login shell."""
         command = command_line(argv, self._options.shell_type)
         tried = 0
         while True:
@@ -60,7 +60,7 @@ class SshConnection:
     async def _add_connection(self, tried: int) -> None:
         """Open another connection, after the first `tried` ones refused a session. Raises HostUnreachable.
 
-        Nothing is opened if another task has just done so. If that task's login failed, its error is raised here too.
+        If another task has just opened one, this does nothing. If that task's login failed, its error is raised here.
         """
         earlier_failure = self._failure
         async with self._login_lock:
@@ -91,7 +91,7 @@ class SshConnection:
         await asyncio.gather(*(_wait_closed(connection) for connection in self._connections))
 
     async def _session(self, connection: asyncssh.SSHClientConnection, command: str, *, pty: bool) -> SshProcess | None:
-        """Open a session; None if this connection takes no more of them."""
+        """Run `command` in a new session. Return None if this connection accepts no more sessions."""
         if not self.alive:
             raise self._lost(None)
         if connection.is_closed():

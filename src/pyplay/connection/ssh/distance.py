@@ -12,7 +12,8 @@ if TYPE_CHECKING:
 SLOW_ROUND_TRIP = 0.005
 """The round-trip time, in seconds, above which saving bytes matters more than saving host CPU time.
 
-A new connection sends about 14 KB and then waits for an acknowledgement (RFC 6928).
+A new TCP connection sends only about 14 KB before it waits for an acknowledgement (RFC 6928). So a longer first message
+costs an extra round trip.
 """
 
 _TCP_INFO_SIZE = 152
@@ -22,7 +23,7 @@ _MIN_RTT_OFFSET = 148
 
 
 def is_far(connection: asyncssh.SSHClientConnection) -> bool:
-    """Whether the round trip is slow. True if it is unknown, as on other kernels than Linux or behind a jump host."""
+    """Whether the round trip is slow. True if it is unknown, as it is outside Linux or behind a jump host."""
     sock = connection.get_extra_info("socket")
     if sock is None or connection.get_extra_info("remote_peername") is not None:
         return True

@@ -43,7 +43,7 @@ class KnownKeys:
     places: dict[str, str] = field(default_factory=dict[str, str])  # key type → file:line
 
     def drop_small(self, bits: int) -> None:
-        """Trust no RSA key of fewer than `bits` bits."""
+        """Remove the RSA keys of fewer than `bits` bits from the trusted keys."""
         self.trusted = [key for key in self.trusted if not is_small(key, bits)]
 
 
@@ -132,7 +132,7 @@ class KnownHosts:
 
 
 def _hash_name(entry: str) -> str:
-    """Hide a name as HashKnownHosts does."""
+    """Hash a host name with a new salt, as HashKnownHosts does."""
     salt = secrets.token_bytes(20)
     digest = hmac.new(salt, entry.encode(), hashlib.sha1).digest()
     return f"|1|{base64.b64encode(salt).decode()}|{base64.b64encode(digest).decode()}"

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import ConnectionOptions
 
-MAX_HOSTS_PER_JUMP = 200  # sshd needs a descriptor for each host, and usually has about a thousand
+MAX_HOSTS_PER_JUMP = 200  # sshd needs a file descriptor for each host, and is usually limited to 1024
 
 
 @dataclass(eq=False, slots=True)
@@ -28,7 +28,7 @@ class SharedJump:
 
     @property
     def lost(self) -> bool:
-        """Whether there is no connection any more."""
+        """Whether the login failed or the connection has closed."""
         task = self.login
         return task.done() and (task.cancelled() or task.exception() is not None or task.result().is_closed())
 

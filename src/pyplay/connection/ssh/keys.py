@@ -26,7 +26,10 @@ DEFAULT_IDENTITIES = ("~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa", "
 
 @dataclass(slots=True)
 class KeyFile:
-    """One identity file: its key (paired with the `-cert.pub` file next to it, if any), or why it cannot be used."""
+    """One identity file. `key` is its private key, or None if `problem` says why it cannot be used.
+
+    If there is a `-cert.pub` file next to it, `key` is the pair (private key, path of that certificate).
+    """
 
     key: Any = None
     public: bytes | None = None
@@ -47,7 +50,7 @@ class OfferedKeys:
 
     keys: list[Any] = field(default_factory=list[Any])
     tried: list[str] = field(default_factory=list[str])
-    token: str = ""  # a default identity that needs a security key
+    security_key_path: str = ""  # a default identity that was skipped because it needs a security key
 
 
 class KeyStore:
@@ -64,8 +67,8 @@ class KeyStore:
         """Return the keys to offer to a host. If no identities are configured, the default files are used.
 
         Configured identities come first. Each is read from its file, or taken from the agent if the file cannot be
-        used. The agent's other keys come last, because a server disconnects after too many keys. `identities_only`
-        omits them.
+        used. The agent's other keys come last, because a server disconnects after too many keys. They are left out
+        if IdentitiesOnly is set.
 
         Raises NeedsSsh if a configured identity needs a security key or bcrypt, and the agent does not hold it.
         """
@@ -103,7 +106,7 @@ class KeyStore:
         return offered
 
     async def _offer_defaults(self, offered: OfferedKeys, options: ConnectionOptions) -> None:
-        """Offer the default files. Those with a passphrase are offered only if there is nothing else."""
+        """Offer the default files. Ask for a passphrase only if there is no other key and no password."""
         files = {path: self._file(path, options.passphrase) for path in DEFAULT_IDENTITIES}
         if not offered.keys and options.password is None and not any(file.key for file in files.values()):
             files = {
@@ -111,7 +114,7 @@ class KeyStore:
             }
         for path, file in files.items():
             if file.needs_security_key:
-                offered.token = path
+                offered.security_key_path = path
             elif file.key is not None:
                 offered.keys.append(file.key)
                 offered.tried.append(path)
@@ -119,9 +122,9 @@ class KeyStore:
                 offered.tried.append(f"{path} ({file.problem})")
 
     async def _unlock(self, path: str, file: KeyFile) -> KeyFile:
-        """Decrypt a key file with a passphrase from the user, or return it unchanged. Raises NeedsSsh.
+        """Ask the user for the passphrase of `file`, and return the decrypted file. Raises NeedsSsh.
 
-        Each passphrase is requested once for all hosts.
+        Returns `file` unchanged if no valid passphrase is entered. The answer is reused for all hosts.
         """
         if self._ask is None:
             return file

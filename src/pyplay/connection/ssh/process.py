@@ -54,7 +54,7 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
         self._error.set_flow_control(flow_control)
 
     def data_received(self, data: bytes, datatype: int | None) -> None:
-        """Bytes on one of the two outputs."""
+        """Data has arrived on standard output or standard error."""
         (self._error if datatype == constants.EXTENDED_DATA_STDERR else self._out).feed(data)
 
     def eof_received(self) -> bool:
@@ -76,7 +76,7 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
         self._writable.clear()
 
     def resume_writing(self) -> None:
-        """The channel takes bytes again."""
+        """The channel's window has room again."""
         self._writable.set()
 
     def connection_lost(self, exc: Exception | None) -> None:
@@ -112,7 +112,7 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
         return await self._error.read(size)
 
     async def wait(self) -> int:
-        """Return the exit status, minus the signal's number, or -1 if the server did not say."""
+        """Return the exit status, -N if signal N killed the program, or -1 if the server reported neither."""
         await self._ended.wait()
         return self._status
 

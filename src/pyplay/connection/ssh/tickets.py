@@ -21,7 +21,7 @@ def has_gssapi() -> bool:
 def may_have_tickets(config: Path = CONFIG, caches: Path = CACHES) -> bool:
     """Whether the user may have Kerberos tickets, judging only by the environment and by files.
 
-    KEYRING and KCM caches cannot be inspected that way, so they are assumed to hold tickets if krb5.conf names a cache.
+    KEYRING and KCM caches are not files. So if krb5.conf configures any cache, that cache is assumed to hold tickets.
     """
     if os.environ.get("KRB5CCNAME") or os.environ.get("KRB5_CLIENT_KTNAME"):
         return True

@@ -62,7 +62,7 @@ CIPHERS = "^aes128-gcm@openssh.com,aes256-gcm@openssh.com,chacha20-poly1305@open
 
 
 class SshTransport:
-    """Opens SSH connections. Configuration, known hosts, keys, agents and jump hosts are read or connected once."""
+    """Opens SSH connections. All of them share the configuration, known hosts, keys, agents and jump hosts."""
 
     def __init__(
         self,
@@ -125,7 +125,10 @@ class SshTransport:
         raise AssertionError
 
     async def _login_again(self, options: ConnectionOptions) -> asyncssh.SSHClientConnection:
-        """Open an additional connection. It is too late to fall back to ssh. Raises HostUnreachable."""
+        """Open an additional connection to a host that is already connected. Raises HostUnreachable.
+
+        NeedsSsh is converted to HostUnreachable, because it is too late to fall back to the system's ssh.
+        """
         try:
             return await self._login(options)
         except NeedsSsh as need:
@@ -154,6 +157,7 @@ class SshTransport:
         return await self._handshake(options, target)
 
     async def _handshake(self, options: ConnectionOptions, target: SshTarget) -> asyncssh.SSHClientConnection:
+        """Connect and authenticate once. Raises _UnknownKey, HostUnreachable, NeedsSsh."""
         known = self._known_hosts(target).lookup(target.key_name, target.key_port)
         if known.authorities and target.ca_algorithms:
             raise NeedsSsh(
@@ -184,9 +188,8 @@ class SshTransport:
             except (OSError, asyncssh.Error, ValueError, EOFError) as error:
                 client = clients[-1] if clients else None
                 cause: Exception = error
-                if client and client.disconnect_reason.startswith(
-                    NO_COMMON_ALGORITHM
-                ):  # the server disconnected before we could report it
+                if client and client.disconnect_reason.startswith(NO_COMMON_ALGORITHM):
+                    # The server may disconnect first, and `error` then does not mention the algorithms.
                     cause = asyncssh.KeyExchangeFailed(client.disconnect_reason)
                 elif client and not client.has_banner and not target.proxy_command and _was_closed_by_peer(error):
                     cause = DroppedBeforeBanner()
@@ -233,8 +236,8 @@ class SshTransport:
             password=options.password,
             client_keys=offered.keys or None,
             agent_path=None,
-            # Only revoked keys are passed. Given the trusted ones, asyncssh would negotiate only their types, and a
-            # changed key of another type could not be reported. `_Client` checks the key instead.
+            # Only revoked keys are passed. If asyncssh were given the trusted keys, it would negotiate only their
+            # types. A changed key of another type could then not be reported. `_Client` checks the key instead.
             known_hosts=((), (), known.revoked),
             server_host_key_algs=_host_key_algorithms(target, known),
             kex_algs=list_algorithms("KexAlgorithms", target.kex) or list_algorithms("KexAlgorithms", KEX),
@@ -330,7 +333,7 @@ class _Client(asyncssh.SSHClient):
         return self._connection is not None and bool(self._connection.get_extra_info("send_cipher"))
 
     def connection_made(self, conn: asyncssh.SSHClientConnection) -> None:
-        """Wrap the transport to coalesce writes, and capture our disconnect reason; asyncssh has no hooks for these."""
+        """Patch the connection to combine writes and to record our disconnect reason, since asyncssh has no hooks."""
         self._connection = conn
         conn.set_extra_info(server_version="", send_cipher="")  # otherwise asyncssh returns the jump host's values
         transport: Any = getattr(conn, "_transport", None)
@@ -389,8 +392,8 @@ def _login_error(
     """
     if client and isinstance(client.key_error, _UnknownKey):
         return client.key_error
-    if isinstance(error, asyncssh.PermissionDenied) and offered.token:
-        return NeedsSsh(f"{offered.token} needs a security key, which the built-in client does not support")
+    if isinstance(error, asyncssh.PermissionDenied) and offered.security_key_path:
+        return NeedsSsh(f"{offered.security_key_path} needs a security key, which the built-in client does not support")
     reason = str(client.key_error) if client and client.key_error else explain_login(error, target, offered, options)
     return HostUnreachable(options.host, target.address, reason)
 
@@ -417,7 +420,7 @@ def _was_closed_by_peer(error: BaseException) -> bool:
 
 
 def _host_key_algorithms(target: SshTarget, known: KnownKeys) -> Any:
-    """Prefer the host's known key types, but accept others so that a changed key is detected."""
+    """Return the host key algorithms: the host's known key types first, then others, so that a changed key is seen."""
     configured = fit_algorithms("HostKeyAlgorithms", target.host_key_algorithms)
     if configured:
         return configured
@@ -435,14 +438,14 @@ def _jump_host_options(options: ConnectionOptions, jumps: tuple[Jump, ...]) -> C
     """
     last, file = jumps[-1], collect_arguments(options).config_file
     before = ",".join(_jump_text(jump) for jump in jumps[:-1])
-    words = [*(["-F", shlex.quote(file)] if file else []), *(["-J", before] if before else [])]
+    arguments = [*(["-F", shlex.quote(file)] if file else []), *(["-J", before] if before else [])]
     return ConnectionOptions(
         host=last.address,
         address=last.address,
         port=last.port,
         user=last.user,
         timeout=options.timeout,
-        ssh_common_args=" ".join(words),
+        ssh_common_args=" ".join(arguments),
     )
 
 
