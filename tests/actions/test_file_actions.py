@@ -5,8 +5,9 @@ from __future__ import annotations
 import hashlib
 import os
 import stat
+import threading
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import pytest
 
@@ -163,6 +164,23 @@ def test_fetch_flat_and_missing(bench: Bench, tmp_path: Path, there: Path) -> No
     result = bench.run(f"fetch: {{src: {there}/gone, dest: x/, fail_on_missing: false}}")
     assert not result.failed
     assert not (tmp_path / "x").exists()
+
+
+def test_fetch_reads_a_large_file_off_the_event_loop(
+    bench: Bench, there: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    threads: list[threading.Thread] = []
+    new = hashlib.new
+
+    def spy(name: str, **options: Any) -> Any:
+        threads.append(threading.current_thread())
+        return new(name, **options)
+
+    monkeypatch.setattr(hashlib, "new", spy)
+    (there / "f").write_bytes(bytes(2 << 20))
+    assert [bench.run(f"fetch: {{src: {there}/f, dest: got/}}").changed for _ in range(2)] == [True, False]
+    assert len(threads) == 3
+    assert threading.main_thread() not in threads
 
 
 def test_script_runs_and_leaves_nothing(bench: Bench, tmp_path: Path) -> None:

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, BinaryIO
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options, text
 from pyplay.actions.tables import with_module_options
+from pyplay.source.blocking import require_thread
 from pyplay.source.paths import is_dir, is_file
 
 if TYPE_CHECKING:
@@ -37,7 +38,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     if call.check_mode:
         return {"skipped": True, "msg": "check mode not (yet) supported for this module"}
     target = _local_path(call, src, dest, flat=args["flat"])
-    local_checksum = _digest(target, hashlib.sha1(usedforsecurity=False)) if is_file(target) else None
+    local_checksum = await call.render(_digest, target, "sha1") if is_file(target) else None
     module_args = {
         "src": src,
         "dest": dest,
@@ -49,7 +50,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
         module_result = await call.remote.module("fetch", module_args, sink=incoming.write)
         if module_result.get("failed") or module_result.get("missing"):
             return {key: value for key, value in module_result.items() if key not in ("missing", "sent")}
-        return _finish(module_result, incoming, target, src, validate=args["validate_checksum"])
+        result = _finish(module_result, incoming, target, src, validate=args["validate_checksum"])
+        return {**result, "md5sum": await call.render(_md5, target)}
     finally:
         incoming.discard()
 
@@ -72,7 +74,6 @@ def _finish(
         result.update(remote_checksum=module_result.get("checksum"), remote_md5sum=None)
     elif not is_file(target):
         raise ActionFailed(f"the host did not send {src}", file=src, dest=str(target))
-    result["md5sum"] = _md5(target)
     return result
 
 
@@ -161,7 +162,11 @@ def _mode_for(target: Path) -> int:
     return 0o666 & ~umask & (target.stat().st_mode if is_file(target) else 0o666)
 
 
-def _digest(path: Path, digest: Any) -> str:
+def _digest(path: Path, algorithm: str) -> str:
+    """Return a file's checksum. The host chose its size, so a large file is read in a thread."""
+    if path.stat().st_size > _CHUNK_SIZE:
+        require_thread()
+    digest = hashlib.new(algorithm, usedforsecurity=False)
     with path.open("rb") as stream:
         while data := stream.read(_CHUNK_SIZE):
             digest.update(data)
@@ -170,6 +175,6 @@ def _digest(path: Path, digest: Any) -> str:
 
 def _md5(path: Path) -> str | None:
     try:
-        return _digest(path, hashlib.md5(usedforsecurity=False))
+        return _digest(path, "md5")
     except ValueError:  # a FIPS system has no MD5
         return None
