@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import json
 import os
 import stat
 import threading
@@ -190,6 +191,17 @@ def test_script_runs_and_leaves_nothing(bench: Bench, tmp_path: Path) -> None:
     name, *rest = result.result["stdout"].rstrip("\n").split("|")
     assert rest == ["a b", "c", "env"]
     assert not Path(name).parent.exists()
+
+
+@pytest.mark.parametrize("task", ["script: s.sh", "raw: sh {directory}/s.sh; true"])
+def test_the_environment_is_on_no_command_line(bench: Bench, tmp_path: Path, task: str) -> None:
+    (tmp_path / "s.sh").write_text('#!/bin/sh\nprintf "%s|" "$A"; ps -ww -o args= -p $PPID\n')
+    value = " wombat\n\n'\\n $HOME é\n"
+    result = bench.run(f"{task.format(directory=tmp_path)}\nenvironment: {json.dumps({'A': value})}").result
+    seen, command_line = result["stdout"].split("|", 1)
+    assert seen == value
+    assert "s.sh" in command_line
+    assert "wombat" not in command_line
 
 
 def test_files_that_a_script_writes_are_readable_by_others(bench: Bench, there: Path, tmp_path: Path) -> None:

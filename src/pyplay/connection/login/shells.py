@@ -34,6 +34,11 @@ def exports(environment: Mapping[str, str], family: str) -> str:
     return "".join(_EXPORTS[family].format(name, _quoted(value, family)) for name, value in environment.items())
 
 
+def run_input_until(end: str) -> str:
+    """Return the command with which a POSIX shell runs its standard input up to the line `end`, and leaves the rest."""
+    return f"""eval "$(while IFS= read -r l && [ "$l" != {end} ]; do printf '%s\\n' "$l"; done)"; """
+
+
 def _quoted(word: str, family: str) -> str:
     quoted = shlex.quote(word)
     return quoted if family == "sh" or quoted == word else f"'{word.translate(_ESCAPES[family])}'"

@@ -261,12 +261,15 @@ class TaskRemote:
         marker = f"PYPLAY-{secrets.token_hex(8)}"
         shell = executable or named_shell(destination)
         family = destination.connection.shell_type if shell is None else "sh"
-        command = shells.exports(self._environment, family) + command
+        exports = shells.exports(self._environment, family)
         if destination.connection.plugin is not None:
-            shell_argv = [shell or DEFAULT_SHELL, "-c", command]
+            shell_argv = [shell or DEFAULT_SHELL, "-c", exports + command]
             done = await cast("CommandConnection", connection).execute(shell_argv, destination.become, stdin)
             return _raw_result(done.status, done.out, done.errors, destination)
-        line = f"echo; echo {marker}; {command}"
+        if exports and family == "sh":  # other users can read a command line, and sudo logs it
+            stdin = f"{exports}\n{marker}\n".encode("utf-8", "surrogateescape") + stdin
+            exports = shells.run_input_until(marker)
+        line = f"echo; echo {marker}; {exports}{command}"
         # become runs a POSIX shell, so `>&2` works; a login shell might not support it
         if destination.become is not None and executable is None:
             line = f"echo {_STDERR_PREFIX}{marker} >&2; {line}"
