@@ -13,7 +13,7 @@ NAMES = [
     *("Pop!_OS", "Schrödinger's Cat", "PR/SM", "OS/390", "9000/800", "3.0.7(0.338/5/3)", "7 (Core)"),
 ]
 PATHS = ["../a", "/etc/a", " /a", "~/a", "~root", ".", "a/../../b", "$HOME", "1./etc/a", "a/. ./b", ["/a"], {"/a": 1}]
-PATHS += ["host_vars/db1", "group_vars/db/vault", "a host_vars/sidney", "/sid", "*", "db[12]", "x" * 300]
+PATHS += ["Host_vars", "fetched/db1", "vars/db/vault", "a vars/sidney", "/sid", "*", "db[12]", "x" * 300]
 SYNTAX = ["a;b", "a|b", "a&b", "`a`", "a>b", "a<b", "a\nb", "a\\", "a file=b", "-oProxyCommand", "{a,b}", "\ud800"]
 
 
@@ -35,6 +35,20 @@ def test_a_host_name_is_one_word(value: str, *, stays: bool) -> None:
 def test_a_fact_is_empty_only_if_it_can_be_on_a_real_system(value: str | None) -> None:
     facts = dict.fromkeys(("ansible_hostname", "os_family", "ansible_distribution_release"), value)
     assert sanitize({"ansible_facts": facts})["ansible_facts"] == {"ansible_distribution_release": value}
+
+
+@pytest.mark.parametrize(
+    ("name", "key", "honest"),
+    [
+        ("ansible_date_time", "iso8601", "2026-01-31T12:00:00Z"),
+        ("ansible_default_ipv4", "address", "192.0.2.1"),
+        ("default_ipv6", "gateway", "fe80::1%eth0"),
+    ],
+)
+def test_dates_and_addresses_are_names(name: str, key: str, honest: str) -> None:
+    for value in (honest, "../a", "1;reboot"):
+        facts = sanitize({"ansible_facts": {name: {key: value, "tz_offset": "-0500"}}})["ansible_facts"]
+        assert (name in facts) == (value == honest)
 
 
 def test_other_modules_may_use_a_standard_name_for_a_structure() -> None:

@@ -20,11 +20,24 @@ Caches store this key separately from the facts themselves, so a host cannot for
 _NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in (
     "architecture", "distribution", "distribution_file_variety", "distribution_major_version",
     "distribution_minor_version", "distribution_release", "distribution_version", "domain", "fqdn", "hostname",
-    "kernel", "lsb", "machine", "machine_id", "nodename", "os_family", "pkg_mgr", "service_mgr", "system",
+    "kernel", "machine", "machine_id", "nodename", "os_family", "pkg_mgr", "service_mgr", "system",
     "userspace_architecture", "userspace_bits", "virtualization_role", "virtualization_type",
 ))  # fmt: skip
 """The standard facts that playbooks use in file names. On an honest host, none of them is a path."""
 
+_ADDRESS_KEYS = ("address", "alias", "broadcast", "gateway", "interface", "macaddress", "netmask", "network", "prefix")
+_NAME_KEYS = {prefix + name: keys for prefix in ("", "ansible_") for name, keys in (
+    ("lsb", ("id", "codename", "release", "major_release")),
+    ("default_ipv4", _ADDRESS_KEYS),
+    ("default_ipv6", _ADDRESS_KEYS),
+    ("date_time", (
+        "date", "time", "epoch", "epoch_int", "iso8601", "iso8601_basic", "iso8601_basic_short", "iso8601_micro",
+        "year", "month", "day", "hour", "minute", "second", "weekday", "weekday_number", "weeknumber",
+    )),
+)}  # fmt: skip
+"""The standard facts that are mappings, and their keys that playbooks use in file names and commands."""
+
+_VARS_DIRECTORY = late_pattern(r"(?i)(?:host|group).vars")
 _HOST_NAME_ENDINGS = ("domain", "fqdn", "hostname", "machine_id", "nodename")
 _NEVER_EMPTY = (
     *("architecture", "distribution", "fqdn", "hostname", "kernel", "machine", "nodename", "os_family"),
@@ -43,7 +56,9 @@ _WORD_WITH_SLASH = late_pattern(
 
 def drop_paths(facts: dict[str, Any]) -> list[str]:
     """Remove the standard facts that are not plain names, and return a warning for each."""
-    names = sorted(name for name in facts.keys() & _NAME_FACTS if not _is_harmless(name, facts[name]))
+    names = sorted(
+        name for name in (*_NAME_FACTS, *_NAME_KEYS) if name in facts and not _is_harmless(name, facts[name])
+    )
     for name in names:
         del facts[name]
     return [f"the fact {name} is ignored: it must be a name, but the host sent a path or other text" for name in names]
@@ -51,8 +66,8 @@ def drop_paths(facts: dict[str, Any]) -> list[str]:
 
 def _is_harmless(name: str, value: Any) -> bool:
     """Whether the value of the fact `name` is safe to use in a file name."""
-    if name.endswith("lsb") and is_map(value):
-        return all(_is_name(value.get(key)) for key in ("id", "codename", "release", "major_release"))
+    if name in _NAME_KEYS:
+        return not is_map(value) or all(_is_name(value.get(key)) for key in _NAME_KEYS[name])
     if not name.startswith("ansible_") and (is_map(value) or is_list(value)):  # perhaps another module's unrelated fact
         return ".." not in str(value) and "$" not in str(value) and all(_is_name(str(member)) for member in value)
     if name.endswith(_NEVER_EMPTY) and (value is None or not str(value).strip()):
@@ -65,5 +80,7 @@ def _is_name(value: Any) -> bool:
     if isinstance(value, (dict, list)) or len(text) > _MAX_LENGTH or not text.isprintable():
         return False
     if text.lstrip().startswith((".", "~", "-")) or ".." in text or not _NAME.fullmatch(text):
+        return False
+    if _VARS_DIRECTORY.search(text):  # as in "{{ ansible_distribution }}/{{ ansible_distribution_version }}.yml"
         return False
     return all(_WORD_WITH_SLASH.fullmatch(word) for word in text.split() if "/" in word)
