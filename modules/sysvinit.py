@@ -63,7 +63,7 @@ class Script(initscripts.InitScript):
 
     def _call(self, verb):
         detach_prefix = ["setsid", "-f"] if self.module.args["daemonize"] and verb in ("start", "restart") else []
-        return self.module.run_command(detach_prefix + [self.script, verb] + self._words())
+        return self.module.run_command(detach_prefix + [self.script, verb] + self._extra_arguments())
 
 
 def run(module):

@@ -24,7 +24,7 @@ def tree(top: Path, files: dict[str, str]) -> Root:
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(text)
     root = Root(str(top))
-    root.live = False
+    root.is_real_host = False
     return root
 
 

@@ -10,7 +10,10 @@ import errno
 
 BUG_STATUS = 70
 OUT_OF_RESOURCES_STATUS = 71
-"""The exit codes with which a helper process reports each case. Source: EX_SOFTWARE and EX_OSERR of sysexits.h."""
+"""The exit codes of a pyplay child process that hit a bug, or that ran out of resources.
+
+Source: EX_SOFTWARE and EX_OSERR in sysexits.h.
+"""
 
 _RESOURCE_ERRNOS = frozenset({errno.EAGAIN, errno.EMFILE, errno.ENFILE, errno.ENOMEM})
 
@@ -23,7 +26,7 @@ def is_out_of_resources(error: BaseException) -> bool:
 def describe_crash(error: BaseException, directory: str | None = None) -> tuple[str, str]:
     """Return a one-line message for `error`, and advice for the user.
 
-    The traceback of a bug goes to a new file in `directory`, by default the temporary directory.
+    If `error` is a bug, its traceback is saved to a new file in `directory`, which defaults to the temporary directory.
     """
     if is_out_of_resources(error):
         return describe_out_of_resources((isinstance(error, OSError) and error.strerror) or "out of memory")

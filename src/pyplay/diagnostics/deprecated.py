@@ -1,7 +1,8 @@
 """The features that ansible-core 2.21 accepts with a deprecation warning, and what to use instead.
 
-All of pyplay's deprecation warnings are listed here, and `deprecated` builds the diagnostic for one of them. The
-exception is deprecated module options, which the modules report themselves on the host.
+This file lists pyplay's deprecation warnings, and the function `deprecated` builds the diagnostic for one of them.
+Deprecated module options are not listed, because the modules report those on the host.
+
 Source: observed by running ansible-core 2.21.
 """
 
@@ -68,10 +69,10 @@ SPELLINGS: Mapping[str, tuple[str, str]] = {
 """The message and the advice for each warning code. Both are format strings, which `deprecated` fills in."""
 
 ONCE_PER_RUN = frozenset({"injected-fact"})
-"""Warnings that are so common that each distinct message is shown only once per run, wherever it occurs."""
+"""The codes of very common warnings. Each distinct message is shown once per run, even if it occurs in many places."""
 
 ONCE_PER_LOCATION = frozenset({"bool-coercion", "first-found-split", "from-yaml-object"})
-"""Warnings whose text can differ from host to host. Only the first one for each source location is shown."""
+"""The codes of warnings whose text can differ from host to host. Each is shown once per source location."""
 
 YAML_TAGS: Mapping[str, str] = {
     "!vault-encrypted": "!vault",
@@ -97,13 +98,16 @@ ADHOC_OPTIONS: Mapping[str, str] = {
     "-o": "ANSIBLE_STDOUT_CALLBACK=oneline with ANSIBLE_LOAD_CALLBACK_PLUGINS=1",
     "-t": "ANSIBLE_CALLBACKS_ENABLED=tree and ANSIBLE_CALLBACK_TREE_DIR",
 }
-"""Deprecated options of ad-hoc commands only."""
+"""Options that are deprecated only for ad-hoc commands, and what to use instead."""
 
 
 class OldSetting:
-    """A deprecated setting: its environment variables, its `keys` in a `section` of ansible.cfg, and advice.
+    """A deprecated setting.
 
-    This is not a dataclass, because defining one would slow down every start of pyplay.
+    `env` lists the environment variables that set it. `keys` lists its names in ansible.cfg, and `section` is the
+    section that they belong to. `instead` is the advice for the user.
+
+    This is not a dataclass, because defining a dataclass would slow down every start of pyplay.
     """
 
     __slots__ = ("env", "instead", "keys", "section")

@@ -36,7 +36,7 @@ class PyplayError(Exception):
 class AuthorError(PyplayError):
     """An error in something that the user wrote. `diagnostics` lists all the problems found, at least one."""
 
-    exit_code = 1  # unless `cli.edge` maps it to one of Ansible's exit codes
+    exit_code = 1  # the default; `cli.edge` uses Ansible's exit codes for some errors
 
     def __init__(self, diagnostics: Iterable[Diagnostic]) -> None:
         self.diagnostics = tuple(diagnostics)
@@ -50,14 +50,14 @@ class AuthorError(PyplayError):
         origin: Origin | None = None,
         *,
         label: str = "",
-        help: str = "",  # noqa: A002  # the field's name
+        help: str = "",  # noqa: A002  # named after `Diagnostic.help`
         length: int = 0,
     ) -> Self:
         """Create the error with a single diagnostic. The arguments are fields of `Diagnostic`."""
         return cls([Diagnostic(code, message, origin, label=label, help=help, length=length)])
 
     def with_origin(self, origin: Origin | None) -> Self:
-        """Return the same error with `origin` set on every diagnostic that has none."""
+        """Return a copy of this error in which the diagnostics without a location point at `origin`."""
         return type(self)(d if d.origin is not None else replace(d, origin=origin) for d in self.diagnostics)
 
     def with_prefix(self, prefix: str) -> Self:
@@ -85,8 +85,8 @@ class UndefinedError(TemplateError):
     """A variable or attribute that is not defined."""
 
 
-class HostUnreachable(PyplayError):  # noqa: N818  # the established term
-    """There is no connection to `host` at `address`, or it was lost; `reason` is the transport's message."""
+class HostUnreachable(PyplayError):  # noqa: N818  # "unreachable" is Ansible's term
+    """The connection to a host could not be opened, or was lost. `reason` is the message from the transport."""
 
     def __init__(self, host: str, address: str, reason: str) -> None:
         self.host, self.address, self.reason = host, address, reason
@@ -98,7 +98,10 @@ class RunnerEnded(HostUnreachable):
 
 
 class BecomeError(PyplayError):
-    """Becoming `user` by `method` was refused; `reason` explains why, without secrets."""
+    """Becoming another user was refused.
+
+    `method` is the become method, such as sudo. `reason` explains the refusal and contains no secrets.
+    """
 
     def __init__(self, method: str, user: str, reason: str) -> None:
         self.method, self.user, self.reason = method, user, reason
@@ -108,7 +111,7 @@ class BecomeError(PyplayError):
     def no_such_user(self) -> bool:
         """Whether the message from sudo, su or doas says that the user does not exist."""
         reason = self.reason.lower()
-        return any(words in reason for words in ("unknown user", "does not exist", "no passwd entry", "unknown id"))
+        return any(phrase in reason for phrase in ("unknown user", "does not exist", "no passwd entry", "unknown id"))
 
 
 class RunnerError(PyplayError):
@@ -118,8 +121,8 @@ class RunnerError(PyplayError):
 class WorkerError(PyplayError):
     """A worker process could not be started.
 
-    `is_bug` is true if the cause is a crash of the zygote, the process that forks the workers. In that case the zygote
-    has already printed a request for a bug report.
+    Workers are forked by a helper process, the zygote. `is_bug` is true if the zygote crashed. In that case it has
+    already asked the user for a bug report.
     """
 
     def __init__(self, message: str, *, is_bug: bool = False) -> None:

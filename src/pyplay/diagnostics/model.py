@@ -23,10 +23,13 @@ class Severity(StrEnum):
 
 
 PLUGIN_MESSAGE = "plugin-message"
-"""The diagnostic code for a message that a user's plugin displays. It is shown as it is, even if it is repeated."""
+"""The diagnostic code for a message from a user's plugin.
+
+The message is shown unchanged, and repeats are not dropped.
+"""
 
 AD_HOC = "<adhoc>"
-"""The `path` of the play generated for an ad-hoc command. Locations in it are not shown."""
+"""The `Origin.path` of the play that is generated for an ad-hoc command. Locations in that play are not shown."""
 
 
 class Origin(NamedTuple):
@@ -47,7 +50,7 @@ class Origin(NamedTuple):
         return f"{self.path}:{self.line}:{self.column}" if self.column else f"{self.path}:{self.line}"
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Pickle three times faster than `NamedTuple` does, because thousands of origins are sent to the workers."""
+        """Pickle the origin three times faster than `NamedTuple` does. Thousands of origins are sent to the workers."""
         return _unpickle_origin, tuple(self)
 
     @property
@@ -57,6 +60,7 @@ class Origin(NamedTuple):
 
 
 def _unpickle_origin(*fields: Any) -> Origin:
+    """Rebuild an origin with `tuple.__new__`, which is faster than calling the class."""
     return _new(Origin, fields)
 
 

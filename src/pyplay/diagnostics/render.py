@@ -63,6 +63,7 @@ def render_core_form(diagnostic: Diagnostic, *, color: bool = False) -> str:
 
 
 def _source(diagnostic: Diagnostic) -> str | None:
+    """Return the source line to show for `diagnostic`, or None to show no line. See `Diagnostic.source`."""
     if diagnostic.source is not None or diagnostic.origin is None:
         return diagnostic.source or None
     return source_line(diagnostic.origin)
@@ -82,7 +83,7 @@ def source_line(origin: Origin) -> str | None:
                 line = next(islice(file, origin.line - 2, None), None)
     except OSError:
         return None
-    if line is None or first.startswith("$ANSIBLE_VAULT"):  # line numbers refer to the decrypted text
+    if line is None or first.startswith("$ANSIBLE_VAULT"):  # the line number refers to the decrypted text
         return None
     return line.rstrip("\n")
 
@@ -105,6 +106,7 @@ class _Painter:
 
 
 def _gutter(origin: Origin | None, source: str | None) -> str:
+    """Return the blank left margin, which is as wide as the line number that is shown with the source line."""
     return " " * len(str(origin.line)) if origin and source is not None else " "
 
 
@@ -122,18 +124,20 @@ def _details(diagnostic: Diagnostic, source: str | None, gutter: str, paint: _Pa
 
 
 def _footer(kind: str, text: str, gutter: str, paint: _Painter) -> str:
+    """Return a line such as `= help: …`. Any further lines of `text` are aligned with its first line."""
     first, *rest = escape(text).splitlines() or [""]
     body = "\n".join([first, *(f"{gutter}   {' ' * len(kind)}  {line}" for line in rest)])
     return f"{gutter} {paint(BLUE, '=')} {paint(BOLD, kind)}: {body}"
 
 
 def _excerpt(diagnostic: Diagnostic, origin: Origin, source: str, gutter: str, paint: _Painter) -> list[str]:
+    """Return the lines that show the source line, with a caret under it if the column is known."""
     bar = paint(BLUE, "|")
     column = min(origin.column - 1, len(source)) if origin.column else -1
-    before, marked, after = _split_at_caret(source, max(column, 0), diagnostic.length)
-    lines = [f"{gutter} {bar}", f"{paint(BLUE, str(origin.line))} {bar} {before}{marked}{after}".rstrip()]
+    before, underlined, after = _split_at_caret(source, max(column, 0), diagnostic.length)
+    lines = [f"{gutter} {bar}", f"{paint(BLUE, str(origin.line))} {bar} {before}{underlined}{after}".rstrip()]
     if column >= 0:
-        caret = "^" * max(1, _display_width(marked))
+        caret = "^" * max(1, _display_width(underlined))
         label = f" {escape(diagnostic.label)}" if diagnostic.label else ""
         lines.append(
             f"{gutter} {bar} {' ' * _display_width(before)}{paint(SEVERITY_COLORS[diagnostic.severity], caret + label)}"
@@ -144,16 +148,19 @@ def _excerpt(diagnostic: Diagnostic, origin: Origin, source: str, gutter: str, p
 
 
 def _split_at_caret(source: str, column: int, length: int) -> tuple[str, str, str]:
-    """Split a source line into the parts before, under and after the caret, all safe to print and not too wide."""
+    """Split a source line into the parts before the caret, above it and after it.
+
+    The parts are escaped for printing. A long line is cut down to about `MAX_SHOWN` characters around the caret.
+    """
     start = 0
     if column > MAX_SHOWN - 40:
         start = column - 40
     before = source[start:column]
-    marked = source[column : column + max(length, 1)][: MAX_SHOWN - len(before)]
-    room = MAX_SHOWN - len(before) - len(marked)
-    tail = source[column + len(marked) :]
+    underlined = source[column : column + max(length, 1)][: MAX_SHOWN - len(before)]
+    room = MAX_SHOWN - len(before) - len(underlined)
+    tail = source[column + len(underlined) :]
     after = tail[:room] + ("…" if len(tail) > room else "")
-    shown = [escape(part.replace("\t", "    ")) for part in (before, marked, after)]
+    shown = [escape(part.replace("\t", "    ")) for part in (before, underlined, after)]
     if start:
         shown[0] = "…" + shown[0]
     return shown[0], shown[1], shown[2]

@@ -25,15 +25,15 @@ def distance(left: str, right: str, limit: int) -> int:
             if i > 1 and j > 1 and a == right[j - 2] and b == left[i - 2]:
                 cost = min(cost, two_rows_up[j - 2] + 1)
             row.append(cost)
-        if min(row) > limit and min(row_above) >= limit:  # a swap can skip one row, so check both
+        if min(row) > limit and min(row_above) >= limit:  # a swap looks two rows back, so check both rows
             return limit + 1
     return min(row[-1], limit + 1)
 
 
 def nearest(word: str, known: Iterable[str]) -> str | None:
-    """Return the word of `known` that is nearest to `word`, or None if none is close enough.
+    """Return the entry in `known` that is closest to `word`, or None if no entry is close enough.
 
-    Case is ignored, and `-` equals `_`. Ties go to the first word in alphabetical order.
+    Case is ignored, and `-` equals `_`. If several entries are equally close, the alphabetically first one wins.
     """
     folded = _fold(word)
     limit = 1 if len(word) < 5 else 2 if len(word) < 10 else 3

@@ -1,11 +1,12 @@
 """Run a module in the background, for tasks with `async`.
 
-The Runner's child for the call forks twice, reports that the job has started, and exits. That leaves a *watcher*
-process in its own session, with the module as its child. Both survive the end of the Runner, sudo and the connection.
+The Runner (pyplay's process on the host) forks a child for the call. That child forks twice, reports that the job has
+started, and exits. What remains is a *watcher* process in its own session, with the module as its child. Both keep
+running after the Runner, sudo and the connection have ended.
 
-The watcher stops the module after `limit` seconds, and writes the result to the status file `DIR/JID`. It always writes
-by renaming, so readers never see a partial file. The file's location and keys are the same as in Ansible, because
-`async_status` and users rely on them. Python 3.6 and up.
+The watcher stops the module when the job's time limit is over. It writes the result to the job's status file, which is
+named after the job ID. The file is always replaced by a rename, so readers never see a partial file. Its location and
+keys are the same as in Ansible, because `async_status` and users rely on them. Python 3.6 and up.
 """
 
 import os
@@ -25,8 +26,13 @@ DIRECTORY = "~/.ansible_async"
 def detach(job, folder, run, inputs):
     """Start `run(*inputs)` as a background job, print the call's result, and return the call's exit status.
 
-    `job` has the keys `jid`, `limit` (seconds, or 0 for none) and `dir`. If `dir` is None, ANSIBLE_ASYNC_DIR or
-    ~/.ansible_async is used. `folder` is the call's temporary directory, which is removed when the job ends.
+    `job` is a dict with these keys:
+
+    - `jid`: the job ID.
+    - `limit`: the time limit in seconds, or 0 for no limit.
+    - `dir`: the directory for the status file. None means ANSIBLE_ASYNC_DIR, or else ~/.ansible_async.
+
+    `folder` is the call's temporary directory, which is removed when the job ends.
     """
     directory = job["dir"] or os.environ.get("ANSIBLE_ASYNC_DIR") or DIRECTORY
     path = os.path.join(os.path.expanduser(os.path.expandvars(directory)), os.path.basename(job["jid"]))
@@ -67,7 +73,7 @@ def print_result(result):
 def watch(limit, file, status, folder, run, inputs):
     """Run the module, wait for it to finish or time out, and record its result.
 
-    `file` is the status file: a directory descriptor and a name.
+    `file` locates the status file. It is a pair: the file descriptor of the directory, and the file name.
     """
     null = os.open(os.devnull, os.O_RDWR)
     out, err = tempfile.TemporaryFile(), tempfile.TemporaryFile()  # noqa: SIM115  # stays open
@@ -91,11 +97,11 @@ def watch(limit, file, status, folder, run, inputs):
 
 
 def wait(pid, limit):
-    """Return the status of the module, or None if it takes longer than `limit` seconds."""
+    """Return the wait status of the process `pid`, or None if it is still running after `limit` seconds."""
     if not limit:
         return os.waitpid(pid, 0)[1]
-    until, pause = time.monotonic() + limit, 0.01
-    while time.monotonic() < until:
+    deadline, pause = time.monotonic() + limit, 0.01
+    while time.monotonic() < deadline:
         done, status = os.waitpid(pid, os.WNOHANG)
         if done:
             return status
@@ -144,9 +150,9 @@ def outcome(wait_status, out, err):
 
 
 def write_status(directory_fd, name, content):
-    """Atomically write a file, readable only by its owner, into the directory descriptor `directory_fd`."""
+    """Atomically write `content` as JSON to the file `name` in the open directory `directory_fd`, with mode 0600."""
     temporary = ".%s.pyplay-%s" % (name, os.urandom(6).hex())
-    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600, dir_fd=directory_fd)
-    with os.fdopen(descriptor, "w") as file:
+    fd = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600, dir_fd=directory_fd)
+    with os.fdopen(fd, "w") as file:
         file.write(json_text.write(content))
     os.rename(temporary, name, src_dir_fd=directory_fd, dst_dir_fd=directory_fd)

@@ -1,11 +1,17 @@
-"""The code that runs in the child that the Runner forks for one module call.
+"""The code that runs in a child process of the Runner, to carry out one module call.
 
-The Runner is the process that stays on a host (`runner`). Its child resets signals and descriptors, runs the module and
-exits; it never returns to the Runner's loop. A Python module runs inside the child. For any other module, the child
-executes the program.
+The Runner is pyplay's long-lived process on a host (see `runner`). Its child resets signals and file descriptors, runs
+the module and exits. It never returns to the Runner's loop. A Python module runs inside the child. For any other
+module, the child executes the module as a program.
 
-`pipes` maps 1 and 2 to the pipes for stdout and stderr. If the call has a channel for file content
-(`module_utils.channel`), 3 is the pipe to the Runner and 4 the pipe from it. Python 3.6 and up.
+Several functions take `pipes`, a dict of (read end, write end) pairs:
+
+- 1 and 2 are the pipes for stdout and stderr.
+- 3 is the pipe to the Runner, and 4 is the pipe from the Runner. They exist only if the call transfers file content
+  (see
+  `module_utils.channel`).
+
+A *part* is one file of a module, identified by its digest. Python 3.6 and up.
 """
 
 # `signal` wraps `_signal` in enums. Using them would make a forked child copy many memory pages.
@@ -47,7 +53,8 @@ def become_module(runner, call, module, pipes):
 def run_module(runner, call, module, pipes):
     """Run the module in this process and exit with its status.
 
-    A call has `terms` if a plan or apply examines a third-party module. It then goes through `examining.wrapper`.
+    If a plan or an apply examines a third-party module, the call's header has the key `terms`. In that case
+    `examining.wrapper` takes over, and calls this function again to run the module itself.
     """
     status = 1
     try:
@@ -69,14 +76,15 @@ def run_module(runner, call, module, pipes):
 
 
 def detach_from_runner(runner, pipes):
-    """Detach from the Runner: reset the session, signals and descriptors."""
+    """Detach from the Runner: start a new session, and reset signal handlers and file descriptors."""
     _signal.set_wakeup_fd(-1)
     for number in (_signal.SIGCHLD, _signal.SIGTERM, _signal.SIGHUP):
         _signal.signal(number, _signal.SIG_DFL)
     _signal.signal(_signal.SIGINT, _signal.default_int_handler)
-    # This comes after resetting the handlers: from here on, the Runner can signal our process group to cancel the call.
+    # The handlers must be reset first. As soon as the new session exists, the Runner can cancel the call by signalling
+    # our process group.
     os.setsid()
-    runner_ends = [pipe[kind == 4] for kind, pipe in pipes.items()]
+    runner_ends = [pipe[kind == 4] for kind, pipe in pipes.items()]  # the Runner writes to pipe 4 and reads the others
     for number in set(runner.descriptors()).union(runner_ends):
         if number > 2:
             os.close(number)
@@ -91,7 +99,7 @@ def detach_from_runner(runner, pipes):
 def make_streams():
     """Return `sys.stdout` and `sys.stderr` for the children.
 
-    They always wrap descriptors 1 and 2, so one pair serves all.
+    They wrap file descriptors 1 and 2, so all children can use the same pair.
     """
     return (
         io.TextIOWrapper(io.open(1, "wb", closefd=False), "utf-8", "surrogateescape"),  # stays open
@@ -139,7 +147,10 @@ def exit_status(error):
 
 
 def print_traceback(caller=__file__):
-    """Print the current exception's traceback, without the outer frames that are in this file or the file `caller`."""
+    """Print the current exception's traceback, without pyplay's own outer frames.
+
+    Those are the frames in this file, and in the file whose path is `caller`.
+    """
     import traceback  # noqa: PLC0415  # imported on demand
 
     kind, error, trace = sys.exc_info()
@@ -181,12 +192,12 @@ def run_python(runner, call, module, pipes):
     if module.package:
         __import__(module.package)
         main.__package__ = module.package
-    exec(sources.code(module.main, module.path), main.__dict__)  # this is what a Runner is for
+    exec(sources.code(module.main, module.path), main.__dict__)  # runs the module
     return 0
 
 
 def new_main(name, module, sources):
-    """Return an empty module object called `name`, in which to execute the main file of `module`."""
+    """Return an empty Python module object called `name`. The main file of `module` is then executed in it."""
     main = type(sys)(name)
     main.__file__ = module.path
     main.__loader__ = sources
@@ -197,7 +208,7 @@ def prepare_module(module, sources):
     """Execute the top level of a built-in module in the Runner, so that each child only has to call `main`.
 
     This is safe because a built-in module has only definitions and the `__main__` guard at its top level.
-    Returns the module object, or None if that raised an exception.
+    Returns the module object, or None if executing it raised an exception.
     """
     main = new_main("__prepared__", module, sources)
     try:
@@ -210,16 +221,16 @@ def prepare_module(module, sources):
 
 def attached_blobs(call):
     """Return the file contents that were sent together with the call, by name."""
-    at = call.header["args"]
+    offset = call.header["args"]
     blobs = {}
     for name, size in call.header.get("blobs", ()):
-        blobs[name] = call.body[at : at + size]
-        at += size
+        blobs[name] = call.body[offset : offset + size]
+        offset += size
     return blobs
 
 
 def readable_descriptor(data):
-    """Return a descriptor from which `data` can be read. No file is left behind."""
+    """Return a file descriptor from which `data` can be read. No file is left behind."""
     if len(data) < 60000:  # fits in a pipe's buffer
         read_end, write_end = os.pipe()
         os.write(write_end, data)
@@ -236,15 +247,15 @@ def readable_descriptor(data):
 def run_site():
     """Set up `sys.path` as a plain `python3` would: PYTHONPATH, the site-packages directories and `.pth` files.
 
-    The Runner was started with -I -S, which skips this. Each child does it again, so that it sees the packages that
-    earlier tasks installed.
+    The Runner was started with -I -S, so Python skipped this setup. It is done in each child rather than once in the
+    Runner, so that a module sees the packages that earlier tasks installed.
     """
     import site  # noqa: PLC0415  # imported on demand
 
     extra = [path for path in os.environ.get("PYTHONPATH", "").split(os.pathsep) if path]
     sys.path[:0] = extra
-    same = os.geteuid() == os.getuid() and os.getegid() == os.getgid()
-    site.ENABLE_USER_SITE = same and not os.environ.get("PYTHONNOUSERSITE")
+    is_real_user = os.geteuid() == os.getuid() and os.getegid() == os.getgid()
+    site.ENABLE_USER_SITE = is_real_user and not os.environ.get("PYTHONNOUSERSITE")
     site.main()
     sys.path_importer_cache.clear()
 
@@ -284,37 +295,38 @@ def run_program(call, module, sources, pipes):
         os.execvp(command[0], command)
     except OSError as error:
         sys.stderr.write("%s: cannot be run: %s\n" % (command[0], error.strerror))
-        raise SystemExit(127)  # noqa: B904  # the message is all there is to say
+        raise SystemExit(127)  # noqa: B904  # the cause has just been printed
 
 
 def interpreter_argv(name, source, interpreters):
-    """Return the command that goes before a script's path to run it, or [] for a binary.
+    """Return the interpreter command that runs a script, without the script's path. Returns [] for a binary.
 
-    Running the interpreter explicitly works even in a directory that is mounted noexec. The interpreter is the one in
-    the `#!` line, unless `interpreters` overrides it. Python scripts default to the Runner's own Python.
+    Running the interpreter explicitly works even in a directory that is mounted noexec. The `#!` line names the
+    interpreter, and `interpreters` can map that name to another command. Python scripts default to the Runner's own
+    Python.
     """
     if not source.startswith(b"#!"):
         return [sys.executable] if name.endswith(".py") else []
-    words = source.split(b"\n", 1)[0][2:].decode("utf-8", "replace").strip().split(None, 1)
-    if os.path.basename(words[0]) == "env" and len(words) > 1:
-        words = words[1].replace("-S ", "", 1).split()
-    override = interpreters.get(os.path.basename(words[0]))
+    argv = source.split(b"\n", 1)[0][2:].decode("utf-8", "replace").strip().split(None, 1)
+    if os.path.basename(argv[0]) == "env" and len(argv) > 1:
+        argv = argv[1].replace("-S ", "", 1).split()
+    override = interpreters.get(os.path.basename(argv[0]))
     if override:
-        return override.split() + words[1:]
-    if os.path.basename(words[0]).startswith("python"):
-        return [sys.executable] + words[1:]  # noqa: RUF005
-    return words
+        return override.split() + argv[1:]
+    if os.path.basename(argv[0]).startswith("python"):
+        return [sys.executable] + argv[1:]  # noqa: RUF005
+    return argv
 
 
 def write_file(path, data, mode):
     """Write a new file with this mode."""
-    descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
-    with io.open(descriptor, "wb") as file:
+    fd = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
+    with io.open(fd, "wb") as file:
         file.write(data)
 
 
 def zip_member(path, digest, sources):
-    """Return the file name and content with which a part is stored in a zip. Bytecode gets a .pyc header."""
+    """Return the file name and the content under which a part is stored in a zip. Bytecode gets a .pyc header."""
     data = sources.parts[digest]
     if digest not in sources.compiled:
         return path, data

@@ -1,24 +1,27 @@
 """The Runner: the Python process that stays on a connected host and runs modules there.
 
-A worker process on the controller starts it through `bootstrap` and `sources`, and `shipping.session` talks to it over
-standard input and output. It runs from memory and knows nothing about playbooks. For each *call* of a module it forks a
-child (`child`), except that small built-in modules reuse one child (`shared_child`).
+A worker process on the controller starts the Runner through `bootstrap` and `sources`. `shipping.session` then talks to
+it over standard input and output. The Runner runs from memory and knows nothing about playbooks. For each *call* of a
+module it forks a child (`child`). Small built-in modules instead reuse one child, the *shared child* (`shared_child`).
 
 Messages are *frames*. A frame starts with 13 bytes: its kind (1 byte), then the call id, the header length and the body
 length (4 bytes each, big-endian). A JSON header, which may be empty, and a raw body follow. docs/runner.md lists the
 kinds.
 
 Calls run concurrently, up to the option `limit`, and each is answered as soon as it ends. A call ends when its child
-exits, not when its pipes close, because a daemon that it started may keep them open.
+exits, not when its pipes close, because a daemon that the module started may keep them open.
+
+A *lane* is a sequence of calls, for tasks or loop items, that the controller sent without waiting for results. The
+calls of a lane run one at a time, in order. A *group* is the calls in a lane that belong to the same task.
 
 The Runner shuts down when its input ends, or when no frame has arrived for `heartbeat` seconds. It then sends SIGTERM
-to the process group of each running call, and SIGKILL `grace` seconds later. Modules marked `finish` are allowed to
-complete. If the Runner itself is killed, `watchdog` stops the calls.
+to the process group of each running call, and SIGKILL `grace` seconds later. A module that sets `finish` in its OPTIONS
+is allowed to complete. If the Runner itself is killed, `watchdog` stops the calls.
 
 This file is loaded on every host of a run, so it imports very little. It must work on Python 3.6 and up.
 """
 
-import _signal  # `signal` wraps this in enums, which take longer to load than this whole file
+import _signal  # `signal` wraps `_signal` in enums, which take longer to load than this whole file.
 import errno
 import gc
 import os
@@ -47,8 +50,8 @@ MAX_BUFFERED = 1 << 18
 MISSING = 0xFFFFFFFF
 # A module that exits with this status blocks its whole lane, even the later items of its own loop.
 HALT = 93
-# If one of these files changes, a new login could get other groups, limits or rights, so a Runner that was started
-# with `become` asks to be replaced.
+# If one of these files changes, a new login could get other groups, limits or rights. A Runner that was started with
+# `become` therefore asks to be replaced.
 LOGIN_FILES = (
     "/etc/passwd",
     "/etc/group",
@@ -133,7 +136,10 @@ class Call:
 
 
 class Pipe:
-    """The Runner's end of a pipe from a child. `kind` is OUT, ERR, or LINE for the channel (`module_utils.channel`)."""
+    """The Runner's end of a pipe from a child.
+
+    `kind` is OUT for stdout, ERR for stderr, or LINE for the module's messages to the Runner (`module_utils.channel`).
+    """
 
     def __init__(self, runner, call, fd, kind):
         self.runner = runner
@@ -177,21 +183,21 @@ class Pipe:
     def forward_messages(self):
         """Forward the module's channel messages (kind, length, bytes) to the controller."""
         data = self.take_buffer()
-        at = 0
-        while len(data) - at >= 5:
-            size = int.from_bytes(data[at + 1 : at + 5], "big")
-            if len(data) - at < 5 + size:
+        offset = 0
+        while len(data) - offset >= 5:
+            size = int.from_bytes(data[offset + 1 : offset + 5], "big")
+            if len(data) - offset < 5 + size:
                 break
-            kind = CHANNEL_KINDS.get(data[at])
-            if data[at] == CALL_DONE:
-                self.runner.finish_shared(self.call, data[at + 5 : at + 5 + size])
+            kind = CHANNEL_KINDS.get(data[offset])
+            if data[offset] == CALL_DONE:
+                self.runner.finish_shared(self.call, data[offset + 5 : offset + 5 + size])
             elif kind is None:
                 self.call.used_blob = True
             else:
-                self.runner.send(frame(kind, self.call.number, None, data[at + 5 : at + 5 + size]))
-            at += 5 + size
-        if at < len(data):
-            self.chunks, self.size = [data[at:]], len(data) - at
+                self.runner.send(frame(kind, self.call.number, None, data[offset + 5 : offset + 5 + size]))
+            offset += 5 + size
+        if offset < len(data):
+            self.chunks, self.size = [data[offset:]], len(data) - offset
 
     def drain(self):
         """Read the remaining output of a finished call, up to a limit, because a daemon may keep writing forever."""
@@ -228,6 +234,7 @@ class Runner:
         self.shared_child = None
         # Shared children that were told to exit and have not been reaped yet.
         self.exiting_pids = set()
+        # The digest of each part that this process has imported, by module name.
         self.imported = {name: entry[0] for name, entry in sources.runner_table.items()}
         self.handlers = {}
         self.poll = select.poll()
@@ -237,6 +244,7 @@ class Runner:
         self.exit_requested = False
         self.watchdog = Watchdog()
         self.wake = os.pipe()
+        # If one of these files changes, for example because Python was upgraded, a new Runner must take over.
         self.watched = [sys.executable, os.__file__]
         self.stamps = file_stamps(self.watched)
         self.streams = make_streams()
@@ -264,7 +272,7 @@ class Runner:
         os._exit(0)
 
     def on_signal(self, *_):
-        """Record the request to exit; the wakeup descriptor wakes the loop."""
+        """Record the request to exit; the wakeup pipe wakes the loop."""
         self.exit_requested = True
 
     def watch(self, fd, handler, events=select.POLLIN):
@@ -273,17 +281,17 @@ class Runner:
         self.poll.register(fd, events)
 
     def unwatch(self, fd):
-        """Stop watching a descriptor."""
+        """Stop watching a file descriptor."""
         if self.handlers.pop(fd, None) is not None:
             self.poll.unregister(fd)
 
     def unwatch_and_close(self, fd):
-        """Stop watching a descriptor and close it."""
+        """Stop watching a file descriptor and close it."""
         self.unwatch(fd)
         os.close(fd)
 
     def descriptors(self):
-        """Return every Runner descriptor that a child must not keep."""
+        """Return the Runner's file descriptors that a newly forked child must close."""
         numbers = [self.watchdog.descriptor, self.wake[0], self.wake[1]]
         idle = [self.shared_child] if self.shared_child is not None and self.shared_child.call is None else []
         for call in list(self.calls.values()) + idle:
@@ -349,21 +357,21 @@ class Runner:
 
     def handle_frames(self):
         """Process the complete frames in the buffer."""
-        buffer, at = self.buffer, 0
-        while len(buffer) - at >= HEAD and not self.ending:
+        buffer, offset = self.buffer, 0
+        while len(buffer) - offset >= HEAD and not self.ending:
             number, header_size, body_size = (
-                int.from_bytes(buffer[at + place : at + place + 4], "big") for place in (1, 5, 9)
+                int.from_bytes(buffer[offset + place : offset + place + 4], "big") for place in (1, 5, 9)
             )
             if header_size > MAX_HEADER or body_size > MAX_BODY:
                 self.end()
                 return
-            middle = at + HEAD + header_size
+            middle = offset + HEAD + header_size
             if len(buffer) < middle + body_size:
                 break
-            header = json_text.read(buffer[at + HEAD : middle].decode()) if header_size else {}
-            self.handle_frame(buffer[at], number, header, bytes(buffer[middle : middle + body_size]))
-            at = middle + body_size
-        del buffer[:at]
+            header = json_text.read(buffer[offset + HEAD : middle].decode()) if header_size else {}
+            self.handle_frame(buffer[offset], number, header, bytes(buffer[middle : middle + body_size]))
+            offset = middle + body_size
+        del buffer[:offset]
 
     def handle_frame(self, kind, number, header, body):
         """Act on one frame."""
@@ -428,13 +436,13 @@ class Runner:
 
     def store_parts(self, header, body):
         """Store the parts and description that came with a call; return the rest of the body."""
-        at = 0
+        offset = 0
         for digest, size, compiled in header.get("new", ()):
-            self.sources.add_part(digest, zlib.decompress(body[at : at + size]), compiled)
-            at += size
+            self.sources.add_part(digest, zlib.decompress(body[offset : offset + size]), compiled)
+            offset += size
         if "describe" in header:
             self.modules[header["module"]] = Module(header["describe"])
-        return body[at:] if at else body
+        return body[offset:] if offset else body
 
     def preload(self, module):
         """Import the module's dependencies once, before forking, so that its children need not import them.
@@ -473,11 +481,12 @@ class Runner:
     def start_waiting(self):
         """Start the waiting calls, up to the limit on concurrent calls.
 
-        A *lane* is a sequence of tasks or loop items that the controller sent without waiting for results. Its calls
-        run one at a time, in order. A call is answered with BARRED, and not started, if an earlier failure in its lane
-        means that the playbook might never have reached it.
+        Two answers mean that a call was not started:
 
-        A call is answered with RENEW if a watched file has changed, so that a new Runner must take over.
+        - BARRED: an earlier call in the lane failed, so the playbook might never have reached this call. It is also
+          sent if a file
+          that the controller read for the call has changed since (`are_unchanged`).
+        - RENEW: a file in `self.watched` has changed, so a new Runner must take over.
         """
         busy = {call.lane for call in self.calls.values()} - {0}
         waiting, self.waiting = self.waiting, []
@@ -503,11 +512,11 @@ class Runner:
                 self.send(frame(RESULT, call.number, {"error": str(error)}))
 
     def block_lane(self, lane, group):
-        """Record that a call of `group` failed. With `group` None, block the lane for all groups."""
+        """Record that a call of `group` failed. If `group` is None, block the lane for all groups."""
         self.failed_groups.setdefault(lane, set()).add(group)
 
     def is_blocked(self, call):
-        """Whether this call's lane is blocked by anything other than a failure in the call's own group."""
+        """Whether an earlier failure in the lane blocks `call`. A failure in the call's own group does not."""
         return bool(self.failed_groups.get(call.lane, set()) - {call.group})
 
     def start(self, call):
@@ -663,26 +672,26 @@ class Runner:
 
 
 def try_reap(pid):
-    """Return the status of a child that has exited, None while it runs."""
+    """Return the wait status of a child that has exited, or None if it is still running."""
     try:
         reaped_pid, status = os.waitpid(pid, os.WNOHANG)
     except OSError:
-        return 255 << 8
+        return 255 << 8  # there is no such child, so report the exit status 255
     return status if reaped_pid else None
 
 
 def are_unchanged(files):
-    """Whether the controller's files that a call uses are unchanged, as far as this host can see them.
+    """Whether the files that the controller read for a call are unchanged, as far as this host can see them.
 
-    The controller read these files when it sent the call ahead. If the host is the controller's own machine, an earlier
-    task may have changed them since. `files` holds (path, ctime in ns, size, inode) for each.
+    The controller may send a call before the earlier tasks have finished. If the host is the controller's own machine,
+    one of those tasks may have changed the files since. `files` holds (path, ctime in ns, size, inode) for each file.
     """
     for path, *stamp in files:
         try:
-            status = os.stat(path)
+            file_stat = os.stat(path)
         except OSError:
             continue
-        if [status.st_ctime_ns, status.st_size, status.st_ino] != stamp:
+        if [file_stat.st_ctime_ns, file_stat.st_size, file_stat.st_ino] != stamp:
             return False
     return True
 

@@ -1,16 +1,23 @@
 """The shared child: a child of the Runner that runs one module call after another.
 
 The Runner, the process that runs modules on a host, normally forks for each call. For a small module, the fork costs
-more than the work. Built-in modules that do not alter the state of their process declare `shared` in their OPTIONS, and
-reuse this child instead. If the child hangs, crashes or is killed, only its current call fails.
+more than the work. Built-in modules that do not alter the state of their process can therefore set `shared` in their
+OPTIONS, and reuse this child instead. If the child hangs, crashes or is killed, only its current call fails.
 
-The child accepts another call only if the last one succeeded, read all the file content that it requested, and left the
-process unchanged (see `snapshot_state`). Otherwise the child returns the result and exits, and the Runner forks a new
-one for the next call.
+The child accepts another call only if the last call:
+
+- succeeded,
+- read all the file content that it requested, and
+- left the process unchanged (see `snapshot_state`).
+
+Otherwise the child returns the result and exits, and the Runner forks a new child for the next call.
 
 The Runner sends each call as a 4-byte length, followed by the marshalled call number, header and body. If the child
-does not have the module yet, its description and source files are included. The child answers over its channel with
-`E`, a length and the result. For its last call, it prints the result to standard output instead. Python 3.6 and up.
+does not have the module yet, the module's description and source files are included. The child answers over its message
+pipe (`module_utils.channel`) with `E`, a length and the result. For its last call, it prints the result to standard
+output instead.
+
+Python 3.6 and up.
 """
 
 import _signal
@@ -52,7 +59,7 @@ class SharedChild:
     def send_call(self, call, sources):
         """Send a call to the child, and return whether that worked.
 
-        If it did not, the Runner must dismiss the child.
+        After a failure, the Runner must make the child exit (`Runner.dismiss`).
         """
         header = {key: value for key, value in call.header.items() if key not in ("describe", "new")}
         new_module = None
@@ -67,7 +74,7 @@ class SharedChild:
             complete = os.write(self.feed_fd, len(data).to_bytes(4, "big") + data) == len(data) + 4
         except OSError:
             return False
-        if not complete:  # a small pipe buffer: the child must not run the partial call
+        if not complete:  # the pipe's buffer was too small, and the child must not run a partial call
             kill_one(self.pid)
             return False
         if new_module:
@@ -173,7 +180,7 @@ def snapshot_state():
     """Return the process state that a call must not change."""
     mask = os.umask(0o77)
     os.umask(mask)
-    # The lowest unused descriptor changes if a call leaks a descriptor or closes one of ours.
+    # The lowest unused file descriptor changes if a call leaks a file descriptor or closes one of ours.
     free = os.dup(0)
     os.close(free)
     try:
@@ -185,7 +192,7 @@ def snapshot_state():
     except OSError:
         children = None
     threads = sys.modules["threading"].active_count() if "threading" in sys.modules else 1
-    exit_handlers = sys.modules["atexit"]._ncallbacks() if "atexit" in sys.modules else 0  # noqa: SLF001  # there is no other way
+    exit_handlers = sys.modules["atexit"]._ncallbacks() if "atexit" in sys.modules else 0  # noqa: SLF001  # no public API
     users = os.getresuid() + os.getresgid() if hasattr(os, "getresuid") else os.getuid()
     signals = [_signal.getsignal(number) for number in SIGNALS]
     python = [list(sys.path), list(sys.meta_path), sys.getrecursionlimit(), id(sys.stdout), id(sys.stderr)]
@@ -195,10 +202,10 @@ def snapshot_state():
 def memory_usage():
     """Return the bytes of memory that this process holds, or 0 if that is unknown."""
     try:
-        number = os.open("/proc/self/statm", os.O_RDONLY)
+        fd = os.open("/proc/self/statm", os.O_RDONLY)
     except OSError:
         return 0
     try:
-        return int(os.read(number, 200).split()[1]) * 4096
+        return int(os.read(fd, 200).split()[1]) * 4096
     finally:
-        os.close(number)
+        os.close(fd)

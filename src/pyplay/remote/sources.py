@@ -1,6 +1,6 @@
 """The importer for Python files that the controller sends, and the entry point of the Runner.
 
-A *part* is one such file. Parts are kept in memory and never written to the host's disk.
+Each of those files is called a *part*. Parts are kept in memory and never written to the host's disk.
 
 `bootstrap` executes this file first, with a global `PARTS` that holds the Runner's own files. `PARTS` maps each module
 name to (digest, path, is_package, data, is_bytecode). The last lines of this file then start the Runner, the process
@@ -57,7 +57,7 @@ class Sources:
     def exec_module(self, module):
         """Run the code of a part in its module."""
         entry = self.entry(module.__name__)
-        if self.parts[entry[0]]:  # skip empty parts: the first compilation takes 1 ms
+        if self.parts[entry[0]]:  # skip empty parts, because even their compilation can take 1 ms
             exec(self.code(entry[0], entry[1]), module.__dict__)  # this is an importer
 
     def code(self, digest, path):
@@ -77,7 +77,7 @@ class Sources:
         return self.parts[entry[0]].decode("utf-8", "replace")
 
 
-# This status tells the discovery script not to try another interpreter, since the interpreter is not the problem.
+# This exit status tells the interpreter discovery script not to try another Python, because Python is not the problem.
 FATAL_STATUS = 129
 
 
@@ -85,7 +85,7 @@ def begin(parts):
     """Run the Runner from the parts sent with this file. Fatal errors go to standard error."""
     try:
         serve(parts)
-    except OSError as error:  # the host has no process, memory or descriptor left
+    except OSError as error:  # the host has no process, memory or file descriptor left
         sys.stderr.write("%s\n" % error)
         sys.exit(FATAL_STATUS)
 

@@ -56,7 +56,7 @@ class Watchdog:
         self.descriptor = -1
 
     def start(self):
-        """Fork the watchdog. It blocks reading a pipe, whose end-of-file means that the Runner has exited."""
+        """Fork the watchdog. It blocks on reading a pipe, and wakes at end-of-file, when the Runner has exited."""
         read_end, self.descriptor = os.pipe()
         if os.fork():
             os.close(read_end)
@@ -81,8 +81,8 @@ class Watchdog:
             return None
         slot = self.free.pop()
         text = ("%d %s" % (pid, folder or "")).encode("utf-8", "surrogateescape")[: SLOT_SIZE - 1]
-        at = slot * SLOT_SIZE
-        self.table[at : at + len(text) + 1] = text + b"\0"
+        offset = slot * SLOT_SIZE
+        self.table[offset : offset + len(text) + 1] = text + b"\0"
         return slot
 
     def unregister(self, slot):
@@ -93,8 +93,8 @@ class Watchdog:
 
     def registered_calls(self):
         """Yield (process group, directory) of every call in the table."""
-        for at in range(0, SLOT_SIZE * SLOT_COUNT, SLOT_SIZE):
-            text = bytes(self.table[at : at + SLOT_SIZE]).split(b"\0", 1)[0]
+        for offset in range(0, SLOT_SIZE * SLOT_COUNT, SLOT_SIZE):
+            text = bytes(self.table[offset : offset + SLOT_SIZE]).split(b"\0", 1)[0]
             if text:
                 pid, folder = text.decode("utf-8", "surrogateescape").split(" ", 1)
                 yield int(pid), folder
@@ -103,8 +103,8 @@ class Watchdog:
         """End the calls in the table and remove their directories."""
         calls = list(self.registered_calls())
         running = [pid for pid, _folder in calls if kill_group(pid, _signal.SIGTERM)]
-        until = time.monotonic() + GRACE
-        while running and time.monotonic() < until:
+        deadline = time.monotonic() + GRACE
+        while running and time.monotonic() < deadline:
             time.sleep(0.1)
             running = [pid for pid in running if kill_group(pid, 0)]
         for pid in running:

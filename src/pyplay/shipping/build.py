@@ -32,7 +32,10 @@ if TYPE_CHECKING:
     from pyplay.shipping.search import ModuleSearch
 
 PROCESS = PYPLAY_UTILS + ".process"
-"""The helper for running programs. Modules import it lazily, so it is added to the preloaded imports by hand."""
+"""The `module_utils` file for running programs.
+
+Modules import it lazily, inside functions, so the builder has to add it to the preloaded imports explicitly.
+"""
 
 
 @dataclass(frozen=True)
@@ -48,8 +51,8 @@ class BuiltModule:
         needs_site: Whether it needs the host's site-packages on `sys.path`.
         finish: Whether it must run to completion even if the connection is lost.
         digest: A hash that identifies the module together with all its parts.
-        builtin: Whether it is one of pyplay's own modules. Their top level contains only definitions, so the Runner
-            may execute that before it forks, too.
+        builtin: Whether it is one of pyplay's own modules. The top level of a built-in module contains only
+            definitions, so the Runner may execute the top level before it forks.
         options: Its `OPTIONS` table, if it is written for pyplay and the table is a literal.
         package: The package against which relative imports in `main` are resolved, or "".
         action_plugin: The name of the action plugin that does part of the module's work, or "".
@@ -171,9 +174,10 @@ class ModuleBuilder:
         return Declarations.load(self.search.playbook_directories)
 
     def with_parts(self, module: BuiltModule, *names: str, late: tuple[str, ...] = ()) -> BuiltModule:
-        """Return `module` extended by more of pyplay's `module_utils` files, and by everything that they import.
+        """Return `module` extended by more of pyplay's `module_utils` files, and by everything that those files import.
 
-        The Runner preloads those in `names`. Those in `late` are sent too, but are imported only when they are used.
+        The Runner preloads the files in `names`. The files in `late` are sent too, but are imported only when they are
+        used.
         """
         key = module.digest, (*names, "", *late)
         if key not in self._extended:
@@ -269,8 +273,8 @@ class _ImportClosure:
         self._imported_parts: dict[str, set[str]] = {}  # part → the parts that it imports at its top level
         self._with_external_imports: set[str] = set()  # parts that import a third-party library at their top level
 
-    def add(self, imports: Sequence[Import], owner: str = "") -> None:
-        """Add the imports of one source file: the part named `owner`, or the module itself if `owner` is ""."""
+    def add(self, imports: Sequence[Import], importer: str = "") -> None:
+        """Add the imports of one source file. `importer` is the name of that part, or "" for the module's main file."""
         for entry in imports:
             names = [name for name in self._candidate_names(entry.name, entry.member) if self.add_part(name)]
             standard = entry.name.split(".")[0] in sys.stdlib_module_names
@@ -278,19 +282,20 @@ class _ImportClosure:
                 self.has_external_imports = True
             if not entry.eager:
                 continue
-            if not owner:
+            if not importer:
                 wanted = names or ([entry.name] if standard else [])
                 self._eager += [name for name in wanted if name not in self._eager and name != "__future__"]
             elif names:
-                self._imported_parts[owner].update(names)
+                self._imported_parts[importer].update(names)
             elif not standard:
-                self._with_external_imports.add(owner)
+                self._with_external_imports.add(importer)
 
     def preloadable_imports(self) -> list[str]:
         """Return the module's top-level imports that the Runner may import before it forks.
 
-        This excludes parts that try to import a third-party library, even indirectly. The Runner has no site-packages
-        on its path, so such a part would conclude that the library is missing, and every later call would inherit that.
+        Parts that try to import a third-party library, even indirectly, are left out. The Runner has no site-packages
+        on its path. If it imported one of those parts, the part would conclude that the library is missing, and every
+        later call would inherit that wrong conclusion.
         """
         excluded, growing = self._with_external_imports, True
         while excluded and growing:
@@ -348,7 +353,7 @@ def _read_builtin(file: ModuleFile) -> tuple[Part, list[Import], dict[str, Any] 
 
 def _with_digest(module: BuiltModule) -> BuiltModule:
     """Return the module with a digest of all its contents."""
-    words = [
+    fields = [
         module.style,
         module.name,
         module.main.digest,
@@ -357,6 +362,6 @@ def _with_digest(module: BuiltModule) -> BuiltModule:
         str(module.builtin),
         module.package,
     ]
-    words += [f"{part.name}={part.digest}" for part in module.parts]
-    words += module.imports
-    return replace(module, digest=sha256("\n".join(words).encode()).hexdigest()[:32])
+    fields += [f"{part.name}={part.digest}" for part in module.parts]
+    fields += module.imports
+    return replace(module, digest=sha256("\n".join(fields).encode()).hexdigest()[:32])

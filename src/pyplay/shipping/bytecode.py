@@ -1,7 +1,7 @@
 """Compile pyplay's host-side code on the controller, for hosts whose Python uses the same bytecode format.
 
-Compiling makes up a third of the time of a host's first module call. Hosts with another Python version get the source
-instead. Only pyplay's own files are compiled here, never anything that came from a host.
+Otherwise, a host would spend a third of its first module call on compiling. Hosts with another Python version get the
+source instead. Only pyplay's own files are compiled here, never anything that came from a host.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ def code_of(source: bytes, path: str) -> CodeType:
 
 
 def without_columns(code: CodeType) -> CodeType:
-    """Return `code` with line numbers but without column data, which is a third of its size.
+    """Return `code` with line numbers but without column data. The column data makes up a third of the code's size.
 
     Source: CPython, InternalDocs/code_objects.md (before 3.14 Objects/locations.md), "Source code locations".
     """

@@ -1,9 +1,11 @@
 """A disk cache for data that is derived from pyplay's own source files, such as their compressed bytecode.
 
 The data for `NAME.py` is stored next to Python's own bytecode, as `NAME.cpython-311.opt-pyplay.pyc` in `__pycache__` or
-under `PYTHONPYCACHEPREFIX`. A cache file is used only if it is not world-writable and belongs to the current user, root
-or the owner of the source. Like Python, this writes nothing if the directory is read-only or `PYTHONDONTWRITEBYTECODE`
-is set.
+under `PYTHONPYCACHEPREFIX`. Like Python, this module writes nothing if the directory is read-only or
+`PYTHONDONTWRITEBYTECODE` is set.
+
+A cache file is ignored if it is world-writable. It must also belong to the current user, root or the owner of the
+source.
 """
 
 from __future__ import annotations
@@ -22,16 +24,16 @@ if TYPE_CHECKING:
     from os import PathLike
 
 _CHECKSUM_SIZE = 4
-"""The size of the checksum that detects a file truncated by a crash, which `marshal` could misread."""
+"""The size of a cache file's checksum. The checksum detects a truncated file, which `marshal` could misread."""
 
 
 def cached(source: str | PathLike[str], key: str, make: Callable[[], Any]) -> Any:
-    """Return `make()`, caching the result for the file `source`. The result must be data that `marshal` supports.
+    """Return `make()`, caching the result for the file at `source`. The result must be data that `marshal` supports.
 
     The cache is valid only for the same `key`, so the key must cover the file's content and how it is processed.
 
-    If nothing is cached and the cache cannot be written, this returns None without calling `make`. Otherwise every
-    process would have to repeat the work.
+    If nothing is cached and the cache cannot be written, this returns None without calling `make`. The work is not
+    worth doing if every process has to repeat it.
     """
     try:
         cache_path = cache_from_source(source, optimization="pyplay")
@@ -39,7 +41,7 @@ def cached(source: str | PathLike[str], key: str, make: Callable[[], Any]) -> An
         return None
     head = key.encode() + b"\n"
     with suppress(OSError, EOFError, ValueError, TypeError):
-        # avoids pathlib: about twenty of these files are read at start-up
+        # `open` is faster than pathlib, and about twenty of these files are read at start-up.
         with open(cache_path, "rb", opener=_open_nofollow) as file:
             content = file.read() if _is_trusted(os.fstat(file.fileno()), source) else b""
         start = len(head) + _CHECKSUM_SIZE
@@ -57,11 +59,11 @@ def _open_nofollow(path: str, flags: int) -> int:
     return os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK)
 
 
-def _is_trusted(status: os.stat_result, source: str | PathLike[str]) -> bool:
+def _is_trusted(file_stat: os.stat_result, source: str | PathLike[str]) -> bool:
     """Whether only users who may change the source can write the cache file."""
-    if not stat.S_ISREG(status.st_mode) or status.st_mode & stat.S_IWOTH:
+    if not stat.S_ISREG(file_stat.st_mode) or file_stat.st_mode & stat.S_IWOTH:
         return False
-    return status.st_uid in (0, os.geteuid()) or status.st_uid == os.stat(source).st_uid  # noqa: PTH116
+    return file_stat.st_uid in (0, os.geteuid()) or file_stat.st_uid == os.stat(source).st_uid  # noqa: PTH116
 
 
 def _may_write(directory: str) -> bool:
@@ -75,9 +77,9 @@ def _write(cache_path: str, data: bytes) -> None:
     """Write a file atomically, because other processes may be reading or writing it."""
     temporary = f"{cache_path}.{os.getpid()}"
     with suppress(OSError):
-        descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o644)
+        fd = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o644)
         try:
-            with open(descriptor, "wb") as file:  # noqa: PTH123
+            with open(fd, "wb") as file:  # noqa: PTH123
                 file.write(data)
             os.replace(temporary, cache_path)  # noqa: PTH105
         except OSError:

@@ -1,8 +1,9 @@
 """Start a Runner on a host and call modules through it.
 
 The Runner is the Python process that stays on a host and runs modules there (`remote.runner`). A worker process has one
-`RunnerClient` for each combination of connection, user and interpreter. The client replaces its Runner when that
-becomes *stale*, for example after a task has changed the user's groups. `session` implements the protocol.
+`RunnerClient` for each combination of connection, user and interpreter. A Runner becomes *stale* if a new login would
+give it a different environment, for example after a task has changed the user's groups. The client then replaces it.
+`session` implements the protocol.
 """
 
 from __future__ import annotations
@@ -40,7 +41,7 @@ if TYPE_CHECKING:
     from pyplay.shipping.session import Blob
 
 START_TIMEOUT = 30.0
-# A call with more bytes of arguments gets its own process, so that the memory is freed afterwards.
+# A call whose arguments are larger than this many bytes gets its own process, so that the memory is freed afterwards.
 MAX_SHARED_ARGS = 1 << 14
 MAX_RENEWALS = 8  # give up after this many Runners in a row report being stale
 STARTUP_VARIABLES = ("LD_", "PYTHON")  # prefixes of variables that take effect only in a new process
@@ -102,19 +103,25 @@ class RunnerClient:
         *,
         host: str = "",
         address: str = "",
-        timeout: float = START_TIMEOUT,  # noqa: ASYNC109  # raises its own error
+        timeout: float = START_TIMEOUT,  # noqa: ASYNC109  # a timeout is reported as a pyplay error
         candidates: Sequence[str] = CANDIDATES,
         share: bool = True,
         limits: SessionLimits = LIMITS,
     ) -> RunnerClient:
-        """Start a Runner over `connection`, as another user if `become` is given.
-
-        `interpreter` is the value of ansible_python_interpreter. If it is None or a value such as `auto`, the first
-        working Python among `candidates` is used. `host` and `address` appear only in messages. `timeout` limits the
-        seconds for becoming the user and starting Python. With `share`, small built-in modules may run in one shared
-        process on the host, instead of forking for each call.
+        """Start a Runner on a host, and return its client.
 
         Raises BecomeError, HostUnreachable, or RunnerError if the host has no usable Python.
+
+        Args:
+            connection: The connection to the host.
+            become: How to become another user, or None to stay the login user.
+            interpreter: The value of ansible_python_interpreter. None or a value such as `auto` asks for discovery.
+            host: The host's name, for messages.
+            address: The host's address, for messages.
+            timeout: The time limit in seconds for becoming the user and starting Python.
+            candidates: The Pythons that discovery tries, in order.
+            share: Whether small built-in modules may reuse one process on the host, instead of forking for each call.
+            limits: The limits on silence and output.
         """
         client = cls(
             connection,
@@ -160,7 +167,7 @@ class RunnerClient:
         timeout: float | None = None,  # noqa: ASYNC109  # enforced on the host too
         **options: Any,
     ) -> CallResult:
-        """Run `module` with `args`: shorthand for `prepare`, which receives `options`, followed by `run`.
+        """Run `module` with `args`. This is shorthand for calling `prepare` with `options`, and then `run`.
 
         Raises TimeoutError after `timeout` seconds, and whatever `run` raises.
         """
@@ -191,8 +198,8 @@ class RunnerClient:
             environment: The task's environment variables.
             interpreters: Overrides for a script's `#!` line, such as `{"ruby": "/opt/bin/ruby"}`.
             job: Makes the call an async job.
-            terms: Instructions from a plan, an apply or the ledger, which make the call also report the resources that
-                it manages. See `remote.module_utils.examining`.
+            terms: Instructions that make the call also report the resources that it manages, as plans and applies
+                need. See `remote.module_utils.examining`.
         """
         if terms is not None and module.builtin:
             args = {**args, "_ansible_terms": terms}
@@ -232,9 +239,9 @@ class RunnerClient:
                 await self.replace_stale(session, refusals)
 
     async def replace_stale(self, session: RunnerSession, refusals: int) -> None:
-        """Replace a Runner that refused a call; `refusals` counts the refusals so far.
+        """Replace a Runner that refused a call because it is stale. `refusals` counts this call's refusals so far.
 
-        Raises RunnerError if there are too many, and the errors of `start`.
+        Raises RunnerError if there were too many refusals, and the errors of `start`.
         """
         if refusals >= MAX_RENEWALS:
             raise RunnerError(f"the host did not start the call: {MAX_RENEWALS} Runners in a row asked to be restarted")
@@ -260,7 +267,7 @@ class RunnerClient:
         return self._session
 
     async def _renew(self, stale: RunnerSession) -> None:
-        """Replace the `stale` Runner with a new one, letting its running calls finish."""
+        """Replace the Runner of the session `stale` with a new Runner, and let its running calls finish."""
         async with self._renewing:
             if self._session is not stale:
                 return
@@ -272,9 +279,10 @@ class RunnerClient:
     async def _start_runner(self) -> RunnerSession:
         self.marker = marker = new_marker()
         argv = interpreter_command(self._requested_interpreter, marker, self._candidates)
-        # On a distant host, send the Runner's source at once. Waiting for its bytecode version would cost a round trip.
-        far = self._connection.has_high_latency
-        early_payload = runner_payload() if far else b""
+        # On a distant host, send the Runner's source at once. Waiting to learn whether the host can use our bytecode
+        # would cost a round trip.
+        is_distant = self._connection.has_high_latency
+        early_payload = runner_payload() if is_distant else b""
         try:
             started = await start_program(
                 self._connection, self._become, argv, marker=marker, first=early_payload, timeout=self._timeout
@@ -296,8 +304,8 @@ class RunnerClient:
         except BaseException:
             started.process.close()
             raise
-        compiled = not far and interpreter.bytecode == BYTECODE
-        if not far:
+        compiled = not is_distant and interpreter.bytecode == BYTECODE
+        if not is_distant:
             started.process.write(runner_payload(compiled=compiled))
         return RunnerSession(
             started.process,

@@ -1,8 +1,8 @@
 """Decide which facts a module call may return, and which of those may override a user's variables.
 
-A compromised host could put any fact into a result. For built-in modules, `playbook.action_table` lists the facts that
-they really return. For third-party modules there is no such list, so the rule is guessed from the module's code and the
-task's arguments.
+A compromised host could put any fact into a result. For each built-in module, `playbook.action_table` lists the facts
+that it really returns. For third-party modules there is no such list, so the rule is guessed from the module's code
+and the task's arguments.
 """
 
 from __future__ import annotations
@@ -23,25 +23,27 @@ if TYPE_CHECKING:
 class FactRule:
     """The facts that a call may return.
 
-    Facts that are not `allowed` are dropped. Facts that are allowed but not `expected` are kept, but never override a
-    variable.
+    A fact whose name is not in `allowed` is dropped. A fact whose name is in `allowed` but not in `expected` is kept,
+    but never overrides a variable.
     """
 
     allowed: FactNames = NO_FACTS
     expected: Container[str] = ANY_FACTS
 
 
-def third_party_rule(module: BuiltModule, written: object, rendered: object) -> FactRule:
-    """Return the rule for a call of `module`, given the task's arguments as `written` and as `rendered`.
+def third_party_rule(module: BuiltModule, raw_args: object, rendered_args: object) -> FactRule:
+    """Return the rule for a call of a third-party module.
 
-    No facts are allowed unless the word "facts" occurs in the module's name, code or arguments. If it does, a fact is
-    expected if its name looks like a key in the code, or is a word in the written arguments.
+    `raw_args` are the task's arguments as the user wrote them, and `rendered_args` are the same after templating.
+
+    Facts are allowed only if the word "facts" occurs in the module's name, code or rendered arguments. A fact is then
+    expected if its name looks like a dictionary key in the code, or is a word in `raw_args`.
     """
     helpers = [part.source for part in module.parts if b"ansible_facts" in part.source]
     code = b"\n".join([module.main.source, *helpers]).decode("latin-1")
-    if "facts" not in f"{module.name} {code} {rendered}".lower():
+    if "facts" not in f"{module.name} {code} {rendered_args}".lower():
         return FactRule()
-    return FactRule(ANY_FACTS, frozenset((*_keys_in(code), *re.findall(r"\w+", str(written)))))
+    return FactRule(ANY_FACTS, frozenset((*_keys_in(code), *re.findall(r"\w+", str(raw_args)))))
 
 
 def _keys_in(code: str) -> Iterable[str]:

@@ -1,4 +1,4 @@
-"""Encode and decode the frames that the controller exchanges with a Runner, pyplay's process on a host.
+"""Encode and decode *frames*, the messages between the controller and a Runner (pyplay's process on a host).
 
 `remote.runner` is the other end, and describes the format. Hosts are not trusted, so the kind, size and header of every
 frame from a host are checked.
@@ -98,34 +98,36 @@ class FrameSplitter:
         """Yield the frames that `data` completes. Raises RunnerError for an invalid frame."""
         buffer = self._buffer
         buffer += data
-        at = 0
+        offset = 0
         try:
-            while len(buffer) - at >= HEAD:
-                sizes = int.from_bytes(buffer[at + 1 : at + HEAD], "big")
+            while len(buffer) - offset >= HEAD:
+                sizes = int.from_bytes(buffer[offset + 1 : offset + HEAD], "big")
                 call, header_size, body_size = sizes >> 64, sizes >> 32 & 0xFFFFFFFF, sizes & 0xFFFFFFFF
-                shape = HOST_FRAMES.get(buffer[at])
+                shape = HOST_FRAMES.get(buffer[offset])
                 if shape is None or body_size > shape.body or header_size > (MAX_HOST_HEADER if shape.headers else 0):
-                    raise RunnerError(f"the host sent invalid data instead of frames: {bytes(buffer[at : at + 200])!r}")
-                middle = at + HEAD + header_size
+                    raise RunnerError(
+                        f"the host sent invalid data instead of frames: {bytes(buffer[offset : offset + 200])!r}"
+                    )
+                middle = offset + HEAD + header_size
                 if len(buffer) < middle + body_size:
                     break
-                header = _parse_header(bytes(buffer[at + HEAD : middle]), shape, body_size) if shape.headers else {}
-                frame = Frame(buffer[at], call, header, bytes(buffer[middle : middle + body_size]))
-                at = middle + body_size
+                header = _parse_header(bytes(buffer[offset + HEAD : middle]), shape, body_size) if shape.headers else {}
+                frame = Frame(buffer[offset], call, header, bytes(buffer[middle : middle + body_size]))
+                offset = middle + body_size
                 yield frame
         finally:
-            del buffer[:at]
+            del buffer[:offset]
 
 
-def _parse_header(text: bytes, shape: FrameShape, body: int) -> dict[str, Any]:
-    """Parse the header of a frame whose body has `body` bytes. Raises RunnerError if it does not match `shape`."""
+def _parse_header(text: bytes, shape: FrameShape, body_size: int) -> dict[str, Any]:
+    """Parse the header of a frame whose body has `body_size` bytes. Raises RunnerError if it does not match `shape`."""
     try:
         header: Any = json.loads(text)
     except (ValueError, RecursionError):
         header = None
     if isinstance(header, dict) and any(_has_exactly(header, keys) for keys in shape.headers):  # pyright: ignore[reportUnknownArgumentType]  # JSON
         out: Any = header.get("out", 0)  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]  # JSON
-        if 0 <= out <= body:
+        if 0 <= out <= body_size:
             return header  # pyright: ignore[reportUnknownVariableType]  # JSON
     raise RunnerError(f"the host sent an answer with an invalid header: {text[:200]!r}")
 

@@ -24,9 +24,10 @@ DEFINITIONS = frozenset({"def", "async def", "class", "@"})
 
 @dataclass(frozen=True, slots=True)
 class Import:
-    """One import. `from a.b import c` has the `name` `a.b` and the `member` `c`, which may itself be a module.
+    """One import. For `from a.b import c`, `name` is `a.b` and `member` is `c`. The member may itself be a module.
 
-    `name` is always absolute. `eager` is true if the import runs when the file is loaded, and false inside a function.
+    `name` is always absolute. `eager` is true if the import runs when the file is loaded, and false if it is inside a
+    function.
     """
 
     name: str
@@ -40,7 +41,7 @@ def find_imports(tree: ast.Module, package: str = "") -> list[Import]:
 
 
 def scan_imports(source: str, package: str = "") -> list[Import]:
-    """Like `find_imports`, but use regular expressions instead of parsing, which is about forty times faster.
+    """Like `find_imports`, but about forty times faster, because it uses regular expressions instead of parsing.
 
     Use this only for pyplay's own files, where a test checks that both functions agree. Import statements must not
     contain backslashes or appear in class bodies, and multi-line strings must use triple double quotes.
@@ -62,12 +63,12 @@ def scan_imports(source: str, package: str = "") -> list[Import]:
 
 def _imported_names(text: str) -> list[str]:
     """Return the names in an import list: `a, b as c` gives `["a", "b"]`."""
-    return [words.split()[0] for words in text.split(",") if words.strip()]
+    return [item.split()[0] for item in text.split(",") if item.strip()]
 
 
-def _is_inside_definition(source: str, at: int) -> bool:
-    """Whether the offset `at` is inside a function or class, judging by the last unindented line before it."""
-    line = at
+def _is_inside_definition(source: str, offset: int) -> bool:
+    """Whether `offset` is inside a function or class, judging by the last unindented line before it."""
+    line = offset
     while line > 0:
         line = source.rfind("\n", 0, line - 1) + 1
         opening = TOP_LEVEL_STATEMENT.match(source, line)
@@ -95,9 +96,9 @@ def _absolute(node: ast.ImportFrom, package: str) -> str:
 
 
 def _resolve_relative(package: str, level: int, module: str) -> str:
-    """Return the absolute name of `module`, seen from `package` with `level` leading dots."""
+    """Return the absolute name of `module`, which `package` imports with `level` leading dots."""
     if not level:
         return module
-    words = package.split(".")
-    words = words[: len(words) - level + 1]
-    return ".".join([*words, *([module] if module else [])])
+    components = package.split(".")
+    components = components[: len(components) - level + 1]
+    return ".".join([*components, *([module] if module else [])])

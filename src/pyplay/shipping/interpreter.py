@@ -1,8 +1,10 @@
 """Build the command that finds a host's Python and starts the Runner, and explain why that command failed.
 
-Discovery and start-up take a single round trip: the host's shell runs `remote.bootstrap` with each candidate
-interpreter in turn, until one works. Candidates are run and not just looked up, because a pyenv shim or a broken
-installation can exist and still fail. A Python that works prints a random *marker*, followed by its version.
+The Runner is the Python process that runs modules on a host. Finding Python and starting the Runner take a single round
+trip: the host's shell runs `remote.bootstrap` with each candidate interpreter in turn, until one works. Candidates are
+run and not just looked up, because a pyenv shim or a broken installation can exist and still fail.
+
+A Python that works prints a *marker*, a random string that we passed to it, followed by its version.
 """
 
 from __future__ import annotations
@@ -75,16 +77,17 @@ def is_automatic(interpreter: str | None) -> bool:
 def interpreter_command(interpreter: str | None, marker: str, candidates: Sequence[str] = CANDIDATES) -> list[str]:
     """Return the command that starts a Runner with `interpreter`, which may include arguments.
 
-    If `interpreter` asks for discovery, the command tries `candidates` in order. Each must satisfy `is_candidate`.
+    If `interpreter` asks for discovery, the command tries `candidates` in order. Each candidate must satisfy
+    `is_candidate`.
     """
     if interpreter is None or is_automatic(interpreter):
         return ["/bin/sh", "-c", SEARCH.format(candidates=" ".join(_with_last_resort(candidates))), BOOTSTRAP, marker]
-    words = shlex.split(interpreter)
-    if words[0].startswith("~"):
-        home, _, rest = words[0].partition("/")
-        line = f'exec {home}/{shlex.quote(rest)} {shlex.join(words[1:])} -I -S -c "$0" "$1"'
+    argv = shlex.split(interpreter)
+    if argv[0].startswith("~"):
+        home, _, rest = argv[0].partition("/")
+        line = f'exec {home}/{shlex.quote(rest)} {shlex.join(argv[1:])} -I -S -c "$0" "$1"'
         return ["/bin/sh", "-c", line, BOOTSTRAP, marker]
-    return [*words, "-I", "-S", "-c", BOOTSTRAP, marker]
+    return [*argv, "-I", "-S", "-c", BOOTSTRAP, marker]
 
 
 def _with_last_resort(candidates: Sequence[str]) -> list[str]:
@@ -97,7 +100,7 @@ def is_candidate(name: str) -> bool:
 
 
 def parse_hello(line: str, interpreter: str | None, candidates: Sequence[str] = CANDIDATES) -> Interpreter:
-    """Parse the rest of the marker line, such as `3.11.2 cpython-311-a70d0d0a /usr/bin/python3`.
+    """Parse the text that follows the marker, such as `3.11.2 cpython-311-a70d0d0a /usr/bin/python3`.
 
     Raises RunnerError if discovery found no Python, or if the line is invalid.
     """
@@ -129,11 +132,12 @@ def explain_no_python(candidates: Sequence[str] = CANDIDATES) -> str:
 
 
 def never_ran(interpreter: str | None, status: int | None) -> bool:
-    """Whether an exit `status` without our marker proves that the login did not run our command at all.
+    """Whether the login did not run our command at all, given that it exited with `status` and printed no marker.
 
-    That happens with a `nologin` shell or a forced command. It can be told from the status, because the discovery
-    script always prints a marker unless a signal kills it, and the bootstrap program never exits with 0 before printing
-    one.
+    That happens with a `nologin` shell or a forced command. Two observations let the status prove it:
+
+    - The discovery script always prints a marker, unless a signal kills it.
+    - The bootstrap program never exits with 0 before it has printed a marker.
     """
     if status is None or status < 0 or status in _NO_SHELL:
         return False

@@ -23,11 +23,11 @@ PYTHON = late_pattern(r"(?:platform-)?python[0-9.]*")
 def find_style(path: str | Path, source: bytes) -> Style:
     """Return how a module is run, judging by its file name and content.
 
-    - `pyplay`: Python that uses pyplay's module API. It runs in a forked child of the Runner.
-    - `python`: other Python, usually based on `AnsibleModule`. It also runs in a forked child.
+    - `pyplay`: Python that uses pyplay's module API. It runs in a fork of the Runner, pyplay's process on a host.
+    - `python`: other Python, usually based on `AnsibleModule`. It also runs in a fork of the Runner.
     - `want_json`, `binary`: a program whose first argument is a file with the arguments as JSON.
-    - `key_value`: a script whose first argument is a file with `key=value` words.
-    - `json_args`: a script in whose source a placeholder is replaced by the arguments.
+    - `key_value`: a script whose first argument is a file with `key=value` pairs.
+    - `json_args`: a script that contains a placeholder, which is replaced with the arguments before it runs.
 
     All styles also get the arguments as JSON on standard input.
     Source: Ansible's "Developing modules".
@@ -35,8 +35,8 @@ def find_style(path: str | Path, source: bytes) -> Style:
     if b"\0" in source[:8192]:
         return "binary"
     named_py = str(path).endswith(".py")
-    word = named_interpreter(source)
-    python = PYTHON.fullmatch(word) is not None if word else named_py
+    interpreter = named_interpreter(source)
+    python = PYTHON.fullmatch(interpreter) is not None if interpreter else named_py
     if (python or named_py) and (PYPLAY_UTILS.encode() in source or ANSIBLE_UTILS.encode() in source):
         return "pyplay" if PYPLAY_UTILS.encode() in source else "python"
     if JSON_ARGS in source:
@@ -58,7 +58,7 @@ def named_interpreter(source: bytes) -> str:
 
 
 def find_options(tree: ast.Module) -> dict[str, Any] | None:
-    """Return the literal `OPTIONS` of a module, or None if it has none that can be read without running it."""
+    """Return a module's `OPTIONS` table, or None if the table is missing or is not a literal."""
     import ast  # noqa: PLC0415  # slow to import, and a caller with a tree has already loaded it
 
     for node in tree.body:

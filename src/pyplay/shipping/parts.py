@@ -70,9 +70,10 @@ class PartLibrary:
     """Finds the part for a dotted module name.
 
     `packages` maps each package that may be sent, such as `ansible.module_utils`, to the directories that contain it,
-    in search order. Their parent packages, such as `pyplay`, are sent as empty files, because their real content is
-    only for the controller. Names that start with `ansible_collections` are looked up in `collections`, following
-    redirects.
+    in search order. The parents of those packages, such as `pyplay`, are sent as empty files, because their real
+    content is only for the controller.
+
+    Names that start with `ansible_collections` are looked up in `collections`, following redirects.
     """
 
     def __init__(
@@ -81,15 +82,15 @@ class PartLibrary:
         self._packages = {prefix: [os.fspath(folder) for folder in folders] for prefix, folders in packages.items()}
         self._collections = collections
         self._parent_packages = {
-            ".".join(words[:count])
-            for words in (prefix.split(".") for prefix in packages)
-            for count in range(1, len(words))
+            ".".join(components[:count])
+            for components in (prefix.split(".") for prefix in packages)
+            for count in range(1, len(components))
         }
         self._by_name: dict[str, Part | None] = {}
         self._imports: dict[str, list[Import]] = {}
 
     def find(self, name: str) -> Part | None:
-        """Return the part for the module `name`, or None if it is not one that pyplay sends, such as `os`."""
+        """Return the part for the module `name`, or None for a module that pyplay does not send, such as `os`."""
         if name not in self._by_name:
             self._by_name[name] = self._read(name)
         return self._by_name[name]
@@ -107,7 +108,7 @@ class PartLibrary:
         return imports
 
     def extended(self, packages: Mapping[str, Sequence[str | PathLike[str]]]) -> PartLibrary:
-        """Return a library that looks into these directories first."""
+        """Return a library that searches the directories in `packages` first, and then this library's directories."""
         merged = {
             prefix: [*packages.get(prefix, ()), *self._packages.get(prefix, ())]
             for prefix in {**self._packages, **packages}
@@ -122,12 +123,12 @@ class PartLibrary:
         for prefix, folders in self._packages.items():
             if name != prefix and not name.startswith(prefix + "."):
                 continue
-            words = name[len(prefix) + 1 :].split(".") if name != prefix else []
+            components = name[len(prefix) + 1 :].split(".") if name != prefix else []
             for folder in folders:
-                part = _read_part(name, os.path.join(folder, *words))  # noqa: PTH118  # str is faster than Path
+                part = _read_part(name, os.path.join(folder, *components))  # noqa: PTH118  # str is faster than Path
                 if part is not None:
                     return part
-            if not words:
+            if not components:
                 return empty_package(name)
         return empty_package(name) if name in self._parent_packages else None
 
@@ -139,17 +140,17 @@ def empty_package(name: str) -> Part:
 
 def _read_collection(collections: Collections, name: str) -> Part | None:
     """Return the part for the module `ansible_collections.…`; directories without `__init__.py` are packages, too."""
-    words = name.split(".")
-    if len(words) < 3:
+    components = name.split(".")
+    if len(components) < 3:
         return empty_package(name)
-    collection = collections.find(".".join(words[1:3]))
+    collection = collections.find(".".join(components[1:3]))
     if collection is None:
         return None
-    stem = os.path.join(collection.path, *words[3:])  # noqa: PTH118  # str is faster than Path
-    part = _read_part(name, stem) if words[3:] else None
+    stem = os.path.join(collection.path, *components[3:])  # noqa: PTH118  # str is faster than Path
+    part = _read_part(name, stem) if components[3:] else None
     if part is None and outside.is_dir(stem):
         return empty_package(name)
-    return part or _make_redirect_part(collection, name, words[3:])
+    return part or _make_redirect_part(collection, name, components[3:])
 
 
 def _make_redirect_part(collection: Collection, name: str, inner: Sequence[str]) -> Part | None:
@@ -167,6 +168,7 @@ def _make_redirect_part(collection: Collection, name: str, inner: Sequence[str])
 
 
 def _read_part(name: str, stem: str) -> Part | None:
+    """Read the part `name` from `STEM/__init__.py` or `STEM.py`. Returns None if neither file exists."""
     base = name.replace(".", "/")
     package = outside.is_file(f"{stem}/__init__.py")
     end = "/__init__.py" if package else ".py"

@@ -30,14 +30,15 @@ PARTS = (
     "runner.py",
 )
 ENTRY_FILENAME = "pyplay-runner"  # the file name of the initial code in tracebacks
-OLD_MARSHAL = 4  # the version that Python 3.6 reads
+OLD_MARSHAL = 4  # the marshal format that Python 3.6 can read
 
 
 @cache
 def runner_payload(*, compiled: bool = False) -> bytes:
     """Return the payload: its length as eight hexadecimal digits, followed by the compressed Runner.
 
-    With `compiled`, the payload contains bytecode if that is available. The host's Python must use the same bytecode.
+    If `compiled` is true, the payload contains bytecode, provided that the bytecode can be cached. The host's Python
+    must then use the same bytecode format.
     """
     folder = Path(__file__).resolve().parent.parent / "remote"
     entry_path = folder / "sources.py"

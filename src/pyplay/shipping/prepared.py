@@ -21,7 +21,7 @@ FORMAT = 1
 """Increment this when the code below produces different output for the same source."""
 
 LEVEL = 7
-"""The compression level. The maximum takes three times as long and saves one percent."""
+"""The compression level. The maximum level would take three times as long and save only one percent."""
 
 _DOCS_AND_COMMENTS = re.compile(rb'^( *)r?"""(?:.|\n)*?"""$|^ *#.*$', re.MULTILINE)
 _STARTS_PROGRAMS = re.compile(r"\b(?:run_command|find_program|process)\b")
@@ -54,9 +54,16 @@ def strip_docs(source: bytes) -> bytes:
 
 
 def prepare_source(file: str, source: bytes, digest: str, path: str, package: str) -> Prepared:
-    """Prepare `file`, whose content is `source`. `path` is its name on the host, and `package` its package.
+    """Prepare one of pyplay's files for sending.
 
     Bytecode is left out if it cannot be cached, because compiling it in every process would take longer than it saves.
+
+    Args:
+        file: The file's path on the controller.
+        source: The file's content.
+        digest: The digest of `source`.
+        path: The file's name on the host, which tracebacks show.
+        package: The package against which its relative imports are resolved.
     """
 
     def make(*, with_code: bool = True) -> tuple[Any, ...]:

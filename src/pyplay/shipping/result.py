@@ -14,12 +14,17 @@ from pyplay.shipping.sanitizer import sanitize
 from pyplay.startup.dataclass import dataclass
 from pyplay.startup.patterns import late_pattern
 
-FAILED_SCAN_FACTOR = 8  # failed attempts to parse may, in total, scan the output this many times
-MIN_FAILED_SCAN = 1 << 20  # plus this many characters
+# Together, the failed attempts to parse JSON may scan FAILED_SCAN_FACTOR times the length of the output, plus
+# MIN_FAILED_SCAN characters.
+FAILED_SCAN_FACTOR = 8
+MIN_FAILED_SCAN = 1 << 20
 MAX_DEPTH = 100
 """The maximum nesting depth of a result. It is limited because other code walks results recursively."""
 MAX_VALUES = 5_000_000
-"""The maximum number of values, or lines of output, in a result. Each takes about 70 bytes in several processes."""
+"""The maximum number of values, or lines of output, in a result.
+
+Each value takes about 70 bytes of memory, and several processes hold a copy.
+"""
 _JSON_VALUE = late_pattern(r"""(?:[^",\[{]++|"(?:[^"\\\n]++|\\.)*+"?)*+(?:[,\[{]|\Z)""")
 _LINE_ENDS = "\n\r\v\f\x1c\x1d\x1e\x85\u2028\u2029"
 
@@ -38,11 +43,14 @@ class CallResult:
 
 
 def parse_result(call: CallResult, limit: int = MAX_VALUES) -> dict[str, Any]:
-    """Return the JSON object that a module printed, or a failed result that shows what it printed instead.
+    """Return the JSON object that a module printed. If there is none, return a failed result that shows the output.
 
-    Text around the object, such as a login banner, is skipped with a warning. The object decides whether the call
-    failed. If the exit status is not 0 but the object reports no failure, a warning is added. A result with more than
-    `limit` values or lines of output is replaced by a failure.
+    Text around the object, such as a login banner, is skipped with a warning.
+
+    The object, not the exit status, decides whether the call failed. If the exit status is not 0 but the object reports
+    no failure, a warning is added.
+
+    A result with more than `limit` values or lines of output is replaced by a failure.
     """
     text = call.stdout.decode("utf-8", "surrogateescape")
     if _has_too_many_values(text, limit):
@@ -69,7 +77,7 @@ def parse_result(call: CallResult, limit: int = MAX_VALUES) -> dict[str, Any]:
 
 
 def has_too_many_lines(result: dict[str, Any], limit: int = MAX_VALUES) -> bool:
-    """Whether `stdout_lines` or `stderr_lines` of `result` would have more than `limit` members."""
+    """Whether `stdout_lines` or `stderr_lines` of `result` would have more than `limit` lines."""
     return any(
         isinstance(text, str) and len(text) > limit and sum(map(text.count, _LINE_ENDS)) > limit
         for text in (result.get("stdout"), result.get("stderr"))
@@ -95,42 +103,42 @@ def _find_object(text: str) -> tuple[dict[str, Any], str] | None:
     """Return the last JSON object in `text` that starts at the beginning of a line, and the text around it.
 
     A hostile host could print a million lines that look like the start of an object. To keep the time linear, failed
-    attempts have a budget. Once that is used up, only the last such line is tried.
+    attempts have a budget. Once the budget is used up, only the last line that starts with `{` is tried.
     """
     decoder = json.JSONDecoder()
-    at = 0 if text.startswith("{") else _next_start(text, 0)
+    offset = 0 if text.startswith("{") else _next_start(text, 0)
     best: tuple[dict[str, Any], int, int] | None = None
     budget = FAILED_SCAN_FACTOR * len(text) + MIN_FAILED_SCAN
-    while at >= 0:
-        value, end, cost = _try_decode(decoder, text, at)
+    while offset >= 0:
+        value, end, cost = _try_decode(decoder, text, offset)
         if isinstance(value, dict):
-            best = cast("dict[str, Any]", value), at, end
+            best = cast("dict[str, Any]", value), offset, end
         budget -= cost
-        at = _next_start(text, end)
-        if budget < 0 <= at:
-            at = text.rfind("\n{") + 1
+        offset = _next_start(text, end)
+        if budget < 0 <= offset:
+            offset = text.rfind("\n{") + 1
     if best is None:
         return None
     result, start, end = best
     return result, (text[:start] + text[end:]).strip()
 
 
-def _try_decode(decoder: json.JSONDecoder, text: str, at: int) -> tuple[object, int, int]:
-    """Decode the JSON value at the offset `at`, and return (value, end offset, 0).
+def _try_decode(decoder: json.JSONDecoder, text: str, offset: int) -> tuple[object, int, int]:
+    """Decode the JSON value at `offset`, and return (value, end offset, 0).
 
-    For invalid JSON, return (None, `at`, cost), where the cost is the number of characters scanned. That includes the
-    text before `at`, because `json` scans it to compute the line number of the error.
+    For invalid JSON, return (None, `offset`, cost). The cost is the number of characters scanned. It includes the
+    text before `offset`, because `json` scans that text to compute the line number of the error.
     """
     try:
-        return *decoder.raw_decode(text, at), 0
+        return *decoder.raw_decode(text, offset), 0
     except json.JSONDecodeError as error:
-        return None, at, error.pos + error.pos - at
+        return None, offset, error.pos + error.pos - offset
     except (ValueError, RecursionError):  # too many digits or levels; the error has no position
-        return None, at, 2 * len(text) - at
+        return None, offset, 2 * len(text) - offset
 
 
 def _is_too_deep(result: dict[str, Any], text: str) -> bool:
-    """Whether `result`, read from `text`, is nested more than LEVELS deep."""
+    """Whether `result`, which was parsed from `text`, is nested more than `MAX_DEPTH` levels deep."""
     if text.count("{") + text.count("[") <= MAX_DEPTH:
         return False
     level: list[Any] = [result]
@@ -148,9 +156,9 @@ def _is_too_deep(result: dict[str, Any], text: str) -> bool:
     return True
 
 
-def _next_start(text: str, at: int) -> int:
-    """Return the offset of the next line after `at` that starts with `{`, or -1 if there is none."""
-    position = text.find("\n{", at)
+def _next_start(text: str, offset: int) -> int:
+    """Return the offset of the next line after `offset` that starts with `{`, or -1 if there is none."""
+    position = text.find("\n{", offset)
     return position + 1 if position >= 0 else -1
 
 

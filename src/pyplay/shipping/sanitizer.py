@@ -19,15 +19,16 @@ _PRIVATE = "_ansible_"
 MAX_NOTICES = 100
 """The maximum number of warnings, and of deprecations, that are shown for one result. The rest are only counted."""
 MAX_FACTS = 50_000
-"""The maximum number of facts in a result. Each is a variable, and costs the worker and the controller time."""
+"""The maximum number of facts in a result. Each fact becomes a variable, which costs time on the controller."""
 _DISCOVERED = ("discovered_interpreter_", "ansible_discovered_interpreter_")
 
 
 def sanitize(result: dict[str, Any]) -> dict[str, Any]:
     """Sanitize `result` in place and return it.
 
-    Private keys are removed, and `diff`, `warnings` and `deprecations` are normalized. Empty `warnings` and
-    `deprecations` are dropped, as in ansible-core. If they have an unusable type, they are replaced by a warning.
+    Private keys are removed, and `diff`, `warnings` and `deprecations` are normalized. `warnings` and `deprecations`
+    are dropped if they are empty, as in ansible-core. If one of these two has an unusable type, it is replaced by a
+    warning.
     """
     for key in [key for key in result if key.startswith(_PRIVATE)]:
         del result[key]
@@ -65,7 +66,7 @@ def sanitize(result: dict[str, Any]) -> dict[str, Any]:
 
 
 def limit_facts(result: dict[str, Any], allowed: Container[str]) -> None:
-    """Remove the facts of `result` whose names are not `allowed`, with a warning."""
+    """Remove the facts whose names are not in `allowed` from `result`, and add a warning about them."""
     facts: Any = result["ansible_facts"]
     forbidden = [name for name in facts if name not in allowed] if is_map(facts) else []
     if not forbidden:
@@ -98,7 +99,7 @@ def _normalize_deprecations(value: Any) -> list[Any] | None:
 
 
 def _limit_notices(entries: list[Any], kind: str) -> list[Any]:
-    """Return `entries`, truncated to NOTICES plus a count of the rest."""
+    """Return `entries`, cut down to `MAX_NOTICES` entries plus one that counts the rest."""
     return (
         entries
         if len(entries) <= MAX_NOTICES
@@ -109,7 +110,7 @@ def _limit_notices(entries: list[Any], kind: str) -> list[Any]:
 def _normalize_deprecation(entry: Any) -> Any:
     """Return a deprecation without the keys that only the controller may set.
 
-    With `origin`, for example, a host could make pyplay display a line from any file on the controller.
+    By setting `origin`, for example, a host could make pyplay display a line from any file on the controller.
     """
     if not isinstance(entry, dict):
         return str(entry)

@@ -74,7 +74,7 @@ class ModuleFile:
 
     Attributes:
         name: The module's name; fully qualified for a module in a collection.
-        place: The path of the module's file. If there is only an action plugin of this name, the path of that.
+        place: The path of the module's file. If the name has only an action plugin, this is the plugin's path.
         builtin: Whether the module is part of pyplay.
         utils: Additional `module_utils` directories that it may import from.
         package: The package against which its relative imports are resolved.
@@ -92,7 +92,10 @@ class ModuleFile:
 
     @property
     def path(self) -> Path:
-        """`place` as a Path, for packing modules. The controller avoids `pathlib`, which takes 3 ms to import."""
+        """`place` as a Path, for workers that build modules.
+
+        The controller avoids `pathlib`, which takes 3 ms to import.
+        """
         from pathlib import Path  # noqa: PLC0415  # slow to import
 
         return Path(self.place)
@@ -102,7 +105,7 @@ class ModuleFile:
 class CanonicalName:
     """The fully qualified name of a task's module, and the deprecation warnings that came up while resolving it.
 
-    The warnings have no location yet; the caller adds that.
+    The warnings have no source location yet. The caller adds the location.
     """
 
     name: str
@@ -132,7 +135,7 @@ class ModuleSearch:
     3. `module_path` (-M), the setting `library`, and `~/.ansible/plugins/modules`;
     4. the built-in modules;
     5. the `library` directories of the run's other roles;
-    6. the collection that the module is known to have moved to, then all installed collections.
+    6. the collection to which the module is known to have moved, and then all installed collections.
 
     `ansible.legacy.X` is looked up in steps 2 to 5. `ansible.builtin.X` is always the built-in module, and so is
     `ansible.posix.X` if pyplay has it. Any other qualified name is looked up in its collection, following redirects.
@@ -152,8 +155,8 @@ class ModuleSearch:
         configured = settings.library if settings else ()
         self._playbook_dirs = list(playbook_dirs)
         self._roles: dict[str, None] = {}
-        after = (*module_path, *configured, outside.expanduser(USERS_MODULES))
-        self._configured_dirs = [os.path.normpath(path) for path in after]
+        directories = (*module_path, *configured, outside.expanduser(USERS_MODULES))
+        self._configured_dirs = [os.path.normpath(path) for path in directories]
         self._action_folders: Sequence[str] = getattr(settings, "action_plugins", ())
         self._actions: dict[tuple[object, ...], ResolvedPlugin | None] = {}
         self._listings: dict[str, dict[str, str]] = {}
@@ -166,7 +169,7 @@ class ModuleSearch:
         return self._playbook_dirs
 
     def add_playbook(self, directory: str) -> None:
-        """Also search the `library` in a playbook's `directory`, after those of the playbooks added earlier."""
+        """Add the `library` in a playbook's directory to the search. Playbooks that were added earlier come first."""
         if directory not in self._playbook_dirs:
             self._playbook_dirs.append(directory)
             self._canonical.clear()
@@ -226,27 +229,29 @@ class ModuleSearch:
             return None
 
     def in_group(self, name: str, group: str) -> bool:
-        """Whether the module with the fully qualified `name` is in the action group `group` of `module_defaults`.
+        """Whether a module belongs to an action group, as used in `module_defaults`. `name` must be fully qualified.
 
         Raises PlaybookError (`unknown-group`) if there is no such group.
         """
         members = self._group_members.get(group)
         if members is None:
             full = ACTION_GROUPS.get(group, group)
-            written = self.collections.group_members(full)
-            if written is None and group in ACTION_GROUPS:
-                written = frozenset[str]()  # a legacy group whose collection is not installed
-            if written is None:
+            listed_members = self.collections.group_members(full)
+            if listed_members is None and group in ACTION_GROUPS:
+                listed_members = frozenset[str]()  # a legacy group whose collection is not installed
+            if listed_members is None:
                 collection = self.collections.find(".".join(full.split(".")[:2]))
                 hint = "" if collection or "." not in full else install_hint(full)
                 raise PlaybookError.of("unknown-group", f"unknown module group '{group}'", help=hint)
-            members = self._group_members[group] = written | {self._redirect_target(member) for member in written}
+            members = self._group_members[group] = listed_members | {
+                self._redirect_target(member) for member in listed_members
+            }
         return name in members
 
     def _redirect_target(self, name: str) -> str:
         try:
             resolved = self.collections.resolve("modules", name)
-        except PlaybookError:  # removed: no task can name it
+        except PlaybookError:  # the module was removed, so no task can use it
             return name
         return resolved.name if resolved else name
 
@@ -285,7 +290,7 @@ class ModuleSearch:
         return self._built_in(bare)
 
     def _users_action(self, roles: Sequence[str], bare: str) -> ResolvedPlugin | None:
-        """Return the user's action plugin `bare`, from a role, a playbook's directory or a configured directory."""
+        """Return the user's action plugin with this bare name, from a role, a playbook or a configured directory."""
         folders = [
             *(f"{base}/action_plugins" for base in (*roles, *self._playbook_dirs, *self._roles)),
             *self._action_folders,
@@ -294,7 +299,7 @@ class ModuleSearch:
         return next((ResolvedPlugin(bare, path) for path in paths if path.endswith(".py")), None)
 
     def _collection_action(self, name: str, module: ResolvedPlugin | None) -> ResolvedPlugin | None:
-        """Return the action plugin, if any, for the fully qualified `name`, which resolved to `module`."""
+        """Return the action plugin for a fully qualified name, or None. `module` is what that name resolved to."""
         parts = split_name(name if module is None else module.name)
         collection = self.collections.find(parts[0]) if parts else None
         if parts and collection and (routed := collection.route("modules", parts[1]).action_plugin):
@@ -332,17 +337,21 @@ class ModuleSearch:
         )
 
     def _find_in_any_collection(self, bare: str) -> ModuleFile | None:
-        """Find a module by its bare name, in the collection that it moved to or in the only one that has it."""
+        """Find a module by its bare name in the installed collections.
+
+        The collection to which the module has moved is tried first. Otherwise the name must be unique, or PlaybookError
+        is raised.
+        """
         moved_to = full_name("modules", bare)
         if moved_to and (file := self._in_collection(moved_to)):
             return file
-        holders = self.collections.full_names_of("modules", bare)
-        if len(holders) > 1:
+        full_names = self.collections.full_names_of("modules", bare)
+        if len(full_names) > 1:
             raise PlaybookError.of(
                 "ambiguous-module", f"several collections have a module '{bare}'",
-                help=f"use its full name: {', '.join(holders)}",
+                help=f"use its full name: {', '.join(full_names)}",
             )  # fmt: skip
-        return self._in_collection(holders[0]) if holders else None
+        return self._in_collection(full_names[0]) if full_names else None
 
     def names(self, roles: Sequence[str] = ()) -> Iterable[str]:
         """Return the names of all built-in modules and of all modules in `library` directories."""
@@ -363,7 +372,7 @@ class ModuleSearch:
         return PlaybookError.of("unknown-module", f"module `{name}` not found", help=hint)
 
     def _not_in_collection_error(self, name: str) -> PlaybookError:
-        """Return the error for a full name: its collection is not installed, or has no such module."""
+        """Return the error for a fully qualified name whose collection is not installed, or lacks the module."""
         parts = split_name(name)
         collection = self.collections.find(parts[0]) if parts else None
         if parts is None or collection is None:
@@ -382,7 +391,7 @@ class ModuleSearch:
 def _collections_to_search(collections: Sequence[str]) -> Sequence[str]:
     """Return the collections in which to look up a bare name.
 
-    `ansible.legacy` is added last, unless already covered.
+    `ansible.legacy` is appended, unless `collections` already contains it or `ansible.builtin`.
     """
     return collections if any(place in CORE_COLLECTIONS for place in collections) else (*collections, LEGACY_COLLECTION)
 
@@ -395,7 +404,7 @@ def _canonical(file: ModuleFile, default_name: str) -> CanonicalName:
 
 
 def _list_modules(folder: str) -> dict[str, str]:
-    """Return the modules of a directory by name; `X.py` wins over other files of that name."""
+    """Return {module name: path} for a directory. If several files have the same stem, the `.py` file wins."""
     paths: dict[str, str] = {}
     if not outside.is_dir(folder):
         return paths

@@ -1,8 +1,12 @@
 """The controller's end of the connection to one Runner, the Python process that runs modules on a host.
 
-A session sends calls as frames, matches the answers to them, and exchanges heartbeats. Several calls can be in progress
-at once. A *blob* is file content that a module may request during its call. A *lane* is a sequence of calls that are
-sent without waiting for results, and that the Runner runs in order. docs/runner.md describes the protocol.
+A session sends module calls, matches the answers to them, and exchanges heartbeats. Several calls can be in progress at
+once. docs/runner.md describes the protocol, which uses these terms:
+
+- A *frame* is one message (`frames`).
+- A *part* is one source file of a module (`parts`).
+- A *blob* is file content that a module may request during its call.
+- A *lane* is a sequence of calls that are sent without waiting for results. The Runner runs them in order.
 """
 
 from __future__ import annotations
@@ -27,7 +31,7 @@ if TYPE_CHECKING:
     from pyplay.shipping.interpreter import Interpreter
 
 PIECE = 1 << 17
-WINDOW = 16  # the maximum number of unacknowledged chunks per module
+MAX_UNACKNOWLEDGED = 16  # chunks of file content that may be in transit for one call
 EXTRA_BLOB_REQUESTS = 16  # a call may make two requests per blob, plus this many
 MAX_ATTACHED_BLOB = 1 << 16
 MAX_OUTPUT = 1 << 28
@@ -44,7 +48,7 @@ class SessionLimits:
     heartbeat: float = 30.0  # seconds of silence after which each side gives up on the other
     grace: float = 30.0  # seconds that the Runner gives running modules to end
     output: int = MAX_OUTPUT  # bytes per call
-    tiny_pieces: int = 100_000  # per call; a file in /proc may be read in short pieces
+    tiny_pieces: int = 100_000  # very short pieces that one call may stream; files in /proc can cause many
 
 
 LIMITS = SessionLimits()
@@ -83,10 +87,11 @@ class LanePlace:
         lane: The number of the lane, starting at 1.
         group: The same number for all calls of one task, such as the items of a loop. A failed call does not hold
             back the rest of its own group.
-        follows: None if the call starts regardless of earlier calls. Otherwise it is held back if an earlier call of
-            another group failed, or if any earlier call was held back. The list holds (path, ctime in ns, size, inode)
-            of each controller file that the call uses. The call is also held back if the host sees one of these files
-            and finds it changed, as can happen on localhost.
+        follows: None if the call starts regardless of earlier calls. Otherwise, a list with (path, ctime in ns, size,
+            inode) for each controller file that the call uses. The Runner then holds the call back in these cases:
+            - an earlier call of another group failed;
+            - an earlier call was held back;
+            - the host can see one of the files, and the file has changed, as can happen on localhost.
     """
 
     lane: int
@@ -114,7 +119,7 @@ class _Call:
     size: int = 0
     streamed: int = 0
     tiny_pieces: int = 0  # streamed pieces smaller than MIN_FRAME_COST
-    window: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(WINDOW))
+    send_permits: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(MAX_UNACKNOWLEDGED))
     unacknowledged: int = 0  # chunks that the Runner has not acknowledged yet
     blob_requests: int = 0
     feeders: set[asyncio.Task[None]] = field(default_factory=set["asyncio.Task[None]"])
@@ -177,10 +182,14 @@ class RunnerSession:
             await asyncio.sleep(0)  # lets the callers remove their finished calls from `_calls`
 
     def send(self, request: ModuleCall, place: LanePlace | None = None) -> Awaitable[CallResult]:
-        """Send a call at once, and return an awaitable for its result, which the caller must await.
+        """Send a call at once, and return an awaitable for its result. The caller must await it.
 
-        Cancelling the awaitable terminates the module. It raises RunnerStale if the Runner must be replaced first,
-        CallHeld if the call was held back, HostUnreachable if the Runner is lost, and RunnerError for other problems.
+        Cancelling the awaitable terminates the module. The awaitable raises:
+
+        - RunnerStale if the Runner must be replaced first;
+        - CallHeld if the Runner held the call back;
+        - HostUnreachable if the Runner is lost;
+        - RunnerError for any other problem.
         """
         if self._fatal_error is not None:
             raise self._fatal_error
@@ -208,7 +217,7 @@ class RunnerSession:
                 task.cancel()
 
     async def close(self) -> None:
-        """Close the Runner's input, which ends it, and release the process."""
+        """Close the Runner's input, which makes the Runner exit, and release the process."""
         self._fatal_error = self._fatal_error or HostUnreachable(self._host, self._address, "the connection was closed")
         self._timer.cancel()
         self._process.write(encode_frame(FrameKind.CANCEL, 0))  # a terminal does not forward end-of-file
@@ -234,6 +243,7 @@ class RunnerSession:
         body: list[bytes] = []
         new: list[list[Any]] = []
         if module.digest not in self._sent:
+            # A module that may restart under another Python cannot use the parts that were sent as bytecode.
             on_host = self._sent - self._sent_as_code if module.may_respawn else self._sent
             new_parts = {part.digest: part for part in (module.main, *module.parts) if part.digest not in on_host}
             header["describe"] = module.description
@@ -258,9 +268,10 @@ class RunnerSession:
     def _blobs_to_attach(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
         """Return the blobs to send together with the call, before the module requests them.
 
-        Small blobs are attached as long as recent modules have requested theirs. So a run that changes files saves a
-        round trip per file, and a run that changes nothing sends no content. An async job needs `everything`, because
-        it cannot request blobs later.
+        Small blobs are attached if the last module that was offered blobs requested one. That way, a run that changes
+        files saves a round trip per file, and a run that changes nothing sends no content.
+
+        If `everything` is true, all blobs are attached. An async job needs that, because it cannot request blobs later.
         """
         if not self._blobs_in_demand and not everything:
             return {}
@@ -283,7 +294,7 @@ class RunnerSession:
             return
         try:
             async for piece in _read_chunks(blob):
-                await call.window.acquire()
+                await call.send_permits.acquire()
                 call.unacknowledged += 1
                 self._write(encode_frame(FrameKind.CHUNK, number, None, piece))
                 await self._process.drain()
@@ -384,7 +395,7 @@ class RunnerSession:
                 task.add_done_callback(call.feeders.discard)
             case FrameKind.ACK if call.unacknowledged:
                 call.unacknowledged -= 1
-                call.window.release()
+                call.send_permits.release()
             case FrameKind.STREAM if call.sink is not None:
                 self._stream(call, call.sink, frame)
             case FrameKind.RENEW:
@@ -398,8 +409,8 @@ class RunnerSession:
     def _stream(self, call: _Call, sink: Callable[[bytes], None], frame: Frame) -> None:
         """Pass a piece of a streamed file to `sink`.
 
-        Raises RunnerError after too many tiny pieces. A full disk ends an endless stream of large pieces, but a stream
-        of empty ones would go on forever.
+        Raises RunnerError after too many tiny pieces. A hostile host could otherwise send empty pieces forever. Large
+        pieces need no limit, because a full disk ends the stream.
         """
         call.tiny_pieces += len(frame.body) < MIN_FRAME_COST
         if call.tiny_pieces > self._limits.tiny_pieces:
@@ -439,8 +450,8 @@ class RunnerSession:
     def _fail(self, error: Exception) -> None:
         """Fail all pending calls with `error`, because the Runner is lost.
 
-        If the Runner is known to have exited, only the first call of each lane can have started. The others get
-        CallHeld.
+        If the Runner is known to have exited, only the first pending call of each lane can have started. The later
+        calls in the lane therefore get CallHeld instead of `error`.
         """
         self._fatal_error = self._fatal_error or error
         self._timer.cancel()
@@ -462,9 +473,9 @@ def _unexpected_frame_error(frame: Frame) -> RunnerError:
 async def _read_chunks(blob: Blob) -> AsyncIterator[bytes]:
     """Yield a blob in chunks, never loading a whole file."""
     if isinstance(blob, bytes):
-        for at in range(0, len(blob), PIECE):
-            yield blob[at : at + PIECE]
+        for offset in range(0, len(blob), PIECE):
+            yield blob[offset : offset + PIECE]
         return
-    with outside.open_bytes(blob) as file:  # a local disk is faster than a thread
+    with outside.open_bytes(blob) as file:  # a blocking read from a local disk is faster than using a thread
         while piece := file.read(PIECE):
             yield piece

@@ -1,7 +1,8 @@
 """Call modules over a connection that can only run a whole command and return its output.
 
-Such a connection cannot keep a process running, so each call starts its own Runner (the program that runs modules on a
-host) through `remote.single_call`. `_BufferedProcess` makes that look like a normal process to `RunnerSession`.
+Normally, one Runner (the program that runs modules) stays on a host and serves all calls. These connections cannot keep
+a process running, so each call starts its own Runner through `remote.single_call`. `_BufferedProcess` makes that
+command look like a normal process to `RunnerSession`.
 """
 
 from __future__ import annotations
@@ -42,13 +43,13 @@ class SingleCallClient(RunnerClient):
         return self._connection.alive
 
     async def session(self) -> RunnerSession:
-        """Return a Runner for one call."""
+        """Return a new session, which serves a single call."""
         return _SingleSession(self._execute, self.interpreter, self._host, self._address, become=bool(self._become))
 
     async def _start_runner(self) -> RunnerSession:
         self.marker = new_marker()
-        words = interpreter_command(self._requested_interpreter, self.marker, self._candidates)
-        completed = await self._run([GREETING if word == BOOTSTRAP else word for word in words], b"")
+        argv = interpreter_command(self._requested_interpreter, self.marker, self._candidates)
+        completed = await self._run([GREETING if arg == BOOTSTRAP else arg for arg in argv], b"")
         _, found_marker, rest = f"\n{completed.out.decode('utf-8', 'replace')}".partition(f"\n{self.marker}")
         if not found_marker:
             raise RunnerError(
@@ -58,10 +59,10 @@ class SingleCallClient(RunnerClient):
         return _SingleSession(self._execute, interpreter, self._host, self._address, become=bool(self._become))
 
     async def _execute(self, frames: bytes) -> bytes:
-        """Send `frames` to a new Runner, and return the frames that it answers with."""
-        words = interpreter_command(self._requested_interpreter, self.marker, self._candidates)
+        """Send protocol messages to a new Runner, and return the messages that it answers with."""
+        argv = interpreter_command(self._requested_interpreter, self.marker, self._candidates)
         stdin = _program() + base64.encodebytes(BOOTSTRAP.encode() + b"\n" + runner_payload() + frames)
-        completed = await self._run([_LOADER if word == BOOTSTRAP else word for word in words], stdin)
+        completed = await self._run([_LOADER if arg == BOOTSTRAP else arg for arg in argv], stdin)
         text, terminator, _ = completed.out.partition(b".")
         try:
             answer = base64.b64decode(text) if terminator and not completed.status else b""

@@ -1,4 +1,4 @@
-"""A faster replacement for `dataclasses.dataclass`, which matters because pyplay defines over a hundred at start-up.
+"""A faster replacement for `dataclasses.dataclass`. pyplay defines over a hundred dataclasses at start-up.
 
 The standard decorator inspects each field and compiles up to six methods per class, which takes about 0.4 ms. This
 decorator puts off as much of that work as it can:
@@ -6,9 +6,10 @@ decorator puts off as much of that work as it can:
 - `__init__` starts out generic, and is compiled only after the class has had several instances.
 - The other methods are either shared by all classes or generated when they are first called.
 - For a class with slots, the standard library's metadata is computed only if a function such as `dataclasses.fields`
-  asks for it. Such classes cannot have class variables.
+  asks for it. A class with slots therefore cannot have class variables.
 
-Without this trick, the W1 benchmark takes 19 % longer on one host, and `--syntax-check` needs 20 % more instructions.
+Without this optimization, the benchmark playbook W1 (docs/performance.md) takes 19 % longer on one host, and
+`--syntax-check` needs 20 % more instructions.
 """
 
 from __future__ import annotations
@@ -60,10 +61,12 @@ else:
     ) -> Any:
         """Make a class a dataclass. Supports the subset of `dataclasses.dataclass` that pyplay uses."""
 
-        def make(plain: type) -> type:
-            has_own_hash = _has_own_hash(plain)
-            plain.__doc__ = plain.__doc__ or plain.__name__  # avoids a slow signature lookup
-            new_class = _copy_with_slots(plain, kw_only=kw_only) if slots else _add_metadata(plain, kw_only=kw_only)
+        def make(original: type) -> type:
+            has_own_hash = _has_own_hash(original)
+            original.__doc__ = original.__doc__ or original.__name__  # avoids a slow signature lookup
+            new_class = (
+                _copy_with_slots(original, kw_only=kw_only) if slots else _add_metadata(original, kw_only=kw_only)
+            )
             if init:
                 _add_methods(new_class, __init__=_generic_init(new_class, frozen=frozen))
             if repr:
@@ -91,46 +94,46 @@ _NON_FIELD_MARKERS = ("ClassVar", "InitVar", "KW_ONLY")
 _METADATA_LOCK = RLock()
 
 
-def _add_metadata(plain: Any, *, kw_only: bool) -> Any:
-    """Let the standard library add its dataclass metadata to the class `plain`, but no methods. Returns the class."""
-    return dataclasses.dataclass(init=False, repr=False, eq=False, kw_only=kw_only)(plain)
+def _add_metadata(original: Any, *, kw_only: bool) -> Any:
+    """Let the standard library add its dataclass metadata, but no methods, to a class. Returns the class."""
+    return dataclasses.dataclass(init=False, repr=False, eq=False, kw_only=kw_only)(original)
 
 
-def _copy_with_slots(plain: Any, *, kw_only: bool) -> Any:
-    """Return a copy of the class `plain` that has `__slots__`. Its dataclass metadata is computed on first access."""
-    bases = plain.__mro__[1:-1]
+def _copy_with_slots(original: Any, *, kw_only: bool) -> Any:
+    """Copy a class, and give the copy `__slots__`. The copy's dataclass metadata is computed on first access."""
+    bases = original.__mro__[1:-1]
     inherited_slots = {slot for base in bases for slot in base.__dict__.get("__slots__", ())}
-    holders = [plain, *(base for base in bases if "__dataclass_fields__" in base.__dict__)]
-    names = dict.fromkeys(name for holder in reversed(holders) for name in holder.__annotations__)
-    own: dict[str, Any] = plain.__dict__
+    field_owners = [original, *(base for base in bases if "__dataclass_fields__" in base.__dict__)]
+    names = dict.fromkeys(name for holder in reversed(field_owners) for name in holder.__annotations__)
+    own: dict[str, Any] = original.__dict__
     body = {key: value for key, value in own.items() if key not in names and key not in _INSTANCE_ATTRIBUTES}
     body |= {"__slots__": tuple(name for name in names if name not in inherited_slots)}
-    body |= {name: _LateFields(plain, kw_only=kw_only) for name in _METADATA_ATTRIBUTES}
-    new_class = type(plain)(plain.__name__, plain.__bases__, body)
-    new_class.__qualname__ = plain.__qualname__
+    body |= {name: _LateFields(original, kw_only=kw_only) for name in _METADATA_ATTRIBUTES}
+    new_class = type(original)(original.__name__, original.__bases__, body)
+    new_class.__qualname__ = original.__qualname__
     return new_class
 
 
 class _LateFields:
     """A descriptor that computes an attribute such as `__dataclass_fields__` when it is first accessed.
 
-    It is installed on the slotted copy of a class. `plain` is the original class, which still has the default values.
+    It is installed on the slotted copy of a class. `original` is the class before copying, which has the defaults.
     """
 
     _slotted_class: type
     _name: str
 
-    def __init__(self, plain: type, *, kw_only: bool) -> None:
-        self._plain, self._kw_only = plain, kw_only
+    def __init__(self, original: type, *, kw_only: bool) -> None:
+        self._original, self._kw_only = original, kw_only
 
     def __set_name__(self, owner: type, name: str) -> None:
         self._slotted_class, self._name = owner, name
 
     def __get__(self, _instance: object, _owner: type) -> Any:
-        attributes = self._plain.__dict__
+        attributes = self._original.__dict__
         with _METADATA_LOCK:
             if self._name not in attributes:
-                _add_metadata(self._plain, kw_only=self._kw_only)
+                _add_metadata(self._original, kw_only=self._kw_only)
                 for name in _METADATA_ATTRIBUTES:
                     setattr(self._slotted_class, name, attributes[name])
         return attributes[self._name]
@@ -138,14 +141,14 @@ class _LateFields:
     def fields(self) -> tuple[Field[Any], ...]:
         """Return the same as `dataclasses.fields`, usually without calling the standard library."""
         inherited = {field.name: field for base in reversed(self._slotted_class.__mro__[1:]) for field in _fields(base)}
-        hints = self._plain.__annotations__
+        hints = self._original.__annotations__
         with _METADATA_LOCK:
-            if self._name in self._plain.__dict__ or not all(map(_is_plain_field, hints.values())):
+            if self._name in self._original.__dict__ or not all(map(_is_plain_field, hints.values())):
                 return dataclasses.fields(self._slotted_class)
             return tuple((inherited | {name: self._field(name) for name in hints}).values())
 
     def _field(self, name: str) -> Field[Any]:
-        default: Any = getattr(self._plain, name, MISSING)
+        default: Any = getattr(self._original, name, MISSING)
         if isinstance(default, MemberDescriptorType):  # a base's slot
             default = MISSING
         field: Any = default if isinstance(default, _Field) else dataclasses.field(default=default)
@@ -189,7 +192,7 @@ def _thawed(cls: type) -> type:
 
 
 def _while_thawed(lines: list[str]) -> list[str]:
-    """Wrap the source `lines`, which assign to fields of a frozen `self`, in a switch to `_thawed` and back."""
+    """Wrap source lines that assign to fields of a frozen `self`, so that `self` is writable while they run."""
     return ["_class = self.__class__", "_set(self, '__class__', _thawed(_class))", *lines, "self.__class__ = _class"]
 
 
@@ -201,7 +204,7 @@ def _add_methods(cls: type, **methods: Any) -> None:
 
 
 def _has_own_hash(cls: type) -> bool:
-    """Whether `cls` defines its own hash, as opposed to the None that Python adds for an `__eq__`."""
+    """Whether `cls` defines `__hash__` itself. The None that Python sets for a class with `__eq__` does not count."""
     return "__hash__" in cls.__dict__ and not (cls.__dict__["__hash__"] is None and "__eq__" in cls.__dict__)
 
 
@@ -213,7 +216,7 @@ def _generic_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
 
     Compiling costs as much as initializing about twenty instances generically.
     """
-    put = object.__setattr__ if frozen else setattr
+    set_field = object.__setattr__ if frozen else setattr
     fields: tuple[Field[Any], ...] = ()
     calls_left = _GENERIC_INIT_CALLS
 
@@ -226,7 +229,7 @@ def _generic_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
             compiled(self, *args, **kwargs)
             return
         for name, value in values.items():
-            put(self, name, value)
+            set_field(self, name, value)
         if hasattr(cls, "__post_init__"):
             self.__post_init__()
 
@@ -306,10 +309,10 @@ def _assignment(cls: Any, field: Field[Any], namespace: dict[str, Any], *, froze
 def _factory_source(field: Field[Any], namespace: dict[str, Any]) -> str:
     """Return the source of a field's factory call. Empty lists and dicts become literals, which are faster."""
     factory: Any = field.default_factory
-    plain = factory.__origin__ if isinstance(factory, GenericAlias) else factory
-    if plain in _EMPTY_LITERALS:
-        return _EMPTY_LITERALS[plain]
-    namespace[f"_factory_{field.name}"] = plain
+    factory_class = factory.__origin__ if isinstance(factory, GenericAlias) else factory
+    if factory_class in _EMPTY_LITERALS:
+        return _EMPTY_LITERALS[factory_class]
+    namespace[f"_factory_{field.name}"] = factory_class
     return f"_factory_{field.name}()"
 
 
@@ -332,8 +335,7 @@ def _add_comparison(cls: Any, *, frozen: bool, has_own_hash: bool) -> None:
 
     _add_methods(cls, __eq__=__eq__)
     if not has_own_hash:
-        # pyright rejects the assignment
-        setattr(cls, "__hash__", __hash__ if frozen else None)  # noqa: B010  # pyright knows no such class
+        setattr(cls, "__hash__", __hash__ if frozen else None)  # noqa: B010  # pyright rejects a plain assignment
 
 
 def _make_eq(cls: type) -> Callable[[object, object], bool]:
@@ -367,7 +369,8 @@ def _no_fields(_instance: object) -> tuple[()]:
 def _add_pickling(cls: Any, *, frozen: bool) -> None:
     """Add support for pickling and copying. The methods are generated on first call.
 
-    The state is the tuple of all field values. Most are defaults, which pickle quickly into a byte each.
+    The state is the tuple of all field values. Most values are defaults such as None, which pickle quickly into one
+    byte each.
     """
 
     def __getstate__(self: object) -> tuple[Any, ...]:  # noqa: N807  # becomes a method
@@ -413,8 +416,8 @@ def _generic_setstate(cls: Any, *, frozen: bool) -> Callable[[Any, tuple[Any, ..
             lines = [f"[{_attribute_list(names)}] = state"]
             body = "; ".join(_while_thawed(lines) if frozen else lines)
             cls.__setstate__ = _compile_method("__setstate__", f"(self, state): {body}")
-        for put, value in zip(setters, state, strict=True):
-            put(self, value)
+        for set_field, value in zip(setters, state, strict=True):
+            set_field(self, value)
 
     return __setstate__
 

@@ -1,10 +1,11 @@
 """Lazy imports: placeholder modules that load the real module on first attribute access.
 
 This helps with code that imports more than it uses. For example, click and `dataclasses` import `inspect`, and with it
-`ast`, `dis` and `tokenize`, which takes about 5 ms although no run needs them. The standard `LazyLoader` does not help
-before Python 3.14, because an `import` statement already triggers the load.
+`ast`, `dis` and `tokenize`. That takes about 5 ms, although no run needs those modules. The standard `LazyLoader` does
+not help before Python 3.14, because an `import` statement already triggers the load.
 
-Without this trick, the W1 benchmark takes 4 % longer on one host, and `--syntax-check` needs 19 % more instructions.
+Without this optimization, the benchmark playbook W1 (docs/performance.md) takes 4 % longer on one host, and
+`--syntax-check` needs 19 % more instructions.
 """
 
 from __future__ import annotations
@@ -23,11 +24,11 @@ if TYPE_CHECKING:
 
 @contextmanager
 def late_modules(*names: str, functions: tuple[str, ...] = ()) -> Generator[None]:
-    """Within the block, importing one of the modules in `names` yields a lazy placeholder, unless it is already loaded.
+    """Within the block, importing a module in `names` yields a lazy placeholder, unless the module is already loaded.
 
-    This helps only if the importer writes `import inspect` and does not use the module at import time. If it writes
-    `from hashlib import sha1`, list `hashlib.sha1` in `functions` instead. The importer then gets a wrapper that loads
-    the module on its first call.
+    This helps only if the importing code writes `import inspect` and does not use the module at import time. If that
+    code writes `from hashlib import sha1`, list `hashlib.sha1` in `functions` instead. The code then gets a wrapper for
+    `sha1` that loads the module on its first call.
     """
     if "late_modules" in OFF:
         yield

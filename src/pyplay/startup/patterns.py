@@ -2,7 +2,8 @@
 
 Compiling a pattern takes 0.1 to 2 ms, which would otherwise be added to every start of pyplay.
 
-Without this trick, the W1 benchmark takes 4 % longer on one host, and `--syntax-check` needs 13 % more instructions.
+Without this optimization, the benchmark playbook W1 (docs/performance.md) takes 4 % longer on one host, and
+`--syntax-check` needs 13 % more instructions.
 """
 
 from __future__ import annotations

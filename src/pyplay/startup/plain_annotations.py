@@ -1,10 +1,11 @@
 """Import libraries without building the generic types in their annotations, which nothing reads at run time.
 
 If a module lacks `from __future__ import annotations`, Python creates an object for every `Optional[Union[...]]` in its
-signatures: about 1,500 in asyncssh and 400 in Jinja. While such a library is imported, `typing` is replaced by a copy
-in which subscripting does nothing.
+signatures: about 1,500 in asyncssh and 400 in Jinja. While one of these libraries is imported, `typing` is replaced by
+a copy in which subscripting does nothing.
 
-Without this trick, the W1 benchmark takes 10 % longer on one host, and `--syntax-check` needs 3 % more instructions.
+Without this optimization, the benchmark playbook W1 (docs/performance.md) takes 10 % longer on one host, and
+`--syntax-check` needs 3 % more instructions.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Import asyncssh without its slow side effects, which take about 80 of its 170 ms.
+"""Import asyncssh without its slow side effects, which take about 80 ms of the import's 170 ms.
 
 - asyncssh looks for two optional C libraries (liboqs, nettle) with `ctypes.util.find_library`, which runs ldconfig, a
   compiler and a linker. We list the dynamic loader's directories instead.
@@ -7,7 +7,7 @@
 - It loads X.509 support if it can, so we make that import fail. OpenSSH has no X.509 keys, and pyplay connects with
   `x509_trusted_certs=None`.
 
-Without this trick, the W1 benchmark takes 13 % longer on one host.
+Without this optimization, the benchmark playbook W1 (docs/performance.md) takes 13 % longer on one host.
 """
 
 from __future__ import annotations
@@ -61,7 +61,10 @@ def _fast_library_search() -> Generator[None]:
 
 @contextmanager
 def _substitute_modules(modules: Mapping[str, ModuleType | None]) -> Generator[None]:
-    """Substitute `modules` for any that are not loaded yet; None makes the import fail."""
+    """Within the block, importing a name in `modules` yields the module that it maps to. None makes the import fail.
+
+    Modules that are already loaded are not replaced.
+    """
     names = [name for name in modules if name not in sys.modules]
     table: Any = sys.modules
     table.update((name, modules[name]) for name in names)

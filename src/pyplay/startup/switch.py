@@ -1,4 +1,4 @@
-"""The environment variable that turns the start-up tricks in this package off.
+"""The environment variable that turns off the start-up optimizations ("tricks") in this package.
 
 `PYPLAY_PLAIN_START=all` turns all of them off. Use it if a trick breaks with a new release of a library. To measure
 individual tricks, as `benchmarks/startup.py` does, set it to a comma-separated list of names from `TRICKS`. The

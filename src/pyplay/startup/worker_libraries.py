@@ -22,11 +22,11 @@ UNUSED_FUNCTIONS = (
 
 
 def load_quickly(*libraries: Literal["asyncio", "jinja2"]) -> None:
-    """Import `libraries` with the start-up tricks. If that fails, they are loaded by the next ordinary import instead.
+    """Import `libraries` with the start-up optimizations. If that fails, the next ordinary import loads them instead.
 
-    Besides the rarely used imports, this defers about 4 ms of compiling regular expressions, and skips about 4 ms of
-    building the types in Jinja's annotations. `TemplateEnvironment.warm_up` later compiles the regular expressions
-    that templates need.
+    This defers their rarely used imports. It also defers about 4 ms of compiling regular expressions, and skips about 4
+    ms of building the types in Jinja's annotations. `TemplateEnvironment.warm_up` later compiles the regular
+    expressions that templates need.
     """
     with (
         late_patterns(),

@@ -1,10 +1,11 @@
 """Create, change and remove users and groups with the host's tools: shadow-utils, BusyBox or FreeBSD's pw(8).
 
-The modules `user` and `group` use this. They describe a `change` to a user as a dictionary with any of these keys:
+The modules `user` and `group` use this file. The parameter `change` describes a change to a user. It is a dictionary
+with any of these keys:
 
 - `uid`, `group`, `comment`, `home`, `move_home`, `shell`, `seuser`, `lock`, `login_class`: the new values.
 - `groups` and `append`: the supplementary groups that the task lists, and whether the user keeps other groups.
-- `add_groups` and `drop_groups`: the difference from the current groups, for tools that handle one at a time.
+- `add_groups` and `drop_groups`: the groups to join and to leave, for tools that handle one group at a time.
 - `have`: the user's current groups.
 - `expires`: seconds since 1970, or a negative number for never.
 """
@@ -16,8 +17,9 @@ import time
 from pyplay.remote.module_utils import files
 
 _SECONDS_PER_DAY = 86400
-_USER_BUSY = 8  # exit status of usermod and userdel
-_LOGOUT_SECONDS = 20  # systemd stops a user's manager 10 s after the last logout: logind.conf(5), UserStopDelaySec
+_USER_BUSY = 8  # the exit status of usermod and userdel if the user still has a process
+# systemd stops a user's manager 10 seconds after the last logout. Source: UserStopDelaySec in logind.conf(5).
+_LOGOUT_SECONDS = 20
 
 
 def choose(module: object) -> "ShadowUtils":
@@ -30,9 +32,9 @@ def choose(module: object) -> "ShadowUtils":
 
 
 def _wait_for_logout(error_message: str) -> bool:
-    """Wait for the process that usermod or userdel complained about, if it is a leftover from a login.
+    """Wait for the exit of the process that usermod or userdel names in `error_message`.
 
-    Returns whether that process has exited.
+    Only a process that is left over from a login, such as sshd, is waited for. Returns whether the process has exited.
     """
     pid = re.search(r"(\d+)\s*$", error_message)
     deadline = time.monotonic() + _LOGOUT_SECONDS
@@ -49,9 +51,9 @@ def _wait_for_logout(error_message: str) -> bool:
 
 
 class ShadowUtils:
-    """useradd, usermod, groupadd and related tools, which nearly every Linux has.
+    """Manages accounts with useradd, usermod, groupadd and related tools, which nearly every Linux has.
 
-    Also the base of the other classes.
+    This is also the base class of the other implementations.
     """
 
     ages = True  # whether the tools support password aging
@@ -62,7 +64,9 @@ class ShadowUtils:
         self.module = module
         self.args = module.args
         self.out, self.err = "", ""
-        self.view = None  # if set, the result of `pinning.enforcer`, which protects the paths that the tools use
+        # An optional function from `pinning.enforcer`. It keeps other users from redirecting the paths that the tools
+        # use.
+        self.view = None
 
     def run(self, program: str, *argv: str, **run_options: object) -> None:
         """Run one of the tools. If it fails, fail the module."""
@@ -77,6 +81,10 @@ class ShadowUtils:
         self.err += err
 
     def _rc_fields(self, rc: int) -> dict:
+        """Return the extra fields of a failed result.
+
+        Only the module `user`, which has the option `uid`, reports `rc`.
+        """
         return {"rc": rc} if "uid" in self.args else {}
 
     def _id_option(self, option: str, letter: str) -> list:
@@ -106,13 +114,13 @@ class ShadowUtils:
         self.run("groupdel", *(["-f"] if self.args["force"] else []) + [name])
 
     def add_user(self, name: str, change: dict, own_group: bool) -> None:
-        """Create a user. With `own_group`, also create a group with the same name."""
+        """Create a user. If `own_group` is true, also create a group with the same name."""
         args = self.args
         argv = self._id_option("uid", "-u")
         if "group" in change:
             argv += ["-g", change["group"]]
         elif not own_group:
-            argv.append("-N")  # otherwise useradd would try to create that group, and fail
+            argv.append("-N")  # otherwise useradd would try to create a group named after the user, and fail
         if change.get("groups"):
             argv += ["-G", ",".join(sorted(change["groups"]))]
         for key, letter in (("comment", "-c"), ("home", "-d"), ("shell", "-s"), ("seuser", "-Z")):
@@ -157,21 +165,23 @@ class ShadowUtils:
         self.run("userdel", *force + [name])
 
     def set_password(self, name: str, hashed: str) -> None:
-        """Store a password's hash; it goes through stdin, so that no process list shows it."""
+        """Store a password hash. The hash is passed on stdin, so that it does not appear in the process list."""
         self.run("chpasswd", "-e", stdin="%s:%s\n" % (name, hashed))
 
     def set_ages(self, name: str, argv: list) -> None:
-        """Set password aging, given as arguments for chage."""
+        """Set the password aging limits. `argv` holds the options for chage."""
         self.run("chage", *argv + [name])
 
 
 class LibUser(ShadowUtils):
-    """luseradd and lgroupadd, for the option `local`. They add an account even if LDAP or NIS has one of that name.
+    """Adds accounts with luseradd and lgroupadd, for the module option `local`.
 
-    They have few options, so everything else is done with shadow-utils, which edits the same files.
+    These tools add an account even if LDAP or NIS has one of the same name. They have few options, so all other work is
+    left to shadow-utils, which edits the same files.
     """
 
     def _can_use(self, program: str, *unsupported_options: str) -> bool:
+        """Whether `program` is installed, and the task sets neither `non_unique` nor any of `unsupported_options`."""
         wanted = self.args["non_unique"] or any(self.args[option] is not None for option in unsupported_options)
         return not wanted and self.module.find_program(program) is not None
 
@@ -205,9 +215,9 @@ class LibUser(ShadowUtils):
 
 
 class BusyBox(ShadowUtils):
-    """BusyBox's adduser, deluser, addgroup and delgroup.
+    """Manages accounts with BusyBox's adduser, deluser, addgroup and delgroup.
 
-    For changes they cannot make, the files are edited directly.
+    If these tools cannot make a change, the files in /etc are edited directly.
     """
 
     ages = False
@@ -226,7 +236,7 @@ class BusyBox(ShadowUtils):
         """Remove a group."""
         self.run("delgroup", name)
 
-    def add_user(self, name: str, change: dict, own_group: bool) -> None:  # noqa: ARG002  # adduser decides itself
+    def add_user(self, name: str, change: dict, own_group: bool) -> None:  # noqa: ARG002  # adduser ignores `own_group`
         """Make a user, then put it into its groups."""
         self._reject_options("uid_min", "uid_max", "non_unique", "seuser")
         args = self.args
@@ -281,7 +291,7 @@ class BusyBox(ShadowUtils):
 
 
 class Pw(ShadowUtils):
-    """pw(8) of FreeBSD."""
+    """Manages accounts with FreeBSD's pw(8)."""
 
     ages = False
     login_classes = True
@@ -298,7 +308,7 @@ class Pw(ShadowUtils):
         """Remove a group."""
         self.run("pw", "groupdel", name)
 
-    def add_user(self, name: str, change: dict, own_group: bool) -> None:  # noqa: ARG002  # pw decides itself
+    def add_user(self, name: str, change: dict, own_group: bool) -> None:  # noqa: ARG002  # pw ignores `own_group`
         """Make a user."""
         args = self.args
         argv = ["-n", name] + self._id_option("uid", "-u") + self._user_options(change)
@@ -334,17 +344,20 @@ class Pw(ShadowUtils):
         self.run("pw", "userdel", "-n", name, *(["-r"] if self.args["remove"] else []))
 
     def set_password(self, name: str, hashed: str) -> None:
-        """Store a password's hash; it goes through stdin, so that no process list shows it."""
+        """Store a password hash. The hash is passed on stdin, so that it does not appear in the process list."""
         self.run("pw", "usermod", "-n", name, "-H", "0", stdin=hashed + "\n")
 
 
 def _date(seconds: float) -> str:
-    """Return the date for useradd -e, empty for never."""
+    """Format an expiry time for `useradd -e`. A negative time means never, and gives ""."""
     return "" if seconds < 0 else time.strftime("%Y-%m-%d", time.gmtime(seconds))
 
 
 def _edit_passwd_line(path: str, name: str, fields: dict) -> None:
-    """Replace `fields` ({index from 0: text}) in the line for `name` of a passwd-format file."""
+    """Edit the line for the account `name` in a file such as /etc/passwd.
+
+    `fields` maps field numbers, counted from 0, to their new text.
+    """
     original = files.Original(path)
     lines = original.text().splitlines()
     for index, line in enumerate(lines):

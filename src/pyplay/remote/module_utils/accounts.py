@@ -1,4 +1,8 @@
-"""Look up users and groups, either through NSS or only in the files in /etc."""
+"""Look up users and groups.
+
+By default, lookups go through the system's name service (NSS), which may include LDAP. If the parameter `local` is
+true, only the files in /etc are read.
+"""
 
 import grp
 import os
@@ -6,6 +10,7 @@ import pwd
 
 
 def _rows(path: str) -> list:
+    """Return the fields of each line in a file such as /etc/passwd. Comments and NIS lines (`+`, `-`) are skipped."""
     try:
         with open(path, "rb") as stream:
             text = stream.read().decode("utf-8", "surrogateescape")
@@ -15,7 +20,7 @@ def _rows(path: str) -> list:
 
 
 def find_user(name: str, local: bool = False) -> object:
-    """Return a user's `pwd.struct_passwd`, or None if there is no such user. With `local`, read only /etc/passwd."""
+    """Return a user's `pwd.struct_passwd`, or None if there is no such user."""
     if not local:
         try:
             return pwd.getpwnam(name)
@@ -28,7 +33,7 @@ def find_user(name: str, local: bool = False) -> object:
 
 
 def all_groups(local: bool = False) -> list:
-    """Return the `grp.struct_group` of every group. With `local`, read only /etc/group."""
+    """Return the `grp.struct_group` of every group."""
     if not local:
         return grp.getgrall()
     return [
@@ -59,7 +64,7 @@ def find_group(name: str, local: bool = False) -> object:
 
 
 def groups_of(name: str, primary: int, local: bool = False) -> list:
-    """Return the names of the groups that list the user `name` as a member, except the group with the gid `primary`."""
+    """Return the names of the supplementary groups of the user `name`. `primary` is the gid of the primary group."""
     return [group.gr_name for group in all_groups(local) if name in group.gr_mem and group.gr_gid != primary]
 
 
@@ -91,13 +96,13 @@ class MasterPasswd(Shadow):
 
 def find_shadow(name: str) -> object:
     """Return a user's Shadow entry, or None if there is none or the current user may not read it."""
-    for path, kind in (("/etc/shadow", Shadow), ("/etc/master.passwd", MasterPasswd)):
+    for path, entry_class in (("/etc/shadow", Shadow), ("/etc/master.passwd", MasterPasswd)):
         for row in _rows(path):
             if row[0] == name:
-                return kind(row)
+                return entry_class(row)
     return None
 
 
 def may_read_shadow() -> bool:
-    """Whether the current user may read password hashes, which is needed to tell whether a password would change."""
+    """Whether the current user may read password hashes. Without them, a password change cannot be detected."""
     return os.access("/etc/shadow", os.R_OK) or os.access("/etc/master.passwd", os.R_OK)

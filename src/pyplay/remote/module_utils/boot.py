@@ -4,7 +4,7 @@ PATH = "/proc/sys/kernel/random/boot_id"
 
 
 def boot_id() -> str:
-    """Return an id that changes at every boot, or "" if the kernel has none (not Linux)."""
+    """Return an ID that changes at every boot, or "" on kernels other than Linux, which provide no such ID."""
     try:
         with open(PATH) as stream:  # pathlib is slow to import on hosts
             return stream.read().strip()

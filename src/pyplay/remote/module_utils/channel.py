@@ -1,11 +1,13 @@
 """The channel over which a running module exchanges file content with the controller.
 
-A module can request a *blob*, which is file content that the controller offers under a name, and it can stream data
-back. Both travel in chunks through the Runner, the module's parent process. So large files are never held in memory,
-and content that the module does not request is usually not sent. If a module is run by hand, there is no channel:
-`request_blob` raises KeyError, and `send_stream` discards its data.
+A *blob* is file content that the controller offers under a name. A module can request blobs, and it can stream data
+back to the controller. The data travels in chunks through the Runner (the module's parent process), so large files are
+never held in memory. A blob is usually sent only on request, but the controller may also attach it to the call.
 
-A message to the Runner is a kind (1 byte), a length (4 bytes) and the data. The kinds are:
+If a module is run by hand, there is no channel. `request_blob` then raises KeyError, and `send_stream` discards its
+data.
+
+A message to the Runner consists of its kind (1 byte), a length (4 bytes) and the data. The kinds are:
 
 - `N`: request the blob with this name.
 - `S`: a piece of the stream.
@@ -26,7 +28,7 @@ class Channel:
     """The module's end of the channel. `blobs` holds the blobs that were attached to the call, by name."""
 
     def __init__(self, source: int, target: int, blobs: dict) -> None:
-        """Initialize with the descriptors to read from and to write to."""
+        """Set up the channel to read from the file descriptor `source` and write to the file descriptor `target`."""
         self.source = source
         self.target = target
         self.blobs = blobs
@@ -75,12 +77,12 @@ _attached = []
 
 
 def attach(new_channel: object) -> None:
-    """Set this process's Channel, or None for no channel. The Runner's child calls this before the module runs."""
+    """Set this process's `Channel`, or remove it if `new_channel` is None. This is called before the module runs."""
     _attached[:] = [] if new_channel is None else [new_channel]
 
 
 def channel() -> object:
-    """Return the channel of this process, None when the module was started by hand."""
+    """Return this process's channel, or None if the module was started by hand."""
     if not _attached and os.environ.get("PYPLAY_CHANNEL"):
         source, target = os.environ.pop("PYPLAY_CHANNEL").split(",")
         attach(Channel(int(source), int(target), {}))
@@ -101,13 +103,16 @@ def request_blob(name: str) -> object:
 
 
 def send_stream(pieces: object) -> int:
-    """Stream chunks to the controller and return the byte count. Without a controller they are dropped."""
+    """Stream chunks to the controller and return the number of bytes.
+
+    If there is no channel, the chunks are dropped.
+    """
     current = channel()
     total = 0
     for piece in pieces:
-        for at in range(0, len(piece), PIECE):
+        for offset in range(0, len(piece), PIECE):
             if current is not None:
-                current.send(b"S", piece[at : at + PIECE])
+                current.send(b"S", piece[offset : offset + PIECE])
         total += len(piece)
     return total
 

@@ -7,11 +7,11 @@ from pyplay.remote.module_utils import process
 from pyplay.remote.module_utils.module import missing_path
 
 
-def run(module: object, cmd: object, words: object, executable: object = None) -> dict:
+def run(module: object, cmd: object, command: object, executable: object = None) -> dict:
     """Run a command as the module's options describe, and return the module's result.
 
-    `words` is a list of arguments, or a command line for the shell `executable`. `cmd` is the command as it appears in
-    the result. A non-zero exit status fails the module.
+    `command` is either a list of arguments, or a command line that is passed to the shell `executable`.
+    `cmd` is the command as it should appear in the result. A non-zero exit status fails the module.
     """
     args = module.args
     result = {"changed": False, "cmd": cmd, "rc": None, "stdout": "", "stderr": "", "msg": ""}
@@ -34,7 +34,7 @@ def run(module: object, cmd: object, words: object, executable: object = None) -
         if not args["creates"] and not args["removes"]:
             result.update(changed=False, skipped=True)
         return result
-    return _execute(module, result, words, executable)
+    return _execute(module, result, command, executable)
 
 
 def reason_to_skip(args: dict) -> str:
@@ -47,31 +47,31 @@ def reason_to_skip(args: dict) -> str:
 
 
 def _glob_matches(pattern: str) -> bool:
-    import glob  # noqa: PLC0415  # most commands have no such condition
+    import glob  # noqa: PLC0415  # few tasks use `creates` or `removes`
 
     return bool(glob.glob(pattern))
 
 
 def split(line: str) -> list:
-    """Return the words of a command line, as `shlex.split` does. Raises ValueError."""
-    if line.isprintable() and not {"'", '"', "\\"}.intersection(line):  # only spaces separate the words
+    """Split a command line into arguments, as `shlex.split` does. Raises ValueError."""
+    if line.isprintable() and not {"'", '"', "\\"}.intersection(line):  # no quotes or escapes to handle
         return line.split()
-    import shlex  # noqa: PLC0415  # importing it takes longer than most commands
+    import shlex  # noqa: PLC0415  # importing it takes longer than running most commands
 
     return shlex.split(line)
 
 
-def _execute(module: object, result: dict, words: object, executable: object) -> dict:
+def _execute(module: object, result: dict, command: object, executable: object) -> dict:
     args = module.args
     stdin = args["stdin"]
     if stdin is not None and args["stdin_add_newline"]:
         stdin += "\n"
-    start, began = time.time(), time.monotonic()
+    start, start_monotonic = time.time(), time.monotonic()
     try:
-        rc, out, err = process.run(words, stdin=stdin, executable=executable, plain=False)
+        rc, out, err = process.run(command, stdin=stdin, executable=executable, plain=False)
     except OSError as error:
-        name = words[0] if isinstance(words, list) else executable or "/bin/sh"
-        argv = words if isinstance(words, list) else [name, "-c", words]
+        name = command[0] if isinstance(command, list) else executable or "/bin/sh"
+        argv = command if isinstance(command, list) else [name, "-c", command]
         import shlex  # noqa: PLC0415  # only needed for errors
 
         result["cmd"] = " ".join(shlex.quote(word) for word in argv)
@@ -79,7 +79,7 @@ def _execute(module: object, result: dict, words: object, executable: object) ->
         for key in ("msg", "start", "end", "delta"):
             del result[key]
         module.fail("Error executing command: cannot run %s: %s" % (name, error.strerror or error), **result)
-    seconds = time.monotonic() - began  # unaffected by clock changes
+    seconds = time.monotonic() - start_monotonic  # unaffected by clock changes
     end = time.time()
     if args["strip_empty_ends"]:
         out, err = out.rstrip("\r\n"), err.rstrip("\r\n")

@@ -11,10 +11,10 @@ from pyplay.remote.module_utils import files, trees
 
 
 def make_private(name: str, parent: object = None) -> int:
-    """Create a directory that only the current user can write to, and return a descriptor for it. Raises OSError.
+    """Create a directory that only the current user can write to, and return a file descriptor for it. Raises OSError.
 
     No system call creates and opens a directory in one step, so the owner of the parent could swap in another directory
-    in between. This function checks that the directory it opened is private and empty.
+    in between. This function therefore checks that the directory it opened is private and empty.
     """
     os.mkdir(name, 0o700, dir_fd=parent)
     descriptor = os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
@@ -43,10 +43,11 @@ def _is_private(directory: int) -> bool:
 class UserDirectory:
     """A context manager that opens a directory in which root creates files for a user, such as ~/.ssh.
 
-    It yields the directory's descriptor, or None if the directory does not exist.
+    It yields the directory's file descriptor, or None if the directory does not exist.
 
-    If the path goes through a symlink that a user owns or could have put there, the path must end in a directory that
-    belongs to that user. Otherwise, `ln -s /root/.ssh ~/.ssh` would trick root into handing over its own keys.
+    A user *controls* a symlink if the user owns the link or the directory that contains it. If the path goes through a
+    link that a user controls, the path must end in a directory of that same user. Otherwise, `ln -s /root/.ssh ~/.ssh`
+    would trick root into handing over its own keys.
     """
 
     def __init__(self, path: str, create: object = None) -> None:
@@ -54,7 +55,7 @@ class UserDirectory:
 
         Raises OSError or ModuleFailed.
         """
-        self._links = {}  # {user who controls a link that was followed: its path}
+        self._links = {}  # the links followed so far, as {uid of the controlling user: path of the link}
         self._path = "/" if os.path.isabs(path) else "."
         self.descriptor = files.open_directory(self._path)
         try:
@@ -67,7 +68,7 @@ class UserDirectory:
     def __enter__(self) -> object:
         return self.descriptor
 
-    def __exit__(self, *about: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self.close()
 
     def close(self) -> None:
@@ -77,6 +78,7 @@ class UserDirectory:
             self.descriptor = None
 
     def _walk(self, parts: list, create: object) -> None:
+        """Open the path components in `parts` one by one. Symlinks are resolved here, to record who controls them."""
         followed = 0
         while parts:
             part = parts.pop(0) or "."
@@ -105,6 +107,10 @@ class UserDirectory:
         self.descriptor, self._path = inner, os.path.join(self._path, name)
 
     def _check_link_owners(self) -> None:
+        """Raise OSError if a user who controls one of the followed links does not own the open directory.
+
+        The check applies only if we are root.
+        """
         for user, link in self._links.items():
             if os.geteuid() == 0 and user != os.fstat(self.descriptor).st_uid:
                 text = "user %s controls the link %s, which points to another user's directory"
@@ -131,12 +137,13 @@ def _read_as_user(entry: object, path: str) -> bytes:
 
 
 def read_for(entry: object, path: str, directory: int) -> tuple:
-    """Read the file `path` for the user with the passwd `entry`, and return (`files.Original`, content).
+    """Read the file at `path` on behalf of a user, and return (`files.Original`, content). Raises OSError.
 
-    `directory` is a descriptor of the file's directory. The content is None if the file does not exist.
+    `entry` is the user's passwd entry, and `directory` is a file descriptor of the file's directory. The content is
+    None if the file does not exist.
 
     The user may have made the file a symlink or hard link to a file that only root may read. A link is therefore read
-    with the user's rights, and its `Original` is None. Raises OSError.
+    with the user's rights, and None is returned in place of the `Original`.
     """
     try:
         original = files.Original(path, False, directory)

@@ -2,7 +2,7 @@
 
 Modules often run as root in directories that another user controls. That user could swap a file for a symlink between
 two system calls, and so redirect root to any file. The code here therefore opens a file or its directory once, and then
-works through the descriptor.
+works through the file descriptor.
 
 Paths are strings. Bytes that are not UTF-8 are represented as surrogates, as by `os.fsdecode`.
 """
@@ -21,15 +21,15 @@ from pyplay.remote.module_utils.module import ModuleFailed, with_lacks
 
 CHUNK = 1 << 18
 SMALL_DIGEST = 1 << 13
-"""For less data than this, Python's built-in SHA-1 is used, because loading OpenSSL takes a host 2 ms."""
+"""Data below this size is hashed with Python's built-in SHA-1, because loading OpenSSL takes 2 ms on a host."""
 _SELINUX = "security.selinux"
 _ACL = "system.posix_acl_access"
-_PROC_FD = "/proc/self/fd/"  # such a path refers to the open file itself, even if it is a link
+_PROC_FD = "/proc/self/fd/"  # a path in this directory refers to the open file itself, even if that is a symlink
 _CANNOT_RENAME = (errno.EACCES, errno.EPERM, errno.EROFS, errno.EBUSY, errno.EXDEV, errno.ETXTBSY)
 
 
 def checksum(path: str, algorithm: str = "sha1") -> str:
-    """Return the digest of a file's content in hexadecimal. Raises OSError, ValueError for an unknown algorithm."""
+    """Return the hex digest of a file's content. Raises OSError, or ValueError for an unknown algorithm."""
     with open(path, "rb", buffering=0) as stream:
         digest = _new_digest(algorithm, os.fstat(stream.fileno()).st_size)
         for block in iter(lambda: stream.read(CHUNK), b""):
@@ -45,7 +45,7 @@ def digest_of(data: bytes, algorithm: str = "sha1") -> str:
 
 
 def _new_digest(algorithm: str, size: int) -> object:
-    """Return a hash object suited to about `size` bytes. Raises ValueError for an unknown algorithm."""
+    """Return the fastest hash object for about `size` bytes of data. Raises ValueError for an unknown algorithm."""
     if algorithm == "sha1" and size < SMALL_DIGEST and "hashlib" not in sys.modules:
         try:
             from _sha1 import sha1  # noqa: PLC0415  # see SMALL_DIGEST
@@ -77,7 +77,7 @@ def md5_or_none(path: str) -> object:
 def lstat(path: str, directory: object = None) -> object:
     """Like `os.lstat`, but return None if `path` does not exist.
 
-    A relative path is resolved against the descriptor `directory`, if that is given.
+    If the file descriptor `directory` is given, a relative path is resolved against it.
     """
     try:
         return os.lstat(path, dir_fd=directory)
@@ -113,7 +113,7 @@ def group_name(gid: int) -> str:
 
 
 def describe(path: str) -> dict:
-    """Return the fields with which results describe a file: uid, gid, owner, group, mode, state, size and secontext.
+    """Return the result fields that describe a file: uid, gid, owner, group, mode, state, size and secontext.
 
     A path that cannot be reached for lack of permission is reported as absent.
     """
@@ -138,7 +138,10 @@ def describe(path: str) -> dict:
 
 
 def fail(path: str, msg: str, lacks: object = None, **result: object) -> None:
-    """Raise ModuleFailed, with the attributes of `path` in the result. For `lacks`, see `module.Module.fail`."""
+    """Raise ModuleFailed, with the attributes of `path` in the result.
+
+    `lacks` names what is missing on the host, such as `("user", "bob")`. See `module.Module.fail`.
+    """
     raise ModuleFailed(msg, with_lacks(lacks, dict(describe(path), path=path, **result)))
 
 
@@ -181,9 +184,10 @@ def default_context(path: str) -> object:
 class FileHandle:
     """A context manager that keeps a file open with O_PATH, so that it cannot be swapped for another file.
 
-    A symlink is opened itself, not followed. `status` is the file's lstat. `name` is a path below /proc/self/fd that
-    always refers to this file; pass it to functions such as `os.chmod`. On systems without O_PATH or /proc, `name` is
-    the ordinary path. Raises OSError, such as FileNotFoundError.
+    A symlink is not followed. `status` is the file's lstat result. `name` is a path below /proc/self/fd that always
+    refers to this file, for use with functions such as `os.chmod`. On systems without O_PATH or /proc, `name` is the
+    ordinary path.
+    Raises OSError, such as FileNotFoundError.
     """
 
     __slots__ = ("descriptor", "name", "status")
@@ -191,7 +195,8 @@ class FileHandle:
     def __init__(self, path: str, directory: object = None, full_path: str = "") -> None:
         """Open `path`.
 
-        If the descriptor `directory` is given, `path` is relative to it, and `full_path` is the file's whole path.
+        If the file descriptor `directory` is given, `path` is relative to it, and `full_path` must be the file's whole
+        path.
         """
         self.name = path if directory is None else full_path
         self.descriptor = -1
@@ -205,13 +210,13 @@ class FileHandle:
     def __enter__(self) -> "FileHandle":
         return self
 
-    def __exit__(self, *about: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         if self.descriptor >= 0:
             os.close(self.descriptor)
 
 
 def descriptor_path(descriptor: int, path: str) -> str:
-    """Return a path that refers to the open `descriptor`, or `path` if there is no /proc."""
+    """Return a path below /proc that refers to the open file `descriptor`. If there is no /proc, return `path`."""
     name = "%s%d" % (_PROC_FD, descriptor)
     return name if os.path.lexists(name) else path
 
@@ -219,18 +224,20 @@ def descriptor_path(descriptor: int, path: str) -> str:
 class Original:
     """The current version of a file that is about to be edited. `data` is its content, or None if it does not exist.
 
-    The file and its directory stay open, so that a `Replacement` takes its attributes from the same file and goes into
-    the same directory. Otherwise the directory's owner could make root overwrite another file, or copy content that
-    only root may read into a file of theirs.
+    The file and its directory stay open. A `Replacement` can then take its attributes from the same file, and be
+    written to the same directory. Otherwise the directory's owner could swap names in between. That could make root
+    overwrite another file, or copy secret content into a file that the user can read.
 
-    By default, symlinks are resolved once, when the file is opened. Raises OSError, also for a symlink if `follow` is
-    false.
+    Symlinks are resolved once, when the file is opened. If `follow` is false, a symlink raises OSError instead.
     """
 
     __slots__ = ("base", "data", "descriptor", "directory_fd", "target")
 
     def __init__(self, path: str, follow: bool = True, directory: object = None) -> None:
-        """Read the file at `path`. `directory` is a descriptor of its directory, if the caller already has one."""
+        """Read the file at `path`. Raises OSError.
+
+        `directory` is a file descriptor of the file's directory, if the caller already has one.
+        """
         self.data = None
         self.directory_fd = self.descriptor = -1
         self.target = os.path.realpath(path) if follow else os.path.abspath(path)
@@ -260,7 +267,7 @@ class Original:
         return (self.data or b"").decode("utf-8", "surrogateescape")
 
     def apply(self, path: str, wanted: "WantedAttributes", check: bool) -> "Changes":
-        """Apply the wanted attributes to the file; `path` is its name in messages. See `apply`."""
+        """Apply the wanted attributes to this file, like the function `apply`. `path` is used only in messages."""
         if self.directory_fd < 0:
             return apply(self.target, wanted, check, path)
         return apply(self.base, wanted, check, path, self.directory_fd)
@@ -285,8 +292,9 @@ class WantedAttributes:
     ) -> None:
         """Store the attributes.
 
-        `owner` and `group` are names or ids. `attributes` are chattr flags, such as `+i`. `context` is the SELinux
-        (user, role, type, level). `unsafe` allows writing in place if a file cannot be replaced atomically.
+        `owner` and `group` are names or IDs. `attributes` holds chattr flags, such as `+i`. `context` is the SELinux
+        context, as (user, role, type, level). If `unsafe` is true, a file that cannot be replaced atomically may be
+        written in place.
         """
         self.owner = owner
         self.group = group
@@ -315,10 +323,10 @@ class WantedAttributes:
 
 
 def user_id(owner: object, path: str, lenient: bool) -> object:
-    """Return the uid of a user, given by name or id.
+    """Return the uid of a user, given by name or ID.
 
-    If there is no such user, this raises ModuleFailed about `path`. With `lenient` it returns the name instead, since
-    in check mode an earlier task might have created the user.
+    If there is no such user, this raises ModuleFailed about `path`. If `lenient` is true, it returns the name instead.
+    Check mode needs that, because in a real run an earlier task might have created the user.
     """
     text = str(owner)
     if text.isdigit():
@@ -332,10 +340,10 @@ def user_id(owner: object, path: str, lenient: bool) -> object:
 
 
 def group_id(group: object, path: str, lenient: bool) -> object:
-    """Return the gid of a group, given by name or id.
+    """Return the gid of a group, given by name or ID.
 
-    If there is no such group, this raises ModuleFailed about `path`. With `lenient` it returns the name instead, since
-    in check mode an earlier task might have created the group.
+    If there is no such group, this raises ModuleFailed about `path`. If `lenient` is true, it returns the name instead.
+    Check mode needs that, because in a real run an earlier task might have created the group.
     """
     text = str(group)
     if text.isdigit():
@@ -349,7 +357,7 @@ def group_id(group: object, path: str, lenient: bool) -> object:
 
 
 def unknown_names(wanted: object) -> list:
-    """Return `("user", name)` and `("group", name)` for a wanted owner or group that does not exist on the host."""
+    """Return the owner and group in `wanted` that do not exist on the host, such as `[("user", "bob")]`."""
     requested = (("user", wanted.owner, pwd.getpwnam), ("group", wanted.group, grp.getgrnam))
     return [(kind, str(name)) for kind, name, find in requested if name is not None and not _exists_in(find, str(name))]
 
@@ -365,9 +373,9 @@ def _exists_in(find: object, name: str) -> bool:
 
 
 class Changes:
-    """The changes to a file's attributes, as the `before` and `after` of a diff. It is true if there are any.
+    """The changes to a file's attributes, as the `before` and `after` of a diff. The object is falsy if there are none.
 
-    `validation` holds the rc, stdout and stderr of the program that validated the new content, or None.
+    If a program validated the new content, `validation` holds its rc, stdout and stderr.
     """
 
     __slots__ = ("after", "before", "validation")
@@ -397,9 +405,11 @@ def apply(
 ) -> Changes:
     """Apply the wanted attributes to a file, and return the changes. Raises ModuleFailed.
 
-    A symlink is changed itself, not its target, and its mode is left alone. With `check`, the changes are only
-    computed. If the file does not exist, there are no changes. `display_path` is the path to use in messages. A
-    relative `path` is resolved against the descriptor `directory`, if that is given.
+    For a symlink, the link itself is changed, and the mode is ignored. If the file does not exist, there are no
+    changes.
+
+    If `check` is true, the changes are only computed. `display_path` is the path to use in messages. If the file
+    descriptor `directory` is given, a relative `path` is resolved against it.
     """
     changes = Changes()
     display_path = display_path or path
@@ -425,7 +435,10 @@ def _apply_all(
 
 
 def predict(status: object, wanted: WantedAttributes, path: str) -> Changes:
-    """Return the changes that `apply` would make to a new file that starts with the mode of `status`."""
+    """Return the changes that `apply` would make to a file that does not exist yet.
+
+    `status` is the stat result that the new file would start with.
+    """
     changes = Changes()
     _apply_owner(path, wanted, status, changes, True, path, lenient=True)
     _apply_mode(path, wanted, status, changes, True, path)
@@ -463,7 +476,7 @@ def _apply_mode(
     old_mode = stat.S_IMODE(status.st_mode)
     if mode != old_mode:
         changes.add("mode", format_mode(old_mode), format_mode(mode))
-    # chown clears the setuid and setgid bits
+    # chown clears the setuid and setgid bits, so they must be set again even if the mode is otherwise unchanged.
     setid_cleared = mode & (stat.S_ISUID | stat.S_ISGID) and set(changes.after) & {"owner", "group"}
     if not check and (mode != old_mode or setid_cleared):
         os.chmod(path, mode)
@@ -476,7 +489,10 @@ def _status_now(path: str) -> object:
 
 
 def _mode(wanted: WantedAttributes, status: object, display_path: str) -> int:
-    """Return the wanted permissions for a file with `status`, or else its current ones. Raises ModuleFailed."""
+    """Return the permission bits that a file should get. `status` is its stat result. Raises ModuleFailed.
+
+    If no mode is wanted, the file keeps its current bits.
+    """
     if wanted.mode is None:
         return stat.S_IMODE(status.st_mode)
     try:
@@ -583,7 +599,7 @@ def copy_stream(stream: object, new: "Replacement") -> None:
 def _copy_xattrs(source: str, target: str, mode: int) -> None:
     """Copy ACLs, the SELinux label and `user.*` attributes, skipping any that cannot be set.
 
-    The ACL is adjusted to `mode` first, as chmod would do, so that it never grants more than that, even briefly.
+    The ACL is adjusted to `mode` first, as chmod would do. That way it never grants more than `mode`, even briefly.
     """
     try:
         names = os.listxattr(source)
@@ -599,7 +615,7 @@ def _copy_xattrs(source: str, target: str, mode: int) -> None:
 
 
 def copy_attributes(source: int, target: int, status: object) -> None:
-    """Copy the owner, mode, times and extended attributes from the descriptor `source` to the descriptor `target`.
+    """Copy the owner, mode, times and extended attributes between the file descriptors `source` and `target`.
 
     `status` is the stat result of `source`. Raises OSError.
     """
@@ -627,14 +643,18 @@ def _acl_with_mode(acl: bytes, mode: int) -> bytes:
 
 
 def _remove_abandoned(directory: int, prefix: str) -> None:
-    """Remove the temporary files with this `prefix` that killed runs left behind. Locked files are still in use."""
+    """Remove the temporary files that killed runs left behind, which are the files whose names start with `prefix`.
+
+    A locked file is still in use by another run, so it is kept.
+    """
     for name in os.listdir(directory):
         if not name.startswith(prefix):
             continue
         try:
             descriptor = -1
             status = os.lstat(name, dir_fd=directory)
-            if os.geteuid() not in (0, status.st_uid):  # root may already have changed its owner
+            # root removes any user's file, because the killed run may have changed the owner
+            if os.geteuid() not in (0, status.st_uid):
                 continue
             if stat.S_ISREG(status.st_mode):
                 descriptor = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=directory)
@@ -648,12 +668,12 @@ def _remove_abandoned(directory: int, prefix: str) -> None:
 
 
 def open_directory(path: str, directory: object = None) -> int:
-    """Return a directory descriptor for use as `dir_fd`. Raises OSError."""
+    """Return a file descriptor for a directory, for use as `dir_fd`. Raises OSError."""
     return os.open(path or ".", getattr(os, "O_PATH", os.O_RDONLY) | os.O_DIRECTORY, dir_fd=directory)
 
 
 def replace_with_link(path: str, make: object, source: str) -> None:
-    """Create a link to `source` at `path`, where `make` is `os.symlink` or `os.link`. Raises OSError.
+    """Create a link at `path` that points to `source`. `make` is `os.symlink` or `os.link`. Raises OSError.
 
     An existing file, link or empty directory is replaced. The link is created under a temporary name and then renamed,
     so that an existing file never goes missing.
@@ -714,12 +734,14 @@ def temporary_prefix(base: str) -> str:
 class Replacement:
     """A context manager that writes new content to a temporary file, which `commit` then renames over the target.
 
-    By default, a symlink is followed and its target is replaced. The temporary file is locked while it is in use, so
-    that a later run can recognize and remove one that a killed run left behind. It is not synced to disk: that would
-    take longer than the rest of a task, and the rename already prevents readers from seeing partial content.
+    By default, a symlink is followed and its target is replaced. The temporary file is locked while it is in use. If a
+    later run finds an unlocked temporary file, that file is a leftover from a killed run and can be removed.
 
-    The directory, the old file and the new file are all accessed through descriptors, because the directory's owner
-    could swap names at any moment to make root read or give away another file.
+    The file is not synced to disk. Syncing would take longer than the rest of a task, and the rename already prevents
+    readers from seeing partial content.
+
+    The directory, the old file and the new file are all accessed through file descriptors. Otherwise the directory's
+    owner could swap names to make root read or give away another file.
     """
 
     def __init__(
@@ -738,9 +760,9 @@ class Replacement:
             wanted: The attributes that the file should get.
             follow: If false, a symlink at `path` is itself replaced.
             original: The file from which the new content is derived, if any.
-            directory: A descriptor of the file's directory, if the caller already has one.
-            temporary_base: Name the temporary file after this file instead of after `path`. If this process is
-                killed, the next replacement of that file removes the leftover.
+            directory: A file descriptor of the file's directory, if the caller already has one.
+            temporary_base: A file name from which to derive the temporary file's name, instead of from `path`. If
+                this process is killed, the next replacement of the file with that name removes the leftover.
         """
         self.path = path
         self.original = original
@@ -787,7 +809,9 @@ class Replacement:
             try:
                 fcntl.flock(self.descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except OSError:
-                pass  # the file system has no locks, so other runs cannot lock the file either and will not remove it
+                # The file system has no locks. That is safe, because other runs remove only the files that they can
+                # lock.
+                pass
             if os.fstat(self.descriptor).st_nlink:
                 return
             os.close(self.descriptor)  # another run removed it as a leftover before it was locked
@@ -795,7 +819,7 @@ class Replacement:
     def __enter__(self) -> "Replacement":
         return self
 
-    def __exit__(self, *about: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self.close()
 
     def close(self) -> None:
@@ -840,8 +864,8 @@ class Replacement:
     def validate(self, command: object, owner: bool = True) -> object:
         """Validate the new content with `command`, in which %s stands for the path of the temporary file.
 
-        With `owner`, the file first gets its final attributes. Returns a dictionary with `rc`, `stdout` and `stderr`,
-        or None if there is no command. Raises ModuleFailed if validation fails.
+        If `owner` is true, the file first gets its final owner, mode and other attributes. Returns a dictionary with
+        `rc`, `stdout` and `stderr`, or None if there is no command. Raises ModuleFailed if validation fails.
         """
         if not command:
             return None
@@ -874,8 +898,8 @@ class Replacement:
     def _set_final_attributes(self, initial_mode: object, gid: object, changes: Changes) -> None:
         """Give the temporary file its final attributes.
 
-        These are the attributes of the old file, or the defaults for a new file, overridden by the wanted ones. They
-        are set without intermediate steps that could expose the new content to other users.
+        The starting point is the attributes of the old file, or the defaults if the file is new. The wanted attributes
+        override them. No intermediate state exposes the new content to other users.
         """
         if self.original is not None and self.original.data is not None:
             original_fd = self.original.descriptor
@@ -902,7 +926,11 @@ class Replacement:
         )
 
     def _set_attributes(self, source: str, status: object, initial_mode: object, changes: Changes) -> None:
-        """Copy extended attributes from `source`, and owner, group and mode from `status`; wanted values win."""
+        """Set the temporary file's attributes: those in `self.wanted`, and for the rest those of another file.
+
+        `source` is the path from which extended attributes are copied, or "" for none. `status` is the stat result that
+        supplies the owner, group and mode. `initial_mode`, if given, replaces that mode.
+        """
         wanted, temporary_status = self.wanted, os.fstat(self.descriptor)
         mode = stat.S_IMODE(status.st_mode) if initial_mode is None else initial_mode
         before = os.stat_result(
@@ -938,7 +966,10 @@ class Replacement:
 
     @staticmethod
     def _owner_before(status: object, temporary_status: object) -> tuple:
-        """Return the uid and gid that the file gets unless others are wanted. Only root can keep another user's uid."""
+        """Return the uid and gid that the file gets if the task asks for no owner or group.
+
+        They are those of the old file, except that only root can keep another user's uid.
+        """
         return (
             status.st_uid if temporary_status.st_uid == 0 or os.geteuid() == 0 else temporary_status.st_uid
         ), status.st_gid
@@ -946,8 +977,8 @@ class Replacement:
     def commit(self, mode: object = None, gid: object = None) -> Changes:
         """Put the new content in place, and return the changes to the attributes. Raises ModuleFailed.
 
-        The file keeps the old file's attributes, except where others are wanted. `mode`, if given, is used instead of
-        the old or default mode. `gid` is the group for a file that did not exist.
+        The file keeps the old file's attributes, except those that `self.wanted` sets. If `mode` is given, it is used
+        instead of the old or default mode. `gid` is the group for a file that did not exist.
         """
         changes = Changes()
         try:
@@ -964,9 +995,9 @@ class Replacement:
         return changes
 
     def commit_as(self, source: str, status: object) -> None:
-        """Put the new content in place, with the attributes and times of the file `source`, whose stat is `status`.
+        """Put the new content in place, with the attributes and times of the file at `source`. Raises OSError.
 
-        Raises OSError.
+        `status` is the stat result of `source`.
         """
         self._set_attributes(source, status, None, Changes())
         os.utime(self.descriptor, ns=(status.st_atime_ns, status.st_mtime_ns))
@@ -1008,7 +1039,7 @@ class Replacement:
 
 
 def _try_chown(descriptor: int, uid: int, gid: int) -> None:
-    """Change a file's owner and group if permitted, or else only its group."""
+    """Change a file's owner and group. If that is not permitted, try to change only the group, and ignore a refusal."""
     for user in (uid, -1):
         try:
             os.fchown(descriptor, user, gid)
@@ -1038,10 +1069,13 @@ def replace_content(
 def make_directories(
     path: str, mode: int = 0o777, wanted: WantedAttributes = None, last: WantedAttributes = None
 ) -> list:
-    """Create a directory and its missing parents; return the new ones, outermost first. Raises OSError, ModuleFailed.
+    """Create a directory and its missing parents, and return the new directories, outermost first.
 
-    They get the attributes `wanted`, and the innermost gets `last` if given. Each is created through its parent's
-    descriptor, because the owner of a directory above could swap in a link.
+    The new directories get the attributes in `wanted`. If `last` is given, the innermost directory gets those
+    attributes instead. Each directory is created through its parent's file descriptor, because the owner of an ancestor
+    could swap in a symlink.
+
+    Raises OSError or ModuleFailed.
     """
     missing = []
     current = path

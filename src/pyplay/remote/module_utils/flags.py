@@ -33,16 +33,17 @@ _BIT = {letter: bit for letter, bit, _ in LETTERS}
 
 
 def _ioctl_number(read: bool, kind: str, index: int) -> int:
-    # these use other direction bits: asm/ioctl.h
+    """Return the request number that the C macro `_IOR` computes for a long, or `_IOW` if `read` is false."""
+    # These architectures encode the direction of an ioctl differently. Source: asm/ioctl.h.
     unusual_bits = os.uname().machine.startswith(("ppc", "mips", "sparc", "alpha"))
     direction = (2 if read else 4) << 29 if unusual_bits else (2 if read else 1) << 30
     return direction | (struct.calcsize("l") << 16) | (ord(kind) << 8) | index
 
 
 def _open(path: str) -> object:
-    """Open a regular file or directory and return the descriptor; None for other file types or on errors.
+    """Open a regular file or directory and return the file descriptor. Returns None for other types and on errors.
 
-    Symlinks are not followed, except for the paths that `files.descriptor_path` returns.
+    Symlinks are not followed, except for the paths below /proc that `files.descriptor_path` returns.
     """
     is_descriptor_path = path.startswith("/proc/self/fd/")
     try:
@@ -83,12 +84,15 @@ def letters(flags: int) -> str:
 
 
 def names(flags: int) -> list:
-    """Return flags as words."""
+    """Return the names of the flags, such as `immutable`."""
     return [name for _, bit, name in LETTERS if flags & bit]
 
 
 def wanted_flags(text: str, current: int) -> int:
-    """Return `current` modified by `text`: +i, -a, =Ai, or bare letters, which mean =. Raises ValueError."""
+    """Apply a chattr expression such as `+i`, `-a` or `=Ai` to the flags in `current`, and return the new flags.
+
+    Letters without an operator mean `=`. Raises ValueError for an unknown letter.
+    """
     operator = text[0] if text[:1] in ("+", "-", "=") else "="
     bits = 0
     for letter in text.lstrip("+-="):

@@ -6,7 +6,7 @@ import re
 
 
 class InitScript:
-    """A script in /etc/init.d, driven by service(8); enabled by links in /etc/rcN.d."""
+    """A System V script in /etc/init.d. It is run through service(8), and enabled by links in /etc/rcN.d."""
 
     def __init__(self, module: object) -> None:
         """Find the script; fails if there is none."""
@@ -17,7 +17,7 @@ class InitScript:
             text = "there is no service %s: %s does not exist" % (self.name, self.script)
             module.fail(text, lacks=("unit", self.name))
 
-    def _words(self) -> list:
+    def _extra_arguments(self) -> list:
         return (self.module.args.get("arguments") or "").split()
 
     def enabled(self) -> bool:
@@ -58,7 +58,7 @@ class InitScript:
     def _call(self, verb: str) -> tuple:
         tool = self.module.find_program("service")
         argv = [tool, self.name, verb] if tool else [self.script, verb]
-        return self.module.run_command(argv + self._words())
+        return self.module.run_command(argv + self._extra_arguments())
 
     def act(self, verb: str) -> tuple:
         """Run the script with `verb`, such as `start`, and return (rc, stdout, stderr).
@@ -87,7 +87,7 @@ class OpenRc(InitScript):
 
     def _call(self, verb: str) -> tuple:
         tool = self.module.find_program("rc-service", required=True)
-        return self.module.run_command([tool, self.name, verb] + self._words())
+        return self.module.run_command([tool, self.name, verb] + self._extra_arguments())
 
 
 class RcScript(InitScript):

@@ -1,6 +1,6 @@
 """Read and write JSON on a host without importing `json`. Python 3.6 and up.
 
-`json` imports `re`, `enum` and more, which takes 6 ms, as long as starting Python itself. This module uses the C
+`json` imports `re`, `enum` and more. That takes 6 ms, as long as Python needs to start. This module uses the C
 extension `_json` directly, and falls back to `json` if the extension is missing or rejects the input.
 """
 

@@ -19,11 +19,11 @@ def current_umask() -> int:
 
 
 def parse_mode(value: object, current: int, directory: bool, umask: object = None) -> int:
-    """Return the permission bits that the mode `value` gives to a file whose mode is now `current`. Raises ModeError.
+    """Convert the mode option `value` to permission bits. `current` is the file's present mode. Raises ModeError.
 
-    A string of digits is octal, and a number is used unchanged. Any other string is symbolic, as in chmod(1). If it
-    names no user class, as in `+w`, the bits in the umask are left alone. `X` sets the execute bit on directories, and
-    on files that already have one.
+    A string of digits is octal, and a number is used unchanged. Any other string is symbolic, as in chmod(1). If a
+    symbolic mode names no user class, as in `+w`, the bits in the umask are left alone. `X` sets the execute bit on
+    directories, and on files that already have an execute bit.
     """
     if isinstance(value, int) and not isinstance(value, bool):
         mode = value
@@ -81,7 +81,7 @@ def _apply_operator(mode: int, classes: str, operator: str, permissions: str, di
 
 
 def _permission_bits(mode: int, names: str, permissions: str, directory: bool) -> int:
-    """Return the bits that `permissions` mean for the classes `names`."""
+    """Return the bits that `permissions`, such as `rwX`, stand for in the user classes in `names`, such as `ug`."""
     value = special = 0
     for letter in permissions:
         if letter in _BITS:

@@ -8,35 +8,40 @@ with:
 
         main(run, OPTIONS)
 
-`run` returns the result as a dictionary, in which `changed` defaults to false, or it calls `module.fail`. The arguments
-arrive as `{"ANSIBLE_MODULE_ARGS": {...}}`, on stdin or in the file named by the first command-line argument. The result
-is printed to stdout as one JSON object. The exit status is 1 if the module failed, and 0 otherwise.
+`run` returns the result as a dictionary, in which `changed` defaults to false. To fail, it calls `module.fail`.
 
-A call is *examined* if a plan, an apply or the ledger needs to know which resources it manages. Such a call carries
-extra instructions, its *terms*, and runs through the package `examining`.
+The arguments arrive as `{"ANSIBLE_MODULE_ARGS": {...}}`, on stdin or in the file named by the first command-line
+argument. The result is printed to stdout as one JSON object. The exit status is 1 if the module failed, otherwise 0.
+
+Plans, applies and the ledger (the database of applied resources) need to know which resources a call manages. A call
+that reports them is called *examined*. It carries extra instructions, its *terms*, and runs through `examining`.
 """
 
-import _signal  # `signal` wraps this in enums, whose use makes a forked child copy many memory pages
+import _signal  # `signal` wraps `_signal` in enums. Using them would make a forked child copy many memory pages.
 import os
 import sys
 
 from pyplay.remote.module_utils import json_text, no_log, options, rules
 
 LACKS = "_lacks"
-"""The result key with which a module that fails in check mode says what is missing on the host, as [kind, name].
+"""The result key that says what is missing on the host, if that made a module fail in check mode.
 
-An earlier task might create that object in a real run, so `workers.task.predictions` may excuse the failure. The kinds
-are user, group, path, unit, program, library and package.
+The value is [kind, name]. The kinds are user, group, path, unit, program, library and package. In a real run, an
+earlier task might create the missing object, so `workers.task.predictions` may excuse the failure.
 """
 RESOURCES = "_resources"
 """The result key under which an examined call lists the resources that it manages. See the package `resources`."""
 MACHINE = "_machine"
 """The result key under which an examined call returns the machine's identifiers, if it was asked for them."""
 CONTRADICTED = "_contradicted"
-"""The result key that marks a call that an apply did not make, because the host no longer matches the plan."""
+"""The result key that says that an apply did not run the module, because the host no longer matches the plan."""
 HALT = 93
-"""The exit status of a CONTRADICTED call. It stops the Runner from starting the calls that are queued behind it."""
-_EXAMINERS = "pyplay.remote.module_utils.examining."  # imported by name, so that it is not sent with ordinary calls
+"""The exit status of a CONTRADICTED call.
+
+The Runner, the module's parent process, then skips the calls queued behind it.
+"""
+# Imported through a string, so that the package is not sent to the host with ordinary calls.
+_EXAMINERS = "pyplay.remote.module_utils.examining."
 
 
 class ModuleFailed(Exception):
@@ -73,7 +78,7 @@ class Module:
         self.shell = raw_args.get("_ansible_shell_executable") or "/bin/sh"
         self.spec = spec
         self.terms = raw_args.get("_ansible_terms")  # None unless the call is examined
-        self.notes = {}  # data that the module leaves for its survey (`resources.survey`), or gets from it
+        self.notes = {}  # data shared with the code that reports the module's resources (`resources.survey`)
         checked = options.validate(spec, raw_args)
         self.args = checked.args
         self.secrets = set(checked.secrets)
@@ -88,7 +93,7 @@ class Module:
             raise ModuleSkipped("%s does not support check mode" % self.name, {})
 
     def copy_with(self, **args: object) -> "Module":
-        """Return a copy with its own arguments and notes, and with `args` changed."""
+        """Return a copy with its own arguments and notes. The keyword arguments replace individual module arguments."""
         other = object.__new__(Module)
         vars(other).update(vars(self), args=dict(self.args, **args), notes={})
         return other
@@ -101,7 +106,7 @@ class Module:
         raise ModuleFailed(msg, with_lacks(lacks, result))
 
     def skip(self, msg: str, **result: object) -> None:
-        """End the module as skipped, with `msg` and further keys for its result; raises ModuleSkipped."""
+        """Raise ModuleSkipped to end the module as skipped. `result` holds further keys for the result."""
         raise ModuleSkipped(msg, result)
 
     def warn(self, msg: str) -> None:
@@ -119,10 +124,10 @@ class Module:
             self.secrets.add(text)
 
     def run_command(self, argv: object, **run_options: object) -> tuple:
-        """Run a program, given as a list, or a shell command line, and return (rc, stdout, stderr).
+        """Run a program and return (rc, stdout, stderr). `argv` is a list of arguments, or a shell command line.
 
-        `run_options` are passed to `process.run`. Raises ModuleFailed if the program cannot be started, or with
-        `check=True` if its exit status is not 0.
+        Raises ModuleFailed if the program cannot be started. If `check=True` is passed, a non-zero exit status raises
+        it too. All other `run_options` are passed to `process.run`.
         """
         from pyplay.remote.module_utils import process  # noqa: PLC0415  # most modules start no program
 
@@ -145,9 +150,9 @@ class Module:
         return rc, out, err
 
     def find_program(self, name: str, required: bool = False, extra: tuple = ()) -> object:
-        """Return the path of a program, searching `extra`, PATH and the system directories.
+        """Return the path of a program. The search covers the directories in `extra`, PATH and the system directories.
 
-        If it is not found, this returns None, or raises ModuleFailed if it is `required`.
+        If the program is not found, this returns None, or raises ModuleFailed if `required` is true.
         """
         from pyplay.remote.module_utils import process  # noqa: PLC0415  # most modules start no program
 
@@ -158,12 +163,12 @@ class Module:
 
 
 def with_lacks(lacks: object, result: dict) -> dict:
-    """Return `result` with `lacks`, a (kind, name) pair, added under the key LACKS. Does nothing if `lacks` is None."""
+    """Return `result` with the (kind, name) pair `lacks` added under the key LACKS. If `lacks` is None, add nothing."""
     return result if lacks is None else dict(result, **{LACKS: [str(part) for part in lacks]})
 
 
 def _missing_prerequisite(error: OSError, argv: object) -> object:
-    """Return the `lacks` pair for a program that did not start because it or its working directory is missing."""
+    """Return the `lacks` pair if `error` says that a program or its working directory is missing, else None."""
     if not isinstance(error, (FileNotFoundError, NotADirectoryError)):
         return None
     name = argv.split()[0] if isinstance(argv, str) else argv[0]
@@ -171,7 +176,7 @@ def _missing_prerequisite(error: OSError, argv: object) -> object:
 
 
 def missing_path(error: OSError, path: str) -> object:
-    """Return the `lacks` argument for `Module.fail`: `("path", path)` if `error` says that it is missing, else None."""
+    """Return the `lacks` argument for `Module.fail`, or None if `error` is not about a missing path."""
     return ("path", path) if isinstance(error, (FileNotFoundError, NotADirectoryError)) else None
 
 
@@ -300,14 +305,14 @@ def read_arguments(argv: list) -> dict:
     return raw_args
 
 
-def _stop(number: int, frame: object) -> None:  # noqa: ARG001  # the signature of a signal handler
+def _exit_on_signal(number: int, frame: object) -> None:  # noqa: ARG001  # the signature of a signal handler
     raise SystemExit(128 + number)
 
 
 def exit_on_signals() -> None:
     """Make SIGTERM and SIGHUP raise SystemExit, so that cleanup code runs and temporary files are removed."""
-    _signal.signal(_signal.SIGTERM, _stop)
-    _signal.signal(_signal.SIGHUP, _stop)
+    _signal.signal(_signal.SIGTERM, _exit_on_signal)
+    _signal.signal(_signal.SIGHUP, _exit_on_signal)
 
 
 def run_and_encode(run: object, spec: dict, raw_args: dict) -> tuple:
@@ -327,7 +332,10 @@ def _encode_result(result: dict) -> tuple:
 
 
 def main(run: object, spec: dict, raw_args: object = None) -> None:
-    """The entry point of a module: read the arguments unless `raw_args` is given, run, print the result and exit."""
+    """The entry point of a module: read the arguments, run the module, print the result and exit.
+
+    If `raw_args` is given, it is used as the arguments.
+    """
     exit_on_signals()
     try:
         raw_args = read_arguments(sys.argv[1:]) if raw_args is None else raw_args

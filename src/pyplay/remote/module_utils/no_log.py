@@ -1,6 +1,7 @@
 """Mask the values of `no_log` options in results. Both pyplay's modules and `ansible.module_utils` use this."""
 
-from _collections_abc import Mapping, Sequence, Set  # `os` has loaded it; `collections.abc` would load much more
+# Python has already loaded this module for `os`, whereas `collections.abc` would load much more.
+from _collections_abc import Mapping, Sequence, Set
 
 HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
 """Replaces a value that is exactly a secret."""

@@ -17,6 +17,7 @@ An option has these keys:
 - `no_log`: the value is a secret, and is masked wherever it appears in the result.
 - `hidden`: the value is left out of the arguments shown in the result, because it may be long.
 - `nullable`: null is a real value. By default, an option that is null counts as not given.
+- `null_counts`: like `nullable`, but null is a type error unless the type is `raw`, `str` or `path`.
 - `blank_unset`: "" also counts as not given, because playbooks pass it with that meaning.
 """
 
@@ -50,7 +51,7 @@ class Fault:
 
     __slots__ = ("code", "help", "message", "option")
 
-    def __init__(self, code: str, option: str, message: str, help: str = "") -> None:  # noqa: A002  # as Diagnostic
+    def __init__(self, code: str, option: str, message: str, help: str = "") -> None:  # noqa: A002  # like Diagnostic
         """Store the fields."""
         self.code = code
         self.option = option
@@ -255,7 +256,7 @@ _TYPE_NAMES = {
 }
 
 _NULLABLE_TYPES = ("raw", "str", "path")
-"""The types that accept null when it counts as a value."""
+"""The types that accept null in an option with `null_counts`."""
 
 _ITEM_KEYS = ("options", "apply_defaults", "no_log") + rules.KEYS
 """The keys of a list option that apply to each of its items."""
@@ -289,12 +290,15 @@ def is_unset(value: object, option: dict) -> bool:
     return bool(option.get("blank_unset") and value == "")
 
 
-def _never(value: object) -> bool:  # noqa: ARG001  # the default for "is this still a template?"
+def _never(value: object) -> bool:  # noqa: ARG001  # the default for the parameter `dynamic` of `validate`
     return False
 
 
 class _Validator:
-    """One validation of a set of arguments. It collects the errors, the warnings and the values of no_log options."""
+    """One validation of a set of arguments. It collects the errors, the warnings and the values of no_log options.
+
+    For `dynamic` and `complete`, see `validate`. In the methods, `where` is the name or name prefix to use in messages.
+    """
 
     def __init__(self, dynamic: object, complete: bool) -> None:
         self.dynamic = dynamic
@@ -321,6 +325,7 @@ class _Validator:
         return values
 
     def _names(self, options: dict, raw_args: dict, where: str) -> dict:
+        """Return `raw_args` with aliases resolved and unset values dropped, and report the unknown options."""
         aliases = {}
         if not all(key in options for key in raw_args):
             aliases = rules.aliases_of(options)
@@ -362,6 +367,10 @@ class _Validator:
         return self._value(option, value, where)
 
     def _value(self, option: dict, value: object, where: str) -> object:
+        """Convert and check the value of one option.
+
+        A value that cannot be converted is reported and returned as it is.
+        """
         kind = option.get("type", "str")
         if self.dynamic(value) or (value is None and not (option.get("null_counts") and kind not in _NULLABLE_TYPES)):
             return value
@@ -398,7 +407,10 @@ class _Validator:
         return [self._item(inner, item, "%s[%d]" % (where, index)) for index, item in enumerate(value)]
 
     def _item(self, option: dict, item: object, where: str) -> object:
-        """Convert one list item. Null does not mean unset here: it is an empty string, and invalid as a number."""
+        """Convert one list item.
+
+        Here null does not mean unset: it becomes "" for strings, and is invalid for numbers.
+        """
         if item is None and option["type"] in ("str", "path"):
             item = ""
         elif item is None and option["type"] in _NEVER_NULL:
@@ -416,13 +428,16 @@ class _Validator:
                 import difflib  # noqa: PLC0415  # only needed for errors
 
                 suggestions = difflib.get_close_matches(str(item), [str(choice) for choice in choices], 1, 0.6)
-                words = ", ".join(str(choice) for choice in choices)
-                message = "value of %s must be one of: %s, got: %s" % (where, words, item)
+                choice_list = ", ".join(str(choice) for choice in choices)
+                message = "value of %s must be one of: %s, got: %s" % (where, choice_list, item)
                 advice = "did you mean %r?" % suggestions[0] if suggestions else ""
                 self.faults.append(Fault("bad-choice", where, message, advice))
 
     def _rules(self, spec: dict, options: dict, values: dict, where: str) -> None:
-        """Check the rules between options. A value that is still a template might turn out to be omitted."""
+        """Check the rules between options, such as `mutually_exclusive`.
+
+        A value that is still a template might render to `omit`, so it is never the cause of a violation.
+        """
 
         def add(code: str, names: list, message: str) -> None:
             self.faults.append(Fault(code, where + names[0] if names else where.rstrip("."), message))
@@ -480,9 +495,10 @@ class Validated:
 def validate(spec: dict, raw_args: dict, dynamic: object = _never, complete: bool = True) -> Validated:
     """Validate arguments against a module's table. Internal `_ansible_*` arguments are ignored.
 
-    The controller also uses this before a run, when some values are still templates. It then passes `dynamic`, a
-    function that recognizes such values, whose type and choices are not checked. If `complete` is false, defaults are
-    not filled in.
+    The controller also uses this function before a run, when some values are still templates. `dynamic(value)` says
+    whether a value is a template. The type and choices of a template are not checked.
+
+    If `complete` is false, defaults are not filled in.
     """
     check = _Validator(dynamic, complete)
     plain = {key: value for key, value in raw_args.items() if not str(key).startswith("_ansible_")}

@@ -1,13 +1,13 @@
 """Keep a path pointing at the same directory while root runs a program such as git or useradd.
 
-Modules protect themselves by working through descriptors, but such a program works with paths. A user who can write to
-one of the directories along the path could swap in a symlink at any moment, and so redirect the program.
+Modules protect themselves by working through file descriptors, but external programs work with paths. A user who can
+write to one of the directories along the path could swap in a symlink at any moment, and so redirect the program.
 
-A `Pin` resolves the path once and records what it found. `enforcer` then runs the program in its own mount namespace,
-in which each directory that other users can write to is replaced by a snapshot of its entries. The program sees the
-same paths as before.
+A `Pin` resolves the path once and records what it found. `enforcer` then runs the program in its own mount namespace.
+There, each directory that other users can write to is replaced by a snapshot of its entries, which those users cannot
+change. The program sees the same paths as before.
 
-None of this happens unless the module runs as root and another user can write to a directory along the path.
+This protection is used only if the module runs as root and another user can write to a directory along the path.
 """
 
 import errno
@@ -25,31 +25,36 @@ _CANNOT_START = 126
 
 
 def is_shared(status: object) -> bool:
-    """Whether a user other than root may be able to write to the directory with this status."""
+    """Whether a user other than root may be able to write to a directory, given the directory's stat result."""
     return status.st_uid != 0 or bool(status.st_mode & 0o022)
 
 
 def _may_swap(directory: object, entry: object) -> bool:
-    """Whether another user may be able to replace `entry` in `directory`; both are statuses."""
+    """Whether another user may be able to replace an entry of a directory. Both arguments are stat results."""
     protected = directory.st_uid == 0 and directory.st_mode & stat.S_ISVTX and entry.st_uid == 0
     return is_shared(directory) and not protected
 
 
 class Pin:
-    """The directory at a path, resolved once and kept open. If it does not exist, its last existing ancestor.
+    """A directory whose path is resolved once, and which is then kept open.
+
+    If the requested directory does not exist, the pin holds its nearest existing ancestor instead.
 
     Attributes:
         path: The directory's real path, without symlinks.
         name: A path that always leads to the directory, even if something is renamed.
         complete: Whether this is the requested directory, and not an ancestor.
-        missing: If not `complete`, the next path component, which could not be entered.
+        missing: If `complete` is false, the first path component that could not be entered.
         shared: Whether we are root and another user can write to the directory.
         swappable: Whether we are root and another user can redirect the path.
         blocks_links: Whether the program is prevented from following symlinks inside the directory. It is
             initially equal to `shared`.
         links: The symlinks of other users that were followed, as {uid: path of one such symlink}.
-        steps: For each path component: (its directory, its path, its identity, whether another user can swap it).
-            The identity is (device, inode) for a directory, and the target for a symlink.
+        steps: One tuple for each path component, with these items:
+            - the path of the directory that contains the component;
+            - the component's own path;
+            - its identity, which is (device, inode) for a directory and the target for a symlink;
+            - whether another user can swap it.
     """
 
     descriptor = -1
@@ -57,7 +62,10 @@ class Pin:
     def __init__(self, path: str) -> None:
         """Resolve `path`. Raises ModuleFailed if another user's link points outside that user's directories."""
         self.descriptor, self.path, self.steps = files.open_directory("/"), "/", []
-        self.missing, self._owners, self.links = "", set(), {}
+        self.missing, self.links = "", {}
+        # The owners of the directories from / down to the current one. Another user's symlink is accepted only if that
+        # user is among them, which means that the path ends inside one of the user's own directories.
+        self._ancestor_uids = set()
         try:
             self._walk(os.path.join(os.getcwd(), path) if not os.path.isabs(path) else path)
             self.complete = True
@@ -68,7 +76,7 @@ class Pin:
         self.blocks_links = self.shared = is_root and self.path != "/" and is_shared(os.fstat(self.descriptor))
         self.swappable = is_root and any(step[-1] for step in self.steps)
         for user, link in self.links.items():
-            if is_root and user not in self._owners:
+            if is_root and user not in self._ancestor_uids:
                 text = "root does not follow the link %s: it belongs to %s, and points outside that user's directories"
                 hint = ". Name the real path, or run the task as that user"
                 raise ModuleFailed(text % (link, files.user_name(user)) + hint, {})
@@ -79,6 +87,10 @@ class Pin:
             os.close(self.descriptor)
 
     def _walk(self, path: str) -> None:
+        """Resolve `path` one component at a time. Raises OSError at the first component that cannot be entered.
+
+        `..` restarts from the root directory, so that `_ancestor_uids` stays correct.
+        """
         parts, followed = path.split("/"), 0
         while parts:
             name = parts.pop(0)
@@ -86,7 +98,7 @@ class Pin:
                 parts[:0] = ["/"] + os.path.dirname(self.path).split("/")
             elif name == "/":
                 self._enter(name)
-                self._owners.clear()
+                self._ancestor_uids.clear()
             elif name not in ("", "."):
                 self.missing = name
                 target = self._step(name)
@@ -97,19 +109,19 @@ class Pin:
                     parts[:0] = (["/"] if os.path.isabs(target) else []) + target.split("/")
 
     def _step(self, name: str) -> object:
-        """Enter the directory `name`, or return the target of the link of that name."""
+        """Enter the directory `name` and return None. If `name` is a symlink, return its target instead."""
         directory, directory_status, path = self.path, os.fstat(self.descriptor), os.path.join(self.path, name)
         with files.FileHandle(name, self.descriptor, path) as handle:
             status, target = handle.status, None
             if stat.S_ISLNK(status.st_mode):
-                # with a descriptor, owner and target are certain to be from the same link
+                # Reading through the file descriptor ensures that the owner and the target belong to the same link.
                 is_open = handle.descriptor >= 0
                 target = os.readlink("" if is_open else name, dir_fd=handle.descriptor if is_open else self.descriptor)
                 if status.st_uid != 0:
                     self.links[status.st_uid] = path
             else:
                 status = self._enter(name)
-                self._owners.add(status.st_uid)
+                self._ancestor_uids.add(status.st_uid)
         identity = (status.st_dev, status.st_ino) if target is None else target
         self.steps.append((directory, path, identity, directory != "/" and _may_swap(directory_status, status)))
         return target
@@ -123,24 +135,27 @@ class Pin:
 
     def is_shared_below(self) -> bool:
         """Whether we are root and another user can write to a directory inside this one."""
-        waiting = [self.name] if os.geteuid() == 0 else []
-        while waiting:
+        pending = [self.name] if os.geteuid() == 0 else []
+        while pending:
             try:
-                for entry in list(os.scandir(waiting.pop())):
+                for entry in list(os.scandir(pending.pop())):
                     if entry.is_dir(follow_symlinks=False):
                         if is_shared(entry.stat(follow_symlinks=False)):
                             return True
-                        waiting.append(entry.path)
+                        pending.append(entry.path)
             except OSError:
                 return True
         return False
 
 
 class ScratchDirectory(Pin):
-    """A context manager for a new private directory inside a pinned one. On exit, its content is moved up a level."""
+    """A context manager for a new private directory inside a pinned directory.
+
+    On exit, the content of the private directory is moved into the pinned directory.
+    """
 
     def __init__(self, outer: Pin) -> None:
-        """Create and pin it. Raises OSError."""
+        """Create the directory inside `outer`, and pin it. Raises OSError."""
         self._outer, self._base = outer, ".pyplay-" + os.urandom(6).hex()
         private = directories.make_private(self._base, outer.descriptor)
         try:
@@ -153,7 +168,7 @@ class ScratchDirectory(Pin):
     def __enter__(self) -> "ScratchDirectory":
         return self
 
-    def __exit__(self, *about: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         for name in os.listdir(self.name):
             os.rename(name, name, src_dir_fd=self.descriptor, dst_dir_fd=self._outer.descriptor)
         remove_if_empty(self._base, self._outer.descriptor)
@@ -170,7 +185,7 @@ def remove_if_empty(path: str, directory: object = None) -> None:
 def pin_or_create(path: str) -> Pin:
     """Return a Pin for `path`. Raises ModuleFailed.
 
-    If the directory is missing and another user could put a symlink in its place, it is created first.
+    If the directory is missing and another user could put a symlink in its place, the directory is created first.
     """
     pin = Pin(path)
     if pin.complete or not (pin.shared or pin.swappable):
@@ -191,10 +206,12 @@ def pin_or_create(path: str) -> Pin:
 
 
 def enforcer(pins: list) -> object:
-    """Return the `prepare` function for `process.run` that enforces `pins`; None if that is unnecessary or impossible.
+    """Return a function that enforces `pins`, to be passed to `process.run` as `prepare`.
+
+    Returns None if the pins need no protection, or if this host cannot provide it.
 
     Raises ModuleFailed if another user's symlink leads back to a directory along the path. The program must write to
-    that directory, so it cannot be replaced by a snapshot, and the user could still swap names in it.
+    that directory, so the directory cannot be replaced by a snapshot. The user could then still swap names in it.
     """
     pins = [pin for pin in pins if pin.swappable or pin.blocks_links]
     snapshotted = {directory for pin in pins for directory, _, _, swappable in pin.steps if swappable}
@@ -202,7 +219,7 @@ def enforcer(pins: list) -> object:
         if pin.links and pin.path in snapshotted:
             text = "root does not follow the link %s: it leads back to %s. Name the real path"
             raise ModuleFailed(text % (min(pin.links.values()), pin.path), {})
-    if not pins or os.uname().sysname != "Linux" or pins[0].name == pins[0].path:
+    if not pins or os.uname().sysname != "Linux" or pins[0].name == pins[0].path:  # the last case: there is no /proc
         return None
     try:
         import ctypes  # noqa: PLC0415  # most tasks need no namespace
@@ -220,7 +237,9 @@ class _Enforcer:
     def __call__(self, cwd: object) -> None:
         try:
             if self._libc.unshare(_NEW_NAMESPACE) != 0:
-                return  # not permitted, as in most containers; an attacker cannot cause this
+                # Namespaces are not permitted here, as in most containers. An attacker cannot cause this failure, so
+                # the program is allowed to run without the protection.
+                return
             self._mount("none", "/", _RECURSIVE | _SLAVE)
         except OSError:
             return
@@ -265,27 +284,28 @@ class _Enforcer:
             except OSError:
                 continue  # The entry is gone or inaccessible. If the path needs it, the identity check will fail.
         os.close(real)
-        # new files would be lost with the tmpfs, which is acceptable only in /tmp and the like
+        # New files would be lost together with the tmpfs. That is acceptable only in a sticky directory such as /tmp,
+        # so any other snapshot is made read-only.
         if not mode & stat.S_ISVTX:
             self._restrict(directory, _READ_ONLY)
 
     def _copy_entry(self, name: str, real: int, path: str) -> None:
-        with files.FileHandle(name, real, path) as held:
-            if stat.S_ISLNK(held.status.st_mode):
-                os.symlink(os.readlink("", dir_fd=held.descriptor), path)
-                os.lchown(path, held.status.st_uid, held.status.st_gid)
+        with files.FileHandle(name, real, path) as handle:
+            if stat.S_ISLNK(handle.status.st_mode):
+                os.symlink(os.readlink("", dir_fd=handle.descriptor), path)
+                os.lchown(path, handle.status.st_uid, handle.status.st_gid)
                 return
-            (os.mkdir if stat.S_ISDIR(held.status.st_mode) else os.mknod)(path)
-            self._mount(held.name, path, _BIND | _RECURSIVE)
+            (os.mkdir if stat.S_ISDIR(handle.status.st_mode) else os.mknod)(path)
+            self._mount(handle.name, path, _BIND | _RECURSIVE)
 
     def _restrict(self, path: str, flag: int) -> None:
         try:
             self._mount("none", path, _REMOUNT | _BIND | flag | os.statvfs(path).f_flag & _KEPT_FLAGS)
         except PermissionError:
-            pass  # a container's policy may allow mounts but not this
+            pass  # a container's policy may allow mounts but forbid remounts
 
     def _mount(self, source: str, target: str, flags: int, options: object = None) -> None:
-        words = os.fsencode(source), os.fsencode(target), b"tmpfs", self._ctypes.c_ulong(flags), options
-        if self._libc.mount(*words) != 0:
+        arguments = os.fsencode(source), os.fsencode(target), b"tmpfs", self._ctypes.c_ulong(flags), options
+        if self._libc.mount(*arguments) != 0:
             number = self._ctypes.get_errno()
             raise OSError(number, os.strerror(number), target)

@@ -8,7 +8,7 @@ from pyplay.remote.module_utils import spawn
 
 SYSTEM_DIRS = ("/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/local/bin", "/usr/bin", "/bin")
 _POLL_MS = 50  # milliseconds between exit checks while a program's output stays open
-_WAIT_INTERVAL = 0.005  # seconds between exit checks after it has closed its output
+_WAIT_INTERVAL = 0.005  # seconds between exit checks after the program has closed its output
 
 
 class TimedOut(OSError):
@@ -25,7 +25,7 @@ class Prompted(Exception):
 
 
 def find(name: str, extra: tuple = ()) -> object:
-    """Return the path of the program `name`, searching `extra`, PATH and the system directories; None if not found."""
+    """Return the path of a program, or None. Searches the directories in `extra`, PATH and the system directories."""
     if os.sep in name:
         return name if os.access(name, os.X_OK) and not os.path.isdir(name) else None
     for directory in list(extra) + os.environ.get("PATH", "").split(os.pathsep) + list(SYSTEM_DIRS):
@@ -73,7 +73,7 @@ def run(
         binary: Return the output as bytes. By default it is decoded, and bytes that are not UTF-8 appear as \xNN.
         plain: Use the C locale, so that the output can be parsed.
         timeout: Raise TimedOut after this many seconds.
-        pass_fds: Descriptors that the program inherits.
+        pass_fds: File descriptors that the program inherits.
         started: A function that is called with the Popen object once the program has started.
         prompt: A compiled bytes pattern. If stdout matches it and there is no `stdin`, Prompted is raised.
         max_output: Raise OSError if the program writes more than this many bytes.
@@ -83,13 +83,13 @@ def run(
     """
     env = plain_environment() if plain else dict(os.environ)
     env.update(environment or {})
-    words = [executable or "/bin/sh", "-c", argv] if isinstance(argv, str) else list(argv)
+    command = [executable or "/bin/sh", "-c", argv] if isinstance(argv, str) else list(argv)
     has_input = stdin is not None
     if cwd is None and umask is None and started is None and prepare is None and not pass_fds:
-        child = spawn.start(words, words[0], env, has_input)
+        child = spawn.start(command, command[0], env, has_input)
     else:
         preexec = None if umask is None and prepare is None else lambda: _before_start(umask, prepare, cwd)
-        child = spawn.start_with_subprocess(words, has_input, cwd=cwd, env=env, preexec_fn=preexec, pass_fds=pass_fds)
+        child = spawn.start_with_subprocess(command, has_input, cwd=cwd, env=env, preexec_fn=preexec, pass_fds=pass_fds)
     if isinstance(stdin, str):
         stdin = stdin.encode("utf-8", "surrogateescape")
     try:
@@ -118,40 +118,40 @@ def _communicate(child: object, stdin: object, timeout: object, prompt: object, 
     """Write `stdin` to the child and read its output until it exits. Returns (stdout, stderr) as bytes."""
     parts = {child.stdout: bytearray(), child.stderr: bytearray()}
     pending = memoryview(stdin or b"")
-    limit = None if timeout is None else time.monotonic() + timeout
+    deadline = None if timeout is None else time.monotonic() + timeout
     poll, open_fds = select.poll(), set(parts)
-    for number in parts:
-        poll.register(number, select.POLLIN)
+    for fd in parts:
+        poll.register(fd, select.POLLIN)
     if child.stdin is not None:
         poll.register(child.stdin, select.POLLOUT)
         open_fds.add(child.stdin)
-    for number in open_fds:
-        os.set_blocking(number, False)
+    for fd in open_fds:
+        os.set_blocking(fd, False)
     ended = False
     while open_fds:
         ready = poll.poll(0 if ended else _POLL_MS)
-        for number, _ in ready:
-            if number in parts:
-                more = _read_available(number, parts[number])
+        for fd, _ in ready:
+            if fd in parts:
+                more = _read_available(fd, parts[fd])
             else:
-                pending = _feed(number, pending)
+                pending = _feed(fd, pending)
                 more = bool(pending)
             if not more:
-                poll.unregister(number)
-                open_fds.remove(number)
-                if number not in parts:
+                poll.unregister(fd)
+                open_fds.remove(fd)
+                if fd not in parts:
                     child.close_stdin()
         if not ready:
             if ended:
                 break
             ended = child.poll() is not None
         _check_output(parts[child.stdout], parts[child.stderr], prompt, max_output)
-        if limit is not None and time.monotonic() > limit:
+        if deadline is not None and time.monotonic() > deadline:
             raise TimedOut(110, "still running after %s seconds" % timeout)
-    if limit is None:
+    if deadline is None:
         child.wait()
     while child.poll() is None:
-        if time.monotonic() > limit:
+        if time.monotonic() > deadline:
             raise TimedOut(110, "still running after %s seconds" % timeout)
         time.sleep(_WAIT_INTERVAL)
     return bytes(parts[child.stdout]), bytes(parts[child.stderr])
@@ -165,20 +165,20 @@ def _check_output(out: bytearray, err: bytearray, prompt: object, max_output: ob
         raise OSError(27, "it wrote more than %d bytes" % max_output)
 
 
-def _feed(number: int, pending: memoryview) -> memoryview:
-    """Write as much as the program accepts; return the rest, or nothing if it accepts no more input."""
+def _feed(fd: int, pending: memoryview) -> memoryview:
+    """Write as much of `pending` as the program accepts, and return the rest. If its stdin is closed, drop the rest."""
     try:
-        return pending[os.write(number, pending[:65536]) :] if pending else pending
+        return pending[os.write(fd, pending[:65536]) :] if pending else pending
     except BrokenPipeError:
         return pending[:0]
     except BlockingIOError:
         return pending
 
 
-def _read_available(number: int, output: bytearray) -> bool:
+def _read_available(fd: int, output: bytearray) -> bool:
     """Read the available data; return False at the end of the stream."""
     try:
-        data = os.read(number, 65536)
+        data = os.read(fd, 65536)
     except BlockingIOError:
         return True
     output.extend(data)

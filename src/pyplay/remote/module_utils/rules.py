@@ -1,17 +1,17 @@
 """The rules between a module's options, such as `required_if`. Shared by `options` and `ansible.module_utils`.
 
-Each function returns the violations of one rule. The callers write the error messages, and decide which options count
-as set: a null value does in modules written for Ansible, but not in pyplay's own.
+Each function returns the violations of one rule. The callers write the error messages. They also decide which options
+count as set: a null value counts in modules written for Ansible, but not in pyplay's own modules.
 
-`present` holds the names of the options that are set. `certain` is the same without the options whose value is still a
-template, which might turn out to be omitted. On a host, the two are equal.
+The parameter `present` holds the names of the options that are set. `certain` leaves out the options whose value is
+still a template, because a template might render to `omit`. On a host, the two are equal.
 """
 
 STRINGS_TRUE = frozenset(("y", "yes", "on", "1", "true", "t"))
 STRINGS_FALSE = frozenset(("n", "no", "off", "0", "false", "f"))
 
 KEYS = ("mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by")
-"""The keys under which a table states its rules."""
+"""The keys under which a module's OPTIONS table states its rules."""
 
 
 def names_of(names: object) -> object:
@@ -25,7 +25,7 @@ def aliases_of(options: dict) -> dict:
 
 
 def nested_options(option: dict) -> object:
-    """Return the options inside an option that is a mapping or a list of mappings, or None if it declares none."""
+    """Return the sub-options of an option whose type is a mapping or a list of mappings, or None if it has none."""
     kind = option.get("type")
     if kind == "dict" or (kind == "list" and option.get("elements") == "dict"):
         return option.get("options")
@@ -38,7 +38,7 @@ def required(options: dict, present: object) -> list:
 
 
 def mutually_exclusive(groups: object, certain: object) -> object:
-    """Yield (group, its names that are set) for each group with more than one."""
+    """Yield (group, names that are set) for each group in which more than one option is set."""
     for group in groups or ():
         clashing = [name for name in names_of(group) if name in certain]
         if len(clashing) > 1:
@@ -61,7 +61,7 @@ def required_one_of(groups: object, present: object) -> object:
 
 
 def required_by(requirements: object, present: object, certain: object) -> object:
-    """Yield (name, missing names) for each option that is set without those that it needs."""
+    """Yield (name, missing names) for each option that is set although options that it requires are missing."""
     for name, needed in (requirements or {}).items():
         missing = _missing(needed, present)
         if missing and name in certain:
@@ -85,7 +85,7 @@ def required_if(requirements: object, values: dict) -> object:
 
 
 def outside_choices(value: object, choices: object) -> list:
-    """Return the items of a list, or the single value, that are not among the choices."""
+    """Return the items of `value` that are not in `choices`. A value that is not a list counts as one item."""
     return [item for item in (value if isinstance(value, list) else [value]) if item not in choices]
 
 

@@ -1,8 +1,10 @@
 """Start a program with pipes for its standard streams, if possible without importing `subprocess`.
 
-Importing `subprocess` takes a host 4 ms, as long as a small program runs. Simple cases therefore use `os.posix_spawn`,
-provided that the C library reports why a program could not be started, as glibc does since 2.24. `process` is the
-interface that modules use. Python 3.6 and up.
+Importing `subprocess` takes 4 ms on a host, which is as long as a small program runs. Simple cases therefore use
+`os.posix_spawn`. This requires a C library that reports why a program could not be started, as glibc has done since
+2.24.
+
+Modules use this file through `process`. Python 3.6 and up.
 """
 
 import _signal
@@ -15,7 +17,7 @@ PIPE_SIGNALS = (_signal.SIGPIPE, _signal.SIGXFSZ)  # Python ignores these, but p
 class SpawnedProcess:
     """A program that was started with `posix_spawn`.
 
-    `stdin`, `stdout` and `stderr` are the descriptors of our ends of its pipes. `stdin` is None if it gets no input.
+    `stdin`, `stdout` and `stderr` are our ends of its pipes, as file descriptors. `stdin` is None if it has no input.
     """
 
     def __init__(self, pid: int, stdin: object, stdout: int, stderr: int) -> None:
@@ -49,9 +51,9 @@ class SpawnedProcess:
 
     def close_stdin(self) -> None:
         """Close the program's standard input."""
-        number, self.stdin = self.stdin, None
-        if number is not None:
-            os.close(number)
+        fd, self.stdin = self.stdin, None
+        if fd is not None:
+            os.close(fd)
 
     def close(self) -> None:
         """Close our ends of its pipes."""
@@ -88,10 +90,10 @@ class PopenProcess:
         self.popen.stderr.close()
 
 
-def start(words: list, executable: str, env: dict, has_input: bool) -> object:
-    """Start `executable` with the arguments `words`. With `has_input`, its stdin is a pipe. Raises OSError."""
+def start(argv: list, executable: str, env: dict, has_input: bool) -> object:
+    """Start `executable` with the arguments `argv`. If `has_input` is true, its stdin is a pipe. Raises OSError."""
     if not _can_use_posix_spawn():
-        return start_with_subprocess(words, has_input, executable=executable, env=env)
+        return start_with_subprocess(argv, has_input, executable=executable, env=env)
     path = _resolve(executable, env)
     pipes = [os.pipe(), os.pipe()] + ([os.pipe()] if has_input else [])
     actions = [(os.POSIX_SPAWN_DUP2, pipes[0][1], 1), (os.POSIX_SPAWN_DUP2, pipes[1][1], 2)]
@@ -99,31 +101,31 @@ def start(words: list, executable: str, env: dict, has_input: bool) -> object:
         actions.insert(0, (os.POSIX_SPAWN_DUP2, pipes[2][0], 0))
     else:
         actions.insert(0, (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0))
-    actions += [(os.POSIX_SPAWN_CLOSE, number) for number in _inheritable_descriptors()]
+    actions += [(os.POSIX_SPAWN_CLOSE, fd) for fd in _inheritable_descriptors()]
     parent_ends, child_ends = [pipes[0][0], pipes[1][0]], [pipes[0][1], pipes[1][1]]
     if has_input:
         parent_ends.append(pipes[2][1])
         child_ends.append(pipes[2][0])
     try:
-        pid = os.posix_spawn(path, words, env, file_actions=actions, setsigdef=PIPE_SIGNALS)
+        pid = os.posix_spawn(path, argv, env, file_actions=actions, setsigdef=PIPE_SIGNALS)
     except BaseException as error:
-        for number in parent_ends:
-            os.close(number)
+        for fd in parent_ends:
+            os.close(fd)
         if isinstance(error, OSError):
             raise OSError(error.errno, error.strerror, executable) from None
         raise
     finally:
-        for number in child_ends:
-            os.close(number)
+        for fd in child_ends:
+            os.close(fd)
     return SpawnedProcess(pid, parent_ends[2] if has_input else None, parent_ends[0], parent_ends[1])
 
 
-def start_with_subprocess(words: list, has_input: bool, **options: object) -> PopenProcess:
+def start_with_subprocess(argv: list, has_input: bool, **options: object) -> PopenProcess:
     """Start a program with `subprocess.Popen`, which receives `options`. Raises OSError."""
     import subprocess  # noqa: PLC0415  # slow to import
 
     stdin = subprocess.PIPE if has_input else subprocess.DEVNULL
-    return PopenProcess(subprocess.Popen(words, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **options))
+    return PopenProcess(subprocess.Popen(argv, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **options))
 
 
 def _can_use_posix_spawn() -> bool:
@@ -137,7 +139,7 @@ def _can_use_posix_spawn() -> bool:
 
 
 def _resolve(name: str, env: dict) -> str:
-    """Return a program's path, searching its PATH if `name` has no directory. Raises OSError."""
+    """Return a program's path. If `name` has no directory, search the PATH in `env`. Raises OSError."""
     if os.path.dirname(name):
         return name
     reason = errno.ENOENT
@@ -151,13 +153,13 @@ def _resolve(name: str, env: dict) -> str:
 
 
 def _inheritable_descriptors() -> list:
-    """Return the descriptors that a program would inherit, other than the standard streams."""
+    """Return the file descriptors that a program would inherit, other than the standard streams."""
     descriptors = []
     for name in os.listdir("/proc/self/fd"):
-        number = int(name)
+        fd = int(name)
         try:
-            if number > 2 and os.get_inheritable(number):
-                descriptors.append(number)
+            if fd > 2 and os.get_inheritable(fd):
+                descriptors.append(fd)
         except OSError:
-            continue  # the descriptor used for the listing
+            continue  # this was the file descriptor that `listdir` used
     return descriptors

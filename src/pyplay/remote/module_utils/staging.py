@@ -1,8 +1,10 @@
 """Let a program write into a staging directory, then move the finished files into place.
 
-The modules `unarchive` and `patch` use this, so that no file is ever seen half written. The *tree* is the real
-destination directory. The *stage* is a private directory that *mirrors* the relevant directories and symlinks of the
-tree, so that the program behaves as it would in the tree itself.
+The modules `unarchive` and `patch` use this, so that no file is ever seen half written.
+
+The *tree* is the real destination directory. The *stage* is a private directory in which the program runs. The tree's
+relevant directories and symlinks are recreated in the stage, so that the program behaves as it would in the tree. These
+copies are called *mirrors*.
 """
 
 import errno
@@ -19,7 +21,7 @@ _NOT_WRITABLE = (errno.EACCES, errno.EPERM, errno.EROFS)
 
 
 def remove_abandoned(directory: int) -> None:
-    """Remove the stages that killed runs left in a directory. Locked stages are still in use."""
+    """Remove the stages that killed runs left in a directory. A locked stage is still in use, so it is kept."""
     for name in os.listdir(directory):
         if not name.startswith(PREFIX):
             continue
@@ -62,11 +64,12 @@ class Stage:
         If the tree is not writable, the stage goes into the temporary directory instead.
         """
         self.tree = tree
-        self.mirrored_files = {}  # to tell them from the program's output: {(device, inode): fingerprint}
-        self.directories = {}  # the mirrored directories: {relative path: status}
-        self.fallback_directory = None  # a descriptor of the directory that contains the stage, if that is not the tree
-        self.outer = -1
-        self.top_status = os.fstat(tree.descriptor)  # its times are applied to the tree at the end
+        # {(device, inode): fingerprint} of the mirrored files, to distinguish them from the program's output
+        self.mirrored_files = {}
+        self.directories = {}  # the mirrored directories: {relative path: stat result}
+        self.fallback_directory = None  # the file descriptor of the stage's parent, if that is not the tree
+        self.outer = -1  # a private, locked directory; the stage is its subdirectory "d", whose mode may change
+        self.top_stat = os.fstat(tree.descriptor)  # `close` restores the tree's times from this
         try:
             self.name = self._make(tree.descriptor)
         except OSError as error:
@@ -76,11 +79,12 @@ class Stage:
             self.name = self._make(self.fallback_directory)
         os.mkdir("d", 0o700, dir_fd=self.outer)
         self.descriptor = os.open("d", _ENTER, dir_fd=self.outer)
-        above = tree.path if self.fallback_directory is None else tempfile.gettempdir()
-        self.path = files.descriptor_path(self.descriptor, os.path.join(above, self.name, "d"))
+        parent_path = tree.path if self.fallback_directory is None else tempfile.gettempdir()
+        self.path = files.descriptor_path(self.descriptor, os.path.join(parent_path, self.name, "d"))
         self.directories["."] = None
 
     def _make(self, directory_fd: int) -> str:
+        """Create and lock the private directory `self.outer` in the directory `directory_fd`, and return its name."""
         while True:
             name = PREFIX + os.urandom(6).hex()
             self.outer = directories.make_private(name, directory_fd)
@@ -95,7 +99,7 @@ class Stage:
     def __enter__(self) -> "Stage":
         return self
 
-    def __exit__(self, *about: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self.close()
 
     def close(self) -> None:
@@ -103,7 +107,7 @@ class Stage:
         directory_fd = self.tree.descriptor if self.fallback_directory is None else self.fallback_directory
         try:
             _remove(self.name, directory_fd)
-            os.utime(self.tree.descriptor, ns=(self.top_status.st_atime_ns, self.top_status.st_mtime_ns))
+            os.utime(self.tree.descriptor, ns=(self.top_stat.st_atime_ns, self.top_stat.st_mtime_ns))
         except OSError:
             pass  # the next run removes it
         for descriptor in (self.descriptor, self.outer, self.fallback_directory):
@@ -115,7 +119,8 @@ class Stage:
     def mirror(self, path: str, whole: bool = False) -> None:
         """Recreate in the stage the directories and symlinks that lead to `path`, which is relative to the tree.
 
-        With `whole`, an existing file at `path` is mirrored too, as an empty file with the same times. Raises OSError.
+        If `whole` is true, an existing file at `path` is mirrored too, as an empty file with the same times. Raises
+        OSError.
         """
         open_directories, trail = [os.dup(self.tree.descriptor)], []
         parts, links = _parts(path), 0
@@ -141,11 +146,11 @@ class Stage:
                     if parts or whole:
                         self._add_placeholder(inner, status)
                     return
-                text = self._mirror_link(part, open_directories[-1], inner, len(trail), bool(parts))
+                link_target = self._mirror_link(part, open_directories[-1], inner, len(trail), bool(parts))
                 links += 1
-                if text is None or links > trees.MAX_LINKS:
+                if link_target is None or links > trees.MAX_LINKS:
                     return
-                parts = _parts(text) + parts
+                parts = _parts(link_target) + parts
         finally:
             for descriptor in open_directories:
                 os.close(descriptor)
@@ -165,30 +170,36 @@ class Stage:
         self._remember_mirrored(inner)
 
     def _mirror_link(self, name: str, directory_fd: int, inner: str, depth: int, is_traversed: bool) -> object:
-        """Recreate a link and return its target, or None if it will be replaced rather than followed."""
-        text = os.readlink(name, dir_fd=directory_fd)
-        inside = self.tree.inside(text)
+        """Recreate a symlink of the tree in the stage, and return its target.
+
+        A link that points outside the tree is not mirrored. If the path continues through that link (`is_traversed`),
+        this raises OSError. Otherwise it returns None, because the program will replace the link and not follow it.
+        """
+        link_target = os.readlink(name, dir_fd=directory_fd)
+        inside = self.tree.inside(link_target)
         if inside is not None:
-            text = os.path.join("../" * depth, inside) or "."
-        text = os.path.normpath(text)  # `a/..` could lead anywhere if the program turns `a` into a symlink
-        if os.path.isabs(text) or not self.tree.stays(text, depth):
+            link_target = os.path.join("../" * depth, inside) or "."
+        link_target = os.path.normpath(
+            link_target
+        )  # `a/..` could lead anywhere if the program turns `a` into a symlink
+        if os.path.isabs(link_target) or not self.tree.stays(link_target, depth):
             if is_traversed:
                 raise OSError(errno.EXDEV, "its link %s points outside it" % inner)
             return None
         try:
-            os.symlink(text, inner, dir_fd=self.descriptor)
+            os.symlink(link_target, inner, dir_fd=self.descriptor)
         except FileExistsError:
             pass
         else:
             self._remember_mirrored(inner)
-        return text
+        return link_target
 
     def mirror_file(self, path: str) -> None:
-        """If possible, link a tree file into the stage, so that new hard links can refer to it."""
-        above, name = os.path.split(path)
+        """Hard-link a file of the tree into the stage if possible, so that the program can make more links to it."""
+        parent_path, name = os.path.split(path)
         try:
             self.mirror(path)
-            directory_fd = self.tree.enter(above)
+            directory_fd = self.tree.enter(parent_path)
         except OSError:
             return  # the program will report the missing file
         try:
@@ -202,14 +213,16 @@ class Stage:
             os.close(directory_fd)
 
     def copy(self, path: str) -> bool:
-        """Copy a file or link of the tree into the stage, for a program to edit; return whether there is one.
+        """Copy a file or symlink from the tree into the stage, for a program to edit. Returns False if it is missing.
 
-        The path must have been mirrored. Raises OSError.
+        `mirror` must have been called for the path. Raises OSError.
         """
-        above, name = os.path.split(path)
+        parent_path, name = os.path.split(path)
         stage = trees.Tree(self.path, True, self.descriptor)
         try:
-            with stage, trees.Subdirectory(stage, above) as target, trees.Subdirectory(self.tree, above) as source:
+            with stage, trees.Subdirectory(stage, parent_path) as target, trees.Subdirectory(
+                self.tree, parent_path
+            ) as source:
                 _copy(name, source, target)
         except FileNotFoundError:
             return False
@@ -220,9 +233,10 @@ class Stage:
         self.mirrored_files[status.st_dev, status.st_ino] = _fingerprint(status)
 
     def copy_attributes(self, occupied: bool = False) -> None:
-        """Copy the tree's directory attributes to their mirrors, because new files inherit from them.
+        """Copy the attributes of the tree's directories to their mirrors, because new files inherit from them.
 
-        With `occupied`, non-empty directories get non-empty mirrors, which matters to some tar options.
+        If `occupied` is true, the mirror of a non-empty directory gets a placeholder file. Some tar options treat empty
+        directories differently.
         """
         for inner in sorted(self.directories, key=len, reverse=True):
             with trees.Subdirectory(self.tree, inner) as real:
@@ -239,11 +253,19 @@ class Stage:
     # Moving
 
     def move(self) -> None:
-        """Rename the new files into the tree. Raises OSError, if possible before moving any."""
+        """Rename the new files into the tree. Raises OSError.
+
+        A first pass looks for conflicts, so that most errors are raised before any file has moved.
+        """
         for visit in (self._check, self._merge):
             self._walk(self.descriptor, self.tree.descriptor, ".", visit)
 
     def _walk(self, source: int, target: int, inner: str, visit: object) -> None:
+        """Call `visit` for each entry that the program wrote in one directory of the stage.
+
+        `source` and `target` are the file descriptors of that directory in the stage and in the tree. `inner` is its
+        relative path.
+        """
         now = os.fstat(source)
         if visit == self._merge and os.geteuid() != 0:
             os.fchmod(source, 0o700)  # the archive's mode may forbid moving files out of it
@@ -328,7 +350,7 @@ class Stage:
             os.fchmod(target, stat.S_IMODE(now.st_mode))
         if before.st_mtime_ns != now.st_mtime_ns:
             if inner == ".":
-                self.top_status = now
+                self.top_stat = now
             try:
                 os.utime(target, ns=(now.st_atime_ns, now.st_mtime_ns))
             except PermissionError:
@@ -336,7 +358,7 @@ class Stage:
 
 
 def _copy(name: str, source: int, target: int) -> None:
-    """Copy a file with its attributes, or a symlink, between two directory descriptors. Raises OSError."""
+    """Copy a file with its attributes, or a symlink. `source` and `target` are open directories. Raises OSError."""
     if stat.S_ISLNK(os.lstat(name, dir_fd=source).st_mode):
         os.symlink(os.readlink(name, dir_fd=source), name, dir_fd=target)
         return
@@ -354,7 +376,7 @@ def _copy(name: str, source: int, target: int) -> None:
 
 
 def _rename(name: str, status: object, source: int, target: int) -> None:
-    """Rename into another directory. A read-only directory needs write permission to be moved."""
+    """Move an entry to another directory. A read-only directory is made writable meanwhile, as rename requires."""
     mode = stat.S_IMODE(status.st_mode)
     if not stat.S_ISDIR(status.st_mode) or mode & 0o200 or os.geteuid() == 0:
         os.rename(name, name, src_dir_fd=source, dst_dir_fd=target)
@@ -369,7 +391,7 @@ def _rename(name: str, status: object, source: int, target: int) -> None:
 
 
 def _fingerprint(status: object) -> tuple:
-    """Return a fingerprint that detects writes to a file, even with coarse change times."""
+    """Return a value that changes when the file is written to, even on a file system with coarse timestamps."""
     return status.st_ctime_ns, status.st_mtime_ns, status.st_size
 
 

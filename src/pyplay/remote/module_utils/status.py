@@ -1,4 +1,4 @@
-"""File status fields, as in the results of stat and find."""
+"""Convert a stat result to the fields that the modules `stat` and `find` return."""
 
 import stat
 

@@ -26,7 +26,7 @@ def parse_properties(text):
 
 
 class Systemd:
-    """systemctl with the options of one call."""
+    """Runs systemctl with the options of one module call."""
 
     def __init__(self, module):
         """Find systemctl; fails if systemd is missing."""
@@ -48,9 +48,9 @@ class Systemd:
             name += ".service"
         self.unit = name
 
-    def query(self, *words):
-        """Run systemctl; return (status, stdout, stderr)."""
-        return self.module.run_command(self.base + list(words), environment=self.environment)
+    def query(self, *arguments):
+        """Run systemctl and return (rc, stdout, stderr)."""
+        return self.module.run_command(self.base + list(arguments), environment=self.environment)
 
     def act(self, verb, *names):
         """Run a systemctl command that changes something, and fail the module on an error.
@@ -67,7 +67,7 @@ class Systemd:
     def show(self):
         """Return the unit's properties, or fail the module if systemd cannot be queried.
 
-        With the scope `global` there may be no systemd instance to ask, and the result is then {}.
+        If the option `scope` is `global`, there may be no systemd instance to ask. The result is then {}.
         """
         if "@." in self.unit:
             return self._show_template()
@@ -81,7 +81,7 @@ class Systemd:
         return parse_properties(out)
 
     def _show_template(self):
-        """Return the known state of a unit template, which has no properties."""
+        """Return the few known properties of a template unit such as `getty@.service`, which `show` rejects."""
         _, out, _ = self.query("list-unit-files", self.unit)
         line = _TEMPLATE.search(out)
         return {"LoadState": "not-found"} if line is None else {"UnitFileState": line.group(2)}
@@ -93,22 +93,22 @@ _TEMPLATE = re.compile(r"^(\S+@\.\w+)\s+(\S+)", re.MULTILINE)
 def is_enabled(systemd):
     """Whether the unit starts at every boot, through links in /etc or an enabled init script.
 
-    Links in /run do not count, because they are gone after a reboot. A unit may have no links of its own but refer to
-    other units with `Also=` or `Alias=`. systemctl then lists their links below the state.
+    Links in /run do not count, because they are gone after a reboot. A unit may have no links of its own, but refer to
+    other units with `Also=` or `Alias=`. systemctl then lists the links of those units below the state.
     """
     rc, out, _ = systemd.query("is-enabled", "-l", systemd.unit)
     lines = out.splitlines()
     links = [line for line in lines if line.startswith(" ")]
-    words = [line.strip() for line in lines if line.strip() and not line.startswith(" ")]
-    word = words[-1] if words else ""
-    if word in ("indirect", "alias"):
+    states = [line.strip() for line in lines if line.strip() and not line.startswith(" ")]
+    state = states[-1] if states else ""
+    if state in ("indirect", "alias"):
         return any(not link.strip().startswith("/run/") for link in links)
-    return rc == 0 and word != "enabled-runtime"
+    return rc == 0 and state != "enabled-runtime"
 
 
-def mask(systemd, status, wanted):
-    """Mask or unmask; returns whether that changes something."""
-    masked = status.get("LoadState") == "masked" or status.get("UnitFileState") == "masked"
+def mask(systemd, properties, wanted):
+    """Mask the unit if `wanted` is true, or unmask it. Returns whether that changes something."""
+    masked = properties.get("LoadState") == "masked" or properties.get("UnitFileState") == "masked"
     if systemd.module.args["scope"] == "global":
         masked = systemd.query("is-enabled", systemd.unit)[1].strip() == "masked"
     if masked == wanted:
@@ -118,23 +118,25 @@ def mask(systemd, status, wanted):
 
 
 def enable(systemd, wanted):
-    """Enable or disable; returns whether that changes something."""
+    """Enable the unit if `wanted` is true, or disable it. Returns whether that changes something."""
     if is_enabled(systemd) == wanted:
         return False
     systemd.act("enable" if wanted else "disable", systemd.unit)
     return True
 
 
-def is_running(status):
+def is_running(properties):
     """Whether a unit with these properties runs, or is about to."""
-    active = status.get("ActiveState")
-    return active in ("active", "reloading") or (active == "activating" and status.get("SubState") != "auto-restart")
+    active = properties.get("ActiveState")
+    return active in ("active", "reloading") or (
+        active == "activating" and properties.get("SubState") != "auto-restart"
+    )
 
 
-def set_state(systemd, status, state):
+def set_state(systemd, properties, state):
     """Start, stop, reload or restart the unit as `state` requires, and return whether that changes something."""
-    active = status.get("ActiveState")
-    running = is_running(status)
+    active = properties.get("ActiveState")
+    running = is_running(properties)
     if state == "started":
         verb = "" if running else "start"
     elif state == "stopped":
@@ -162,27 +164,27 @@ def run(module):
     wanted = {name: args[name] for name in ("state", "enabled", "masked") if args[name] is not None}
     if any(letter in systemd.unit for letter in "*?["):
         module.fail("%s is a pattern, but this module manages a single unit" % systemd.unit)
-    status = module.notes.get("status") or systemd.show()
-    result["status"] = status
-    exists = status.get("LoadState") != "not-found" or bool(status.get("UnitFileState"))
+    properties = module.notes.get("status") or systemd.show()
+    result["status"] = properties
+    exists = properties.get("LoadState") != "not-found" or bool(properties.get("UnitFileState"))
     if wanted and not exists and args["scope"] != "global":
         if (
             args["state"] == "stopped"
             and not args["enabled"]
             and not args["masked"]
-            and status.get("ActiveState") == "active"
+            and properties.get("ActiveState") == "active"
         ):
             exists = True
         elif args["masked"] is None:
             module.fail("there is no unit %s on the host" % systemd.unit, lacks=("unit", systemd.unit))
-    if args["masked"] is not None and mask(systemd, status, args["masked"]):
+    if args["masked"] is not None and mask(systemd, properties, args["masked"]):
         result["changed"] = True
     if args["enabled"] is not None:
         result["changed"] = enable(systemd, args["enabled"]) or result["changed"]
         result["enabled"] = args["enabled"]
     if args["state"] is not None:
-        if status.get("LoadState") == "masked" and args["masked"] is not False and args["state"] != "stopped":
+        if properties.get("LoadState") == "masked" and args["masked"] is not False and args["state"] != "stopped":
             module.fail("the unit %s is masked and cannot be %s" % (systemd.unit, args["state"]))
-        result["changed"] = set_state(systemd, status, args["state"]) or result["changed"]
+        result["changed"] = set_state(systemd, properties, args["state"]) or result["changed"]
         result["state"] = "started" if args["state"] in ("restarted", "reloaded") else args["state"]
     return result

@@ -10,40 +10,44 @@ LIST_OPTIONS = ("--verbose", "--block-number", "--numeric-owner", "--show-transf
 
 _DIRECTORY = re.compile(r"(?:-C|--dir[a-z]*=?)(.*)", re.DOTALL)
 _IN_PLACE = re.compile(r"-[a-z]*[CPGg]|--(dir|ab|listed|inc|to-c|ba|su|recursive)")
-"""Matches the options that rule out a staging directory, in their shortest abbreviations.
+"""Matches the options with which tar cannot extract into a staging directory, even if they are abbreviated.
 
 They are --directory, --absolute-names, --listed-incremental, --incremental, --to-command, --backup, --suffix and
 --recursive-unlink.
 """
 
 
-def split_directory(words: list) -> tuple:
-    """Return the directory that the options make tar change to, or "" if there is none, and the remaining options.
+def split_directory(options: list) -> tuple:
+    """Split tar's options into the directory that they make tar change to, and the remaining options.
 
-    If there are several `-C`, they all stay in the options, because each applies only to the member names after it.
+    The directory is "" if there is none. It is also "" if `-C` occurs several times. In that case all options are kept,
+    because each `-C` applies only to the file names after it.
     """
     directories, others = [], []
-    remaining = iter(words)
-    for word in remaining:
-        match = _DIRECTORY.match(word)
+    remaining = iter(options)
+    for option in remaining:
+        match = _DIRECTORY.match(option)
         if match:
             directories.append(match.group(1) or next(remaining, ""))
-        elif word.startswith("--one-top-level=/"):
-            parent, name = os.path.split(word.partition("=")[2].rstrip("/"))
+        elif option.startswith("--one-top-level=/"):
+            parent, name = os.path.split(option.partition("=")[2].rstrip("/"))
             directories.append(parent)
             others.append("--one-top-level=" + name)
         else:
-            others.append(word)
-    return (directories[0], others) if len(directories) == 1 and directories[0] else ("", words)
+            others.append(option)
+    return (directories[0], others) if len(directories) == 1 and directories[0] else ("", options)
 
 
-def works_in_place(words: list) -> bool:
-    """Whether the options make tar touch files other than the archive's members, so that `staging` cannot be used."""
-    return any(_IN_PLACE.match(word) for word in words)
+def works_in_place(options: list) -> bool:
+    """Whether the options make tar touch files that are not in the archive, so that `staging` cannot be used."""
+    return any(_IN_PLACE.match(option) for option in options)
 
 
 def parse_listing(output: bytes) -> list:
-    """Return (offset in the archive, name, link target or None) of each member in the output of `tar -t` with LIST."""
+    """Parse the output of `tar -t` with LIST_OPTIONS.
+
+    Returns (offset in the archive, name, link target or None) for each file in the archive.
+    """
     members = []
     for line in output.split(b"\n"):
         block = re.match(rb"block (\d+): ", line)

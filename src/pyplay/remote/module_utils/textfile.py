@@ -15,13 +15,18 @@ def finish(
     backup: str = "backup_file",
     validation: bool = False,
 ) -> dict:
-    """Write the edited content `after` if it differs from the `original` file, and return the module's result.
-
-    `msg` describes the edit, and `result` holds further keys for the result. `backup` is the result key for the path of
-    the backup. With `validation`, the output of the validation program is added to the result.
+    """Write the edited content if it differs from the original, and return the module's result. Raises ModuleFailed.
 
     The module must have the options `path`, `backup` and `validate`, and the common file options.
-    Raises ModuleFailed.
+
+    Args:
+        module: The module call.
+        original: The file before the edit.
+        after: The edited content.
+        msg: A description of the edit.
+        result: Further keys for the result.
+        backup: The result key for the path of the backup.
+        validation: Whether to add the output of the validation program to the result.
     """
     args = module.args
     path, before = args["path"], original.data

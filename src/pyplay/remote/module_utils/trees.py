@@ -1,4 +1,4 @@
-"""Work on directory trees through descriptors, so that another user's symlink cannot redirect the operations."""
+"""Work on directory trees through file descriptors, so that another user's symlink cannot redirect an operation."""
 
 import errno
 import os
@@ -7,14 +7,14 @@ import stat
 from pyplay.remote.module_utils import files
 
 MAX_LINKS = 40
-"""As in Linux, more links than this in one path count as a loop."""
+"""A path with more symlinks than this counts as a loop, as it does in Linux."""
 _ENTER = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 
 
 def remove(path: str, directory: object = None) -> None:
     """Remove `path` recursively, without following symlinks. Raises OSError.
 
-    A relative path is resolved against the descriptor `directory`, if that is given.
+    If the file descriptor `directory` is given, a relative path is resolved against it.
     """
     parent, name = os.path.split(path.rstrip("/"))
     directory_fd = files.open_directory(parent, directory)
@@ -45,23 +45,23 @@ def _remove(name: str, directory_fd: int) -> None:
 
 
 class Tree:
-    """A context manager for an open directory below which files are changed.
+    """A context manager that keeps a directory open while the files below it are changed.
 
     A symlink in the tree is followed only if it stays inside the tree, or if it belongs to root or the current user.
-    Otherwise anyone with write access to the tree could redirect changes to any directory. With `strict`, symlinks that
-    lead outside are never followed.
+    Otherwise anyone with write access to the tree could redirect changes to any directory. If `strict` is true,
+    symlinks that lead outside are never followed.
     """
 
-    def __init__(self, path: str, strict: bool = False, held: object = None) -> None:
-        """Open the directory at `path`, or duplicate its descriptor `held` if that is given. Raises OSError."""
+    def __init__(self, path: str, strict: bool = False, directory_fd: object = None) -> None:
+        """Open the directory at `path`. If it is already open, pass its file descriptor. Raises OSError."""
         self.path = path
         self.strict = strict
-        self.descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY) if held is None else os.dup(held)
+        self.descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY) if directory_fd is None else os.dup(directory_fd)
 
     def __enter__(self) -> "Tree":
         return self
 
-    def __exit__(self, *about: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self.close()
 
     def close(self) -> None:
@@ -71,7 +71,7 @@ class Tree:
             self.descriptor = -1
 
     def enter(self, path: str) -> int:
-        """Open the directory at `path`, relative to the tree. The caller must close the descriptor. Raises OSError."""
+        """Open the directory at `path`, relative to the tree, and return a new file descriptor. Raises OSError."""
         open_directories = [os.dup(self.descriptor)]  # from the top of the tree down to the current directory
         try:
             parts, links = _parts(path), 0
@@ -91,14 +91,14 @@ class Tree:
                 links += 1
                 if links > MAX_LINKS:
                     raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
-                text = _read_link(part, open_directories[-1])
-                inside = self.inside(text)
+                link_target = _read_link(part, open_directories[-1])
+                inside = self.inside(link_target)
                 if inside is not None:
                     parts = _parts(inside) + parts
                     while len(open_directories) > 1:
                         os.close(open_directories.pop())
-                elif not os.path.isabs(text) and self.stays(text, len(open_directories) - 1):
-                    parts = _parts(text) + parts
+                elif not os.path.isabs(link_target) and self.stays(link_target, len(open_directories) - 1):
+                    parts = _parts(link_target) + parts
                 else:
                     open_directories.append(self._follow_outside(part, open_directories[-1]))
             return open_directories.pop()
@@ -106,26 +106,30 @@ class Tree:
             for descriptor in open_directories:
                 os.close(descriptor)
 
-    def inside(self, text: str) -> object:
-        """Convert the absolute path `text` to a path relative to the tree.
+    def inside(self, path: str) -> object:
+        """Convert an absolute path to a path relative to the tree.
 
-        Returns None if it is relative or outside.
+        Returns None if `path` is not absolute, or is outside the tree.
         """
-        if not os.path.isabs(text):
+        if not os.path.isabs(path):
             return None
-        top, real = os.path.realpath(self.path).rstrip("/") + "/", os.path.normpath(text)
+        top, real = os.path.realpath(self.path).rstrip("/") + "/", os.path.normpath(path)
         return real[len(top) :] if (real + "/").startswith(top) else None
 
     @staticmethod
-    def stays(text: str, depth: int) -> bool:
+    def stays(path: str, depth: int) -> bool:
         """Whether a relative path stays inside the tree, starting `depth` levels below its top."""
-        for part in _parts(text):
+        for part in _parts(path):
             depth += -1 if part == ".." else 1
             if depth < 0:
                 return False
         return True
 
     def _follow_outside(self, name: str, directory_fd: int) -> int:
+        """Open the directory that the symlink `name` points to, outside the tree.
+
+        Raises OSError if it is not trusted.
+        """
         with files.FileHandle(name, directory_fd) as link:
             if self.strict or link.status.st_uid not in (0, os.geteuid()):
                 raise OSError(errno.EXDEV, "its link %s points outside it and belongs to another user" % name)
@@ -138,10 +142,10 @@ class Tree:
 
 
 class Subdirectory:
-    """A context manager that opens a directory below a Tree or a descriptor, and yields its descriptor."""
+    """A context manager that opens a subdirectory and yields its file descriptor."""
 
     def __init__(self, parent: object, path: str) -> None:
-        """Open the directory at `path`, relative to `parent`. Raises OSError."""
+        """Open the directory at `path`, relative to `parent`, which is a Tree or a file descriptor. Raises OSError."""
         if isinstance(parent, Tree):
             self.descriptor = parent.enter(path)
         else:
@@ -150,7 +154,7 @@ class Subdirectory:
     def __enter__(self) -> int:
         return self.descriptor
 
-    def __exit__(self, *about: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         os.close(self.descriptor)
 
 

@@ -12,7 +12,10 @@ import urllib.request
 
 
 class RequestFailed(Exception):
-    """No response, or an error response. `status` is the HTTP code or -1; `answer` is the response, if any."""
+    """A request got no response, or an error response.
+
+    `status` is the HTTP status code, and `answer` is the response. Without a response, they are -1 and None.
+    """
 
     def __init__(self, message: str, status: int = -1, answer: object = None) -> None:
         """Initialize with the reason, the status and the answer."""
@@ -85,7 +88,7 @@ class Request:
 
 
 def request_of(args: dict, url: object = None, headers: object = None, **more: object) -> Request:
-    """Return the request that a module's options describe (get_url, uri); `more` is passed on to Request."""
+    """Return the request that the options of `get_url` or `uri` describe. `more` is passed on to `Request`."""
     return Request(
         url or args["url"],
         headers=headers,
@@ -177,7 +180,7 @@ def _credentials(request: Request) -> tuple:
     if request.username is not None:
         return request.username, request.password or ""
     if request.use_netrc and request.host:
-        import netrc  # noqa: PLC0415  # only without given credentials
+        import netrc  # noqa: PLC0415  # needed only if no credentials are given
 
         try:
             entry = netrc.netrc(os.environ.get("NETRC")).authenticators(request.host)
@@ -248,7 +251,7 @@ def content(request: Request) -> bytes:
 
 
 class Download:
-    """A URL's content in a temporary file; a context manager. Raises RequestFailed, OSError."""
+    """A context manager that holds a URL's content in a temporary file. Raises RequestFailed or OSError."""
 
     def __init__(self, url: str, suffix: str = "", directory: object = None, request: object = None) -> None:
         """Fetch `url` at once, with the options of `request` if given."""
@@ -268,7 +271,7 @@ class Download:
     def __enter__(self) -> "Download":
         return self
 
-    def __exit__(self, *about: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self.close()
 
     def close(self) -> None:

@@ -26,12 +26,12 @@ FILE_COMMON_ARGUMENTS = {
 
 
 class FileAttributes:
-    """A mixin for AnsibleModule, which provides `params`, `check_mode` and `fail_json`."""
+    """A mixin for AnsibleModule. It relies on that class for `params`, `check_mode` and `fail_json`."""
 
     def _apply(self, path, wanted, changed, diff, expand=True):
-        """Apply the `wanted` attributes to `path`, and record the differences in `diff`.
+        """Set the attributes in `wanted` on the file at `path`, and record the differences in `diff`.
 
-        Returns True if anything changed or `changed` was already true.
+        Returns True if anything changed, or if the argument `changed` is true.
         """
         path = to_native(path)
         if expand:
@@ -51,7 +51,7 @@ class FileAttributes:
     def load_file_common_arguments(self, params, path=None):
         """Return the file attributes in `params`, in the form that `set_fs_attributes_if_different` takes.
 
-        Returns {} if there is no path, either in `path` or in `params`.
+        `path` defaults to the option `path` or `dest` in `params`. If neither option is set, the result is empty.
         """
         if path is None:
             path = params.get("path", params.get("dest"))
@@ -73,7 +73,10 @@ class FileAttributes:
         return dict(arguments, path=path, secontext=secontext)
 
     def set_fs_attributes_if_different(self, file_args, changed, diff=None, expand=True):
-        """Apply all attributes in `file_args`; return whether anything changed, or `changed` was already true."""
+        """Apply all attributes in `file_args`.
+
+        Returns True if anything changed, or if the argument `changed` is true.
+        """
         wanted = files.WantedAttributes(
             file_args.get("owner"),
             file_args.get("group"),
@@ -103,7 +106,7 @@ class FileAttributes:
         return changed if mode is None else self._apply(path, files.WantedAttributes(mode=mode), changed, diff, expand)
 
     def set_attributes_if_different(self, path, attributes, changed, diff=None, expand=True):
-        """Set a file's flags."""
+        """Set a file's chattr flags."""
         if attributes is None:
             return changed
         return self._apply(path, files.WantedAttributes(attributes=attributes), changed, diff, expand)
@@ -145,28 +148,28 @@ class FileAttributes:
         return self.selinux_initial_context()
 
     def selinux_context(self, path):
-        """Return the parts of a file's context."""
+        """Return a file's SELinux context as a list of its parts."""
         return (files.read_context(to_native(path)) if files.selinux_enabled() else None) or self._no_context()
 
     def is_special_selinux_path(self, path):
-        """Return (True, context of the mount point) if `path` is on a file system without per-file labels.
+        """Check whether `path` is on a file system that has no per-file SELinux labels, such as NFS.
 
-        NFS is an example. Otherwise return (False, None).
+        Returns (True, context of the mount point) if it is, and (False, None) otherwise.
         """
         mount = self.find_mount_point(path)
         try:
             with open("/proc/mounts") as stream:
-                kinds = {words[1]: words[2] for words in map(str.split, stream) if len(words) > 2}
+                fs_types = {fields[1]: fields[2] for fields in map(str.split, stream) if len(fields) > 2}
         except OSError:
             return False, None
-        if any(name in kinds.get(mount, "") for name in self._selinux_special_fs):
+        if any(name in fs_types.get(mount, "") for name in self._selinux_special_fs):
             return True, self.selinux_context(mount)
         return False, None
 
     def user_and_group(self, path, expand=True):
         """Return a file's uid and gid."""
-        status = os.lstat(os.path.expanduser(os.path.expandvars(path)) if expand else path)
-        return status.st_uid, status.st_gid
+        file_stat = os.lstat(os.path.expanduser(os.path.expandvars(path)) if expand else path)
+        return file_stat.st_uid, file_stat.st_gid
 
     def find_mount_point(self, path):
         """Return the mount point of the file system that contains `path`."""
@@ -176,7 +179,10 @@ class FileAttributes:
         return path
 
     def get_file_attributes(self, path, include_version=True):
-        """Return {attr_flags, attributes, version} of a file; {} if its file system has no flags."""
+        """Return a file's chattr flags, as a dict with the keys `attr_flags`, `attributes` and `version`.
+
+        The dict is empty if the file system does not support flags.
+        """
         value = flags.read_flags(to_native(path))
         if value is None:
             return {}
@@ -187,7 +193,10 @@ class FileAttributes:
         return result
 
     def add_path_info(self, kwargs):
-        """Add the owner, mode, size and other attributes of a result's `path` or `dest`, if it exists."""
+        """Add a file's owner, mode, size and other attributes to the result `kwargs`.
+
+        The file is the one named by the result's `path` or `dest`. If it does not exist, nothing is added.
+        """
         path = kwargs.get("path", kwargs.get("dest"))
         attributes = files.describe(to_native(path)) if isinstance(path, (str, bytes)) else {"state": "absent"}
         if attributes["state"] != "absent":
@@ -197,7 +206,7 @@ class FileAttributes:
     # -- contents -----------------------------------------------------------------------------------------------
 
     def digest_from_file(self, filename, algorithm):
-        """Return a file's digest, or None if there is no such file; `algorithm` is a name or an object of hashlib."""
+        """Return a file's digest, or None if the file does not exist. `algorithm` is a name or a hashlib object."""
         filename = to_native(filename)
         if not os.path.exists(filename):
             return None
@@ -256,7 +265,8 @@ class FileAttributes:
     def atomic_move(self, src, dest, unsafe_writes=False, keep_dest_attrs=True):
         """Atomically replace `dest` with `src`, keeping the attributes of the old `dest`.
 
-        Fails if that is impossible, unless `unsafe_writes` allows writing `dest` in place.
+        If an atomic replacement is impossible, the module fails. If `unsafe_writes` is true, `dest` is overwritten in
+        place instead.
         """
         src, dest = to_native(src), to_native(dest)
         new = not os.path.exists(dest)
@@ -274,19 +284,20 @@ class FileAttributes:
             self.set_default_selinux_context(dest, changed=False)
 
     def _replace(self, src, dest, unsafe_writes, keep_dest_attrs):
-        if os.path.islink(src):  # like rename, do not read the link's target
+        """Copy the file `src` to a temporary file that then replaces `dest`, and remove `src`."""
+        if os.path.islink(src):  # move the link itself, as rename does
             files.replace_with_link(dest, os.symlink, os.readlink(src))
             os.unlink(src)
             return
-        descriptor = os.open(src, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
-        with open(descriptor, "rb", buffering=0) as source:
-            status = os.fstat(descriptor)
+        fd = os.open(src, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
+        with open(fd, "rb", buffering=0) as source:
+            file_stat = os.fstat(fd)
             with files.Replacement(dest, files.WantedAttributes(unsafe=unsafe_writes), follow=False) as new:
                 files.copy_stream(source, new)
                 if keep_dest_attrs:
                     new.commit()
                 else:
-                    new.commit(mode=stat.S_IMODE(status.st_mode), gid=status.st_gid)
+                    new.commit(mode=stat.S_IMODE(file_stat.st_mode), gid=file_stat.st_gid)
         os.unlink(src)
 
     def _symbolic_mode_to_octal(self, path_stat, symbolic_mode):

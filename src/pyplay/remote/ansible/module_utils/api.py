@@ -57,7 +57,7 @@ def rate_limit(rate=None, rate_limit=None):
 
 
 def retry(retries=None, retry_pause=1):
-    """Return a decorator that retries on a false result or an exception, up to `retries` times."""
+    """Return a decorator that calls a function up to `retries` times, until it returns a true value without raising."""
 
     def decorate(function):
         @functools.wraps(function)
@@ -72,7 +72,7 @@ def retry(retries=None, retry_pause=1):
                 if result:
                     return result
                 time.sleep(retry_pause)
-            raise Exception("no answer after %d tries" % retries)  # noqa: TRY002  # importers catch it
+            raise Exception("no answer after %d tries" % retries)  # noqa: TRY002  # modules catch a plain Exception
 
         return retrying
 
@@ -80,7 +80,7 @@ def retry(retries=None, retry_pause=1):
 
 
 def generate_jittered_backoff(retries=10, delay_base=3, delay_threshold=60):
-    """Yield a random delay in seconds for each retry, with an upper bound that doubles."""
+    """Yield a random delay in seconds for each retry. The upper bound doubles each time, up to `delay_threshold`."""
     for attempt in range(retries):
         yield random.randint(0, min(delay_threshold, delay_base * 2**attempt))
 

@@ -129,12 +129,12 @@ imap = map
 
 def _find_hash_algorithms():
     """Fill AVAILABLE_HASH_ALGORITHMS with hashlib's algorithms: name → function."""
-    import hashlib  # noqa: PLC0415  # few modules need it
+    import hashlib  # noqa: PLC0415  # imported on demand
 
     for name in ("md5", "sha1", "sha224", "sha256", "sha384", "sha512"):
         try:
             getattr(hashlib, name)()
-        except ValueError:  # a policy such as FIPS forbids it
+        except ValueError:  # a policy such as FIPS forbids this algorithm
             continue
         AVAILABLE_HASH_ALGORITHMS[name] = getattr(hashlib, name)
 
@@ -164,15 +164,15 @@ _NO_LIBRARY = re.compile(r"Failed to import the required Python library \(([^)]+
 
 def missing_required_lib(library, reason=None, url=None):
     """Return the message for a library missing from the host's Python."""
-    where = "Failed to import the required Python library (%s) on %s's Python %s."
-    words = [where % (library, platform.node(), sys.executable)]
-    words.append(" It is needed %s." % reason if reason else "")
-    words.append(" See %s." % url if url else "")
-    return "".join(words) + " Install it, or set ansible_python_interpreter to a Python that has it"
+    template = "Failed to import the required Python library (%s) on %s's Python %s."
+    sentences = [template % (library, platform.node(), sys.executable)]
+    sentences.append(" It is needed %s." % reason if reason else "")
+    sentences.append(" See %s." % url if url else "")
+    return "".join(sentences) + " Install it, or set ansible_python_interpreter to a Python that has it"
 
 
 def get_platform():
-    """Return the name of the system, as `platform` knows it."""
+    """Return the name of the operating system, such as `Linux`."""
     return platform.system()
 
 
@@ -221,7 +221,7 @@ class AnsibleModule(FileAttributes):
         self.run_command_environ_update = {}
         self.aliases = {}
         self.no_log_values = set()
-        self._clean = {}
+        self._clean = {}  # the keys are temporary directories to remove at exit
         self._diff = self._debug = False
         if add_file_common_args:
             for name, option in FILE_COMMON_ARGUMENTS.items():
@@ -232,8 +232,8 @@ class AnsibleModule(FileAttributes):
         except OSError:  # the working directory has been removed
             os.chdir(os.path.expanduser("~") if os.path.isdir(os.path.expanduser("~")) else "/")
         self._load()
-        signal.signal(signal.SIGTERM, _stop)
-        signal.signal(signal.SIGHUP, _stop)
+        signal.signal(signal.SIGTERM, _exit_on_signal)
+        signal.signal(signal.SIGHUP, _exit_on_signal)
         self._check()
         if self.check_mode and not self.supports_check_mode:
             message = "the module %s does not support check mode" % self._name
@@ -245,7 +245,7 @@ class AnsibleModule(FileAttributes):
     # -- arguments ----------------------------------------------------------------------------------------------
 
     def _load(self):
-        """Load the arguments. The internal `_ansible_*` ones become attributes, and the others go into `params`."""
+        """Load the arguments. Those named `_ansible_*` become attributes, and all others go into `params`."""
         arguments = load_arguments()
         self.params = {name: value for name, value in arguments.items() if not name.startswith("_ansible_")}
         for name, (attribute, default) in PASS_VARS.items():
@@ -259,6 +259,10 @@ class AnsibleModule(FileAttributes):
             self.ansible_version = _VERSION
 
     def _check(self):
+        """Validate and convert `params` in place.
+
+        Fails the module if they are invalid, unless `bypass_checks` is set.
+        """
         validator = ModuleArgumentSpecValidator(
             self.argument_spec,
             self.mutually_exclusive,
@@ -305,7 +309,7 @@ class AnsibleModule(FileAttributes):
         return name in load_arguments()
 
     def fail_on_missing_params(self, required_params=None):
-        """Fail if one of these options has no value."""
+        """Fail if any option in `required_params` has no value."""
         try:
             check_missing_parameters(self.params, required_params)
         except TypeError as error:
@@ -334,7 +338,10 @@ class AnsibleModule(FileAttributes):
         return self._tmpdir
 
     def get_bin_path(self, arg, required=False, opt_dirs=None):
-        """Return the path of the program `arg`. If it is not found, fail if it is `required`, else return None."""
+        """Return the path of the program named `arg`.
+
+        If the program is not found, the result is None, or the module fails if `required` is true.
+        """
         try:
             return get_bin_path(arg, opt_dirs)
         except ValueError as error:
@@ -350,7 +357,10 @@ class AnsibleModule(FileAttributes):
         return human_to_bytes(number, isbits=isbits)
 
     def check_file_absent_if_check_mode(self, file_path):
-        """Whether a file is missing in check mode, where an earlier task might have created it."""
+        """Whether check mode is on and the file is missing.
+
+        In a real run, an earlier task might have created the file.
+        """
         return self.check_mode and not os.path.exists(file_path)
 
     def jsonify(self, data):
@@ -422,8 +432,8 @@ class AnsibleModule(FileAttributes):
             printable[name] = (
                 "NOT_LOGGING_PASSWORD" if secret else heuristic_log_sanitize(str(value), self.no_log_values)
             )
-        words = " ".join("%s=%s" % pair for pair in printable.items())
-        self.log("Invoked with %s" % words if words else "Invoked")
+        arguments = " ".join("%s=%s" % pair for pair in printable.items())
+        self.log("Invoked with %s" % arguments if arguments else "Invoked")
 
     # -- exiting ------------------------------------------------------------------------------------------------
 
@@ -434,7 +444,11 @@ class AnsibleModule(FileAttributes):
         sys.exit(0)
 
     def fail_json(self, msg, **kwargs):
-        """Write a failed result with `msg` and exit. The traceback is included from -vvv on."""
+        """Write a failed result with `msg` and exit. The traceback is included at verbosity -vvv and higher.
+
+        In check mode, the result also names a missing program or library under the key `LACKS`. A plan needs that
+        information, because an earlier task may install what is missing.
+        """
         kwargs["failed"] = True
         kwargs["msg"] = msg
         if not self.check_mode:
@@ -458,6 +472,7 @@ class AnsibleModule(FileAttributes):
         sys.exit(1)
 
     def _return_formatted(self, result):
+        """Add file attributes, warnings and deprecations to `result`, mask its secrets, and print it as JSON."""
         self.add_path_info(result)
         result.setdefault("changed", False)
         result.setdefault("invocation", {"module_args": self._public_params()})
@@ -513,7 +528,7 @@ class AnsibleModule(FileAttributes):
         self,
         args,
         check_rc=False,
-        close_fds=True,  # Ansible's signature; other descriptors are never inherited
+        close_fds=True,  # ignored: only the file descriptors in `pass_fds` are inherited
         executable=None,
         data=None,
         binary_data=False,
@@ -531,17 +546,19 @@ class AnsibleModule(FileAttributes):
         ignore_invalid_cwd=True,
         handle_exceptions=True,
     ):
-        """Run a program and return (rc, stdout, stderr), decoded with `encoding`, or as bytes if that is None.
+        """Run a program and return (rc, stdout, stderr).
 
-        `args` is a list, a string that is split into words, or with `use_unsafe_shell` a shell line. If the output
-        matches `prompt_regex` and then stops, the program is killed and rc is 257. `check_rc` fails the module if rc is
-        not 0.
+        `args` is a list of arguments, or a string that is split into arguments. If `use_unsafe_shell` is true, a shell
+        runs it. The output is decoded with `encoding`. If `encoding` is None, the output is returned as bytes.
+
+        If the program prints a match for `prompt_regex` and then falls silent, it is killed and rc is 257.
+        If `check_rc` is true, a non-zero rc fails the module.
         """
         if not isinstance(args, (list, str, bytes)):
             self.fail_json(rc=257, cmd=args, msg="run_command takes a list or a string, not %r" % type(args))
-        words = _command_words(args, use_unsafe_shell, executable or self._shell, expand_user_and_vars)
-        printable = self._clean_args(args if use_unsafe_shell else words)
-        if not words:
+        argv = _build_command(args, use_unsafe_shell, executable or self._shell, expand_user_and_vars)
+        printable = self._clean_args(args if use_unsafe_shell else argv)
+        if not argv:
             self.fail_json(rc=257, stdout="", stderr="", cmd=printable, msg="Error executing command: it is empty")
         environment = self._environment(environ_update, path_prefix)
         if cwd is not None:
@@ -550,12 +567,12 @@ class AnsibleModule(FileAttributes):
                 if not ignore_invalid_cwd:
                     self.fail_json(msg="cwd is not a valid directory: %s" % cwd)
                 cwd = None
-        feed = to_bytes(data) + (b"" if binary_data else b"\n") if data else None
+        stdin_data = to_bytes(data) + (b"" if binary_data else b"\n") if data else None
         self.debug("Executing: " + printable)
         try:
             rc, out, err = process.run(
-                words,
-                stdin=feed,
+                argv,
+                stdin=stdin_data,
                 cwd=cwd,
                 environment=environment,
                 umask=umask,
@@ -590,25 +607,25 @@ class AnsibleModule(FileAttributes):
     def _clean_args(self, args):
         """Return a command line for display, with the values of options such as `--password` masked."""
         if isinstance(args, (str, bytes)):
-            words = shlex.split(to_native(args))
+            argv = shlex.split(to_native(args))
         else:
-            words = [to_native(word) for word in args if word is not None]
-        printable, hide = [], False
-        for word in words:
-            if hide:
+            argv = [to_native(word) for word in args if word is not None]
+        printable, mask_next = [], False
+        for word in argv:
+            if mask_next:
                 printable.append(MASK)
-                hide = False
+                mask_next = False
                 continue
             match = re.match(r"(-{1,2}[-\w]*?(?:pass(?!ive)|token|secret)[-\w]*)(=?)(.*)", word)
             if match and match.group(2):
                 printable.append("%s=%s" % (match.group(1), MASK))
                 continue
-            hide = match is not None and not match.group(3)
+            mask_next = match is not None and not match.group(3)
             printable.append(heuristic_log_sanitize(word, self.no_log_values))
         return " ".join(shlex.quote(word) for word in printable)
 
 
-def _stop(number, frame):  # the signature of a signal handler
+def _exit_on_signal(number, frame):  # the signature of a signal handler
     raise SystemExit(128 + number)
 
 
@@ -633,11 +650,11 @@ def _compile_prompt(regex):
         raise ValueError("%r is not a valid regular expression: %s" % (regex, error)) from None
 
 
-def _command_words(args, shell, executable, expand):
+def _build_command(args, shell, executable, expand):
     """Return the command to run: an argv, a shell line, or an argv for a shell other than /bin/sh."""
     if shell:
         line = to_native(args) if isinstance(args, (str, bytes)) else " ".join(shlex.quote(to_native(w)) for w in args)
         return line if executable in (None, "/bin/sh") else [executable, "-c", line]
-    words = shlex.split(to_native(args)) if isinstance(args, (str, bytes)) else args
-    words = [to_native(word) for word in words if word is not None]
-    return [os.path.expanduser(os.path.expandvars(word)) for word in words] if expand else words
+    argv = shlex.split(to_native(args)) if isinstance(args, (str, bytes)) else args
+    argv = [to_native(word) for word in argv if word is not None]
+    return [os.path.expanduser(os.path.expandvars(word)) for word in argv] if expand else argv

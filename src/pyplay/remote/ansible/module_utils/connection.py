@@ -47,7 +47,7 @@ def recv_data(s):
 
 
 def request_builder(method_, *args, **kwargs):
-    """Return a call as JSON-RPC 2.0."""
+    """Return the JSON-RPC 2.0 request that calls `method_` with these arguments."""
     return {"jsonrpc": "2.0", "method": method_, "id": str(uuid.uuid4()), "params": (args, kwargs)}
 
 
@@ -61,7 +61,10 @@ def exec_command(module, command):
 
 
 class Connection:
-    """A proxy for the connection at a socket path; method calls are forwarded to it."""
+    """A proxy for the persistent connection that listens on `socket_path`.
+
+    Method calls are forwarded over that socket.
+    """
 
     def __init__(self, socket_path):
         if socket_path is None:

@@ -14,6 +14,6 @@ def _filter_non_json_lines(data, objects_only=False):
     last = next((index for index in range(len(lines) - 1, first - 1, -1) if lines[index].strip().endswith(end)), None)
     if last is None:
         raise ValueError("there is no JSON in the output")
-    behind = "\n".join(lines[last + 1 :]).strip()
-    warnings = ["the module printed extra output after its JSON: %r" % behind] if behind else []
+    trailing_text = "\n".join(lines[last + 1 :]).strip()
+    warnings = ["the module printed extra output after its JSON: %r" % trailing_text] if trailing_text else []
     return "\n".join(lines[first : last + 1]), warnings

@@ -29,7 +29,7 @@ def sysv_exists(name):
 
 
 def get_ps(module, pattern):
-    """Whether any line in the output of `ps` contains this text."""
+    """Whether any line in the output of `ps` contains `pattern`."""
     flags = "-ef" if os.uname().sysname == "SunOS" else "auxww"
     rc, out, _err = module.run_command([module.get_bin_path("ps", required=True), flags])
     return rc == 0 and any(pattern in line for line in out.splitlines())
@@ -54,12 +54,12 @@ def fork_process():
 
 def daemonize(module, cmd):
     """Run a command as a daemon; returns its (rc, stdout, stderr)."""
-    words = shlex.split(to_text(cmd)) if isinstance(cmd, (str, bytes)) else [to_text(word) for word in cmd]
+    argv = shlex.split(to_text(cmd)) if isinstance(cmd, (str, bytes)) else [to_text(word) for word in cmd]
     read_end, write_end = os.pipe()
     pid = fork_process()
     if pid == 0:
         os.close(read_end)
-        _daemon(words, write_end)
+        _daemon(argv, write_end)
     os.close(write_end)
     os.waitpid(pid, 0)
     data = b""
@@ -71,18 +71,18 @@ def daemonize(module, cmd):
         data += piece
     os.close(read_end)
     if not data:
-        module.fail_json(msg="the command did not answer", cmd=" ".join(words))
+        module.fail_json(msg="the command did not answer", cmd=" ".join(argv))
     return pickle.loads(data)
 
 
-def _daemon(words, write_end):
-    """Act as the daemon's parent: run the command and send back its result."""
+def _daemon(argv, write_end):
+    """Fork a second time, run the command, and write its pickled result to the pipe `write_end`. Never returns."""
     if os.fork():
         os._exit(0)
     try:
-        done = subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-        out, err = done.communicate()
-        answer = (done.returncode, to_text(out), to_text(err))
+        process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        out, err = process.communicate()
+        answer = (process.returncode, to_text(out), to_text(err))
     except OSError as error:
         answer = (error.errno or 1, "", str(error))
     os.write(write_end, pickle.dumps(answer, protocol=2))
@@ -90,7 +90,7 @@ def _daemon(words, write_end):
 
 
 def check_ps(module, pattern):
-    """Whether any line in the output of `ps` contains this text."""
+    """Whether any line in the output of `ps` contains `pattern`."""
     return get_ps(module, pattern)
 
 

@@ -35,5 +35,5 @@ def split_args(args):
         word += char
         index += 1
     if quote or depth > 0:
-        raise Exception("unclosed quote or brace in: %s" % args)  # noqa: TRY002  # importers catch it
+        raise Exception("unclosed quote or brace in: %s" % args)  # noqa: TRY002  # what modules catch
     return [*words, word] if word else words

@@ -70,7 +70,7 @@ class ParseResultDottedDict(dict):
 
 
 def generic_urlparse(parts):
-    """Return the parts that `urlparse` found, with user name, password, host name and port."""
+    """Convert a result of `urlparse` to a dict that also holds the user name, password, host name and port."""
     parsed = ParseResultDottedDict(parts._asdict())
     for name in ("username", "password", "hostname", "port"):
         parsed[name] = getattr(parts, name)
@@ -266,7 +266,7 @@ def open_url(url, data=None, headers=None, method=None, **kwargs):
 
 
 def prepare_multipart(fields):
-    """Return (content type, content) of a form. Raises TypeError for invalid fields, ValueError."""
+    """Encode a multipart form, and return (content type, body). Raises TypeError or ValueError for invalid fields."""
     if not isinstance(fields, dict):
         raise TypeError("the fields of a form must be a mapping, not %r" % type(fields))
     for name, field in fields.items():
@@ -418,7 +418,7 @@ def fetch_file(
     decompress=True,
     ciphers=None,
 ):
-    """Fetch into a file that is removed when the module ends; returns its path."""
+    """Download `url` to a temporary file, and return the file's path. The file is removed when the module exits."""
     stem, suffix = _split_file_name(url)
     # closed by the `with` below
     file = tempfile.NamedTemporaryFile(dir=module.tmpdir, prefix=stem, suffix=suffix, delete=False)  # noqa: SIM115
@@ -436,7 +436,7 @@ def fetch_file(
 
 
 def get_response_filename(response):
-    """Return a response's file name from its header, or else from the URL; None if neither has one."""
+    """Return the file name from a response's Content-Disposition header, or else from its URL, or else None."""
     header = response.headers.get("Content-Disposition")
     if header:
         message = email.message.Message()
@@ -463,7 +463,7 @@ def rfc2822_date_string(timetuple, zone="-0000"):
 def _to_datetime(timetuple):
     import datetime  # noqa: PLC0415  # rarely needed
 
-    return datetime.datetime(*timetuple[:6])  # noqa: DTZ001  # the zone is the caller's
+    return datetime.datetime(*timetuple[:6])  # noqa: DTZ001  # the caller appends the time zone
 
 
 def extract_pem_certs(data):

@@ -1,11 +1,14 @@
 """The guard: during an apply, check on the host that a call would still do what the approved plan says.
 
-If it would not, the module is not run, and the call returns a *contradiction*. The guard first compares the plan with
-the *targets*, the resources that the module's survey found (`resources.survey`). If that is not conclusive, it also
-does a dry run of the module in check mode.
+If the call would do something else, the module is not run, and the call returns a failure called a *contradiction*.
+
+Before a module runs, its *survey* reads the state of the resources that it manages (`resources.survey`). The results
+are called *targets*. The guard first compares the targets with the plan. If that is not conclusive, it also does a dry
+run of the module in check mode. An *entry* is the record of one resource in a plan or a result, with its state `before`
+and `after`.
 
 A *moving* attribute is one whose wanted value changes by itself, such as the latest version of a package. The guard
-*pins* it, which means that it makes the module use the approved value.
+*pins* a moving attribute, which means that it makes the module use the approved value.
 """
 
 from pyplay.remote.module_utils.module import CONTRADICTED, RESOURCES
@@ -21,8 +24,8 @@ class Approval:
     Attributes:
         changed: Whether the plan expects the call to change something.
         entries: The planned resource entries, by (kind, identity).
-        settled: Whether no earlier step of the plan can affect this call. Only then must the host's current state
-            equal the planned `before`.
+        settled: True if no earlier step of the plan can affect this call. In that case, the host's current state
+            must equal the planned `before`.
         allow_newer: Whether moving attributes may differ from their approved values.
     """
 
@@ -54,7 +57,8 @@ class Approval:
     def is_proven_by(self, targets):
         """Whether `targets` alone show that the call will do what was planned, so that no dry run is needed.
 
-        They must be exactly the planned resources, and predict every planned attribute that is not moving or unknown.
+        The targets must be exactly the planned resources. They must also predict the planned value of every attribute,
+        apart from moving and unknown attributes.
         """
         by_id = {(target.kind, target.identity): target for target in targets}
         if set(by_id) != set(self.entries):
@@ -67,13 +71,16 @@ class Approval:
         return True
 
     def has_moved(self, entries):
-        """Whether a moving attribute in `entries` differs from its approved value, and that is not allowed."""
+        """Whether a moving attribute in `entries` differs from its approved value.
+
+        Always false if `allow_newer` is set.
+        """
         return not self.allow_newer and any(
             not _is_consistent(_moving_attributes(planned), entry["after"]) for planned, entry in self._pairs(entries)
         )
 
     def agrees(self, entries, changed):
-        """Whether the outcome of a dry run, its `entries` and its `changed`, matches the plan."""
+        """Whether a dry run matches the plan. `entries` and `changed` are taken from the dry run's result."""
         if not self.settled:
             return not self.has_moved(entries)
         pairs = self._pairs(entries)
@@ -96,6 +103,7 @@ class Approval:
         )
 
     def _pairs(self, entries):
+        """Return (planned entry, actual entry) for each resource in `entries` that is also in the plan."""
         return [(self.entries[key], entry) for key, entry in _by_id(entries).items() if key in self.entries]
 
 
@@ -103,7 +111,7 @@ def guard(real_run, dry_run):
     """Run the module if the host still matches the plan, and return its result. Otherwise return a contradiction.
 
     `real_run` is the `examination.SurveyedRun` for the real call. `dry_run(pins, diff)` runs the module in check mode
-    and returns that result.
+    and returns its result.
     """
     terms = real_run.module.terms["approved"]
     approval = Approval(terms)
@@ -119,6 +127,11 @@ def guard(real_run, dry_run):
 
 
 def _run_if_approved(real_run, dry_run, approval):
+    """Compare the host with the plan, and run the module if they match.
+
+    The dry run is skipped if the survey alone proves the match. The real run is skipped if the dry run finds nothing to
+    do and the module has no side effects.
+    """
     pins, survey = approval.pins(), real_run.survey
     if not approval.permits(real_run.targets):
         dry_result = dry_run(pins, diff=True)  # the diff shows the user what a file contains now
@@ -154,6 +167,6 @@ def _moving_attributes(entry):
 
 
 def _is_consistent(one, other, names=None):
-    """Whether two sets of attributes agree on every name that both have. With `names`, compare only those."""
+    """Whether two dicts of attributes agree on every name that both have. If `names` is given, compare only those."""
     one, other = one or {}, other or {}
     return all(one[name] == other[name] for name in names or one if name in one and name in other)

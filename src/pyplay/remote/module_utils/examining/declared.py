@@ -1,7 +1,9 @@
-"""Work out the resource entries of a third-party module's call.
+"""Work out which resources a call of a third-party module manages.
 
-Such a module has no survey. It may return its own entries under `resources`. Otherwise they are inferred from a
-*declaration*, which says which of the module's arguments name its resource (`pyplay.resources.declarations`).
+The result is a list of *entries*, each with the state of one resource before and after the call. Built-in modules have
+code that reads this state, but third-party modules do not. A third-party module may return its own entries under the
+key `resources`. Otherwise the entries are inferred from a *declaration*, which says which of the module's arguments
+name its resource (`pyplay.resources.declarations`).
 """
 
 import json
@@ -17,9 +19,10 @@ _ANYTHING = ["/"]
 
 
 class DeclaredResources:
-    """The resources of one call. Create this before the module runs, so that it can observe the earlier state.
+    """The resources of one call. Create this object before the module runs, so that it sees the earlier state.
 
-    `terms["wish"]` says what the call's arguments ask for according to the declaration, or is None without one.
+    `terms` holds the controller's instructions for the call. `terms["wish"]` is the desired state, which the controller
+    derived from the declaration and the call's arguments. It is None if the module has no declaration.
     """
 
     def __init__(self, terms):
@@ -51,6 +54,7 @@ class DeclaredResources:
         return [dict(entry, endpoint=desired["endpoint"]) for entry in entries] if desired else entries
 
     def _infer_entries(self, result, check):
+        """Return an entry for each resource that the declaration names. If they are in a file, add an entry for it."""
         desired, file = self.desired, self.file
         change = self._infer_change(result)
         after = desired["attributes"] if desired["present"] else None
@@ -66,9 +70,10 @@ class DeclaredResources:
         return [dict(common, id=identity_of(file.identity, name)) for name in desired["names"]] + [file_entry]
 
     def _infer_change(self, result):
-        """Return the kind of change.
+        """Return the kind of change: `none`, `create`, `update` or `remove`.
 
-        It is `create` only if that is certain, because pyplay may later remove what it created.
+        pyplay may later remove a resource that it created, so `create` is returned only if the resource is certainly
+        new.
         """
         desired = self.desired
         if not result.get("changed") and not result.get("failed"):
@@ -88,7 +93,7 @@ def _is_entry(value):
 
 
 def _with_defaults(entry):
-    """Fill in the fields that a module's own entry omits. The defaults assume that it may read and affect anything."""
+    """Fill in the fields that a module omitted from its entry. By default, the call may read and affect anything."""
     change = entry["change"]
     same = entry.get("after", entry.get("before", {})) if change in ("none", "read") else {}
     defaults = {"before": None if change == "create" else same, "after": None if change == "remove" else same}

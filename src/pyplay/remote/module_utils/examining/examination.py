@@ -1,7 +1,8 @@
 """Run a built-in module so that it reports its resources, and makes only the changes that were approved.
 
-`module.call` calls `examine` on the host. The module's *survey* (`resources.survey`) finds the resources before the
-module runs. During an apply, `approval.guard` compares them with the plan.
+`module.call` calls `examine` on the host. Before the module runs, its *survey* (`resources.survey`) reads the state of
+the resources that it manages. During an apply, `approval.guard` compares that state with the plan.
+`module.terms` holds the controller's instructions for the call.
 """
 
 from pyplay.remote.module_utils.examining.machine import identify
@@ -11,7 +12,7 @@ from pyplay.remote.module_utils.resources.target import make_entries
 
 
 class SurveyedRun:
-    """One run of a module, together with its survey. With `dry_run`, the module runs in check mode.
+    """One run of a module, together with its survey. If `dry_run` is true, the module runs in check mode.
 
     Each run has its own copy of the arguments, because modules and surveys modify them.
     """
@@ -31,7 +32,7 @@ class SurveyedRun:
         """Return `function(*args)`. If that raises an exception, store it in `survey_error` and return []."""
         try:
             return function(*args)
-        except Exception as error:  # the module's own result, such as an error about bad arguments, must not get lost
+        except Exception as error:  # a failing survey must not hide the module's result, such as an argument error
             self.survey_error = error
             return []
 
@@ -45,7 +46,8 @@ class SurveyedRun:
         try:
             if pins:
                 self.survey.pin(pins)
-            # Check mode alters nothing, so the undo data can be read afterwards, and only if a change is predicted.
+            # The recorder saves what is needed to undo a change, so it must start before a real run. Check mode alters
+            # nothing, so there the recorder can start afterwards, and only if a change is predicted.
             check = self.module.check_mode
             recorder = None if check else self._start_recorder()
             result = dict(call_catching(self.run, self.module))
@@ -63,7 +65,7 @@ class SurveyedRun:
         return result
 
     def _start_recorder(self):
-        # most calls in a plan change nothing
+        # Imported late, because most calls in a plan change nothing and need no recorder.
         from pyplay.remote.module_utils.undo.recorder import UndoRecorder  # noqa: PLC0415
 
         return self._call_safely(UndoRecorder, self.survey, self.targets)
@@ -78,7 +80,10 @@ class SurveyedRun:
 
 
 def examine(run, module):
-    """Return the result of `run(module)` with its resources, or a contradiction if it would differ from the plan."""
+    """Return the result of `run(module)`, with its resources.
+
+    During an apply, if the call would differ from the plan, return a failure instead (`approval.contradiction`).
+    """
     real = SurveyedRun(run, module)
     try:
         if "approved" not in module.terms:

@@ -1,6 +1,6 @@
-"""Run a call whose resources are already in the ledger. It reports them only if it changes something or fails.
+"""Run a call whose resources are already in the ledger, the database of applied resources.
 
-Most such calls change nothing, so this avoids the cost of finding their resources.
+Most of these calls change nothing. To save time, a call reports its resources only if it changes something or fails.
 """
 
 from pyplay.remote.module_utils.examining.machine import identify
@@ -12,17 +12,20 @@ NOT_RUN = "not run"
 def examine(run, module):
     """Return the result of `run(module)`.
 
-    With the term `rehearse`, the module first runs in check mode. If that shows nothing to do, its result is returned.
+    `module.terms` holds the controller's instructions for the call:
 
-    The controller may leave out the term `survey` and the code that goes with it, to send less. If such a call turns
-    out to have work to do, it returns NOT_RUN, and the controller sends it again with the survey.
+    - If `rehearse` is set, the module first runs in check mode. If that shows nothing to do, its result is returned.
+    - `survey` names the code that reads the module's resources. To send less, the controller may leave out this key and
+      that
+      code. If the call then has work to do, it returns NOT_RUN, and the controller sends the call again with the
+      survey.
     """
     result = _result_if_unchanged(run, module) if module.terms.get("rehearse") else None
     if result is not None:
         return dict(result, **{MACHINE: identify()}) if module.terms.get("identify") else result
     if "survey" not in module.terms:
         return {RESOURCES: NOT_RUN}
-    # importing it takes longer than a small module
+    # Imported late, because the import takes longer than running a small module.
     from pyplay.remote.module_utils.examining import examination  # noqa: PLC0415
 
     result = examination.examine(run, module)

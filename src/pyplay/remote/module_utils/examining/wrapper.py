@@ -1,8 +1,10 @@
 """Run a third-party module so that the call reports its resources, and makes only the changes that were approved.
 
-The Runner's child for the call (`remote.child`) calls `wrap`, which runs the module in a further child process and adds
-the resource entries to its output. During an apply, the module first runs in check mode, and runs for real only if that
-matches the plan.
+The process that handles the call (`remote.child`) calls `wrap`. That function runs the module in a child process, and
+adds an *entry* for each resource to the module's result. An entry holds the resource's state before and after the call.
+During an apply, the module first runs in check mode. It runs for real only if that dry run matches the plan.
+
+`terms` is the dict of the controller's instructions for the call.
 """
 
 import _signal
@@ -16,15 +18,19 @@ from pyplay.remote.module_utils.examining.declared import DeclaredResources
 from pyplay.remote.module_utils.module import CONTRADICTED, HALT, RESOURCES
 
 _PIECE = 1 << 16
-_POLL_SECONDS = 0.1  # seconds between polls of a child whose output a daemon keeps open
+_POLL_SECONDS = 0.1  # how often to check if the child has exited; a daemon may keep its output open
 
 
 class ModuleOutput:
-    """A module's output, split into the JSON `result` (None if there is none) and the text before and after it."""
+    """A module's output, split into the JSON `result` and the text before it (`head`) and after it (`tail`).
+
+    `result` is None if the output contains no JSON object. `status` is the module's wait status.
+    """
 
     def __init__(self, data, status=0):
         self.head, self.result, self.tail, self.status = data.decode("utf-8", "surrogateescape"), None, "", status
         text = self.head
+        # Try the first and the last line that start with "{". The last one wins, unless it is part of the first object.
         starts = sorted({("\n" + text).find("\n{"), ("\n" + text).rfind("\n{")} - {-1})
         end = 0
         for start in starts:
@@ -67,7 +73,7 @@ def wrap(call, run_module):
 
 
 def _judge_dry_run(dry_output, approval):
-    """Return the call's final output if the dry run decides it, or None if the module must now run for real."""
+    """Return the call's final output if the dry run already decides the outcome. Return None if the module must run."""
     result = dry_output.result
     if result is None:
         return dry_output
@@ -84,6 +90,7 @@ def _output_of(result):
 
 
 def _switch_to_check_mode(call, args):
+    """Rewrite `call` in place so that it runs in check mode, with a separate temporary directory."""
     encoded = json.dumps({"ANSIBLE_MODULE_ARGS": dict(args, _ansible_check_mode=True)}).encode()
     header = call.header
     call.body = encoded + (header["plain_check"].encode() if header.get("plain") else call.body[header["args"] :])
@@ -110,7 +117,7 @@ def _run(run_module):
         os.close(read_end)
         run_module()
     os.close(write_end)
-    signals = []  # the child gets SIGTERM too, and this process must wait until the child has exited
+    signals = []  # the child gets SIGTERM too, so only note the signal and wait for the child to exit
     _signal.signal(_signal.SIGTERM, lambda number, _frame: signals.append(number))
     output = _collect(read_end, pid)
     _signal.signal(_signal.SIGTERM, _signal.SIG_DFL)

@@ -17,6 +17,7 @@ class Request:
 
 
 def _simple(collect: object) -> object:
+    """Adapt a function that takes only `root` to the signature of a collector."""
     return lambda root, request: collect(root)  # noqa: ARG005  # most collectors ignore the request
 
 
@@ -37,8 +38,8 @@ def _by_kernel(collect: object, name: str) -> object:
     return choose
 
 
-# The columns are: the collector's name, its subset ("min" or "all"), its other names in gather_subset, the collectors
-# that it depends on, and its function. The "min" collectors run unless they are excluded.
+# Each row holds: the collector's name; its subset ("min" or "all"); its other names in gather_subset; the collectors
+# that it depends on; its function. The "min" collectors run unless they are excluded.
 _TABLE = (
     ("apparmor", "min", (), (), _simple(system.apparmor)),
     ("caps", "min", ("system_capabilities", "system_capabilities_enforced"), (), _simple(system.capabilities)),
@@ -122,7 +123,7 @@ _TABLE = (
         "all",
         ("processor", "processor_cores", "processor_count", "mounts", "devices"),
         ("platform",),
-        lambda root, request: _hardware(root, request),  # noqa: PLW0108  # it is defined below
+        lambda root, request: _hardware(root, request),  # noqa: PLW0108  # `_hardware` is defined below
     ),
     ("facter", "all", (), (), _simple(local.facter)),
     ("ohai", "all", (), (), _simple(local.ohai)),
@@ -146,11 +147,15 @@ class UnknownSubsetError(ValueError):
 
 
 def select_collectors(subset: list) -> list:
-    """Return the names of the collectors to run for gather_subset, in the table's order.
+    """Return the names of the collectors that the option `gather_subset` selects, in the table's order.
 
-    The minimal set is always gathered and `all` or names add to it; `!name` removes collectors that are not also named
-    explicitly; `!all` removes everything but the minimal set. Raises UnknownSubsetError for an unknown name without
-    `!`.
+    The minimal set is selected by default. The items of `subset` change the selection:
+
+    - A collector's name adds that collector, and `all` adds all collectors.
+    - `!name` removes a collector, unless another item names that collector without `!`.
+    - `!all` removes everything but the minimal set.
+
+    Raises UnknownSubsetError for an unknown name, unless it has a `!`.
     """
     names = {"all": {name for name, _, _, _, _ in _TABLE}, "min": set()}
     for name, group, aliases, _, _ in _TABLE:
@@ -160,7 +165,7 @@ def select_collectors(subset: list) -> list:
             names["min"].add(name)
     wanted, excluded, explicit = set(names["min"]), set(), set()
     for word in subset:
-        word = word.strip()  # noqa: PLW2901  # lists written with spaces
+        word = word.strip()  # noqa: PLW2901  # users may write spaces after commas
         name = word.lstrip("!")
         if name not in names:
             if word.startswith("!"):
@@ -204,9 +209,9 @@ def collect(request: Request, root: object = None) -> dict:
 
 
 def filter_facts(facts: dict, patterns: list) -> dict:
-    """Return the facts whose name matches one of the glob `patterns`, which may omit the `ansible_` prefix.
+    """Return the facts whose name matches a glob in `patterns`. A pattern may omit the `ansible_` prefix.
 
-    Without patterns, all facts are returned.
+    If there are no patterns, all facts are returned.
     """
     patterns = [pattern for pattern in patterns if pattern]
     if not patterns or "*" in patterns:

@@ -72,7 +72,7 @@ def os_release(root: Root) -> dict:
 
 
 def collect(root: Root) -> dict:
-    """Return distribution, its version, release name and family."""
+    """Return the distribution's name, version, release name and family."""
     kernel = root.uname()
     if kernel.sysname != "Linux":
         return _other_system(root, kernel)
@@ -94,7 +94,7 @@ def collect(root: Root) -> dict:
 def _other_system(root: Root, kernel: object) -> dict:
     """Return the facts of a system other than Linux.
 
-    On FreeBSD, the version is like 14.1 and the release 14.1-RELEASE-p5.
+    On FreeBSD, the version has the form `14.1`, and the release has the form `14.1-RELEASE-p5`.
     """
     import re  # noqa: PLC0415  # it takes a host 4 ms to load
 
@@ -111,37 +111,47 @@ def _other_system(root: Root, kernel: object) -> dict:
 
 
 def _without_os_release(root: Root) -> dict:
-    """Return the equivalent of os-release for an old host, from a line like `NAME release VERSION (CODENAME)`."""
+    """Build the fields of os-release for an old host that lacks the file.
+
+    They are parsed from a line such as `CentOS release 6.10 (Final)` in /etc/redhat-release or /etc/system-release.
+    """
     import re  # noqa: PLC0415  # slow to import
 
     text = root.text("/etc/redhat-release") or root.text("/etc/system-release") or ""
     match = re.match(r"(.+?) release ([\d.]+)(?: \(([^)]*)\))?", text)
     if not match:
         return {}
-    kind = next(
+    distribution_id = next(
         (key for word, key in (("Amazon", "amzn"), ("Red Hat", "rhel"), ("CentOS", "centos")) if word in text), ""
     )
-    return {"ID": kind, "NAME": match.group(1), "VERSION_ID": match.group(2), "VERSION": "(%s)" % match.group(3)}
+    return {
+        "ID": distribution_id,
+        "NAME": match.group(1),
+        "VERSION_ID": match.group(2),
+        "VERSION": "(%s)" % match.group(3),
+    }
 
 
 def _name(root: Root, release: dict) -> tuple:
     """Return distribution and family."""
-    kind, name = release.get("ID", ""), release.get("NAME", release.get("ID", ""))
-    if root.exists("/etc/arch-release") and kind not in _DEBIANS:
+    distribution_id, name = release.get("ID", ""), release.get("NAME", release.get("ID", ""))
+    if root.exists("/etc/arch-release") and distribution_id not in _DEBIANS:
         return KNOWN["arch"]
     if root.exists("/etc/alpine-release"):
         return KNOWN["alpine"]
-    if kind in ("sles", "sles_sap") and root.leads_to("/etc/products.d/baseproduct").endswith("SLES_SAP.prod"):
+    if distribution_id in ("sles", "sles_sap") and root.leads_to("/etc/products.d/baseproduct").endswith(
+        "SLES_SAP.prod"
+    ):
         return KNOWN["sles_sap"]
-    if kind == "linuxmint" and "LMDE" in name:
+    if distribution_id == "linuxmint" and "LMDE" in name:
         return "Linux Mint Debian Edition", "Debian"
-    if kind in KNOWN:
-        return KNOWN[kind]
+    if distribution_id in KNOWN:
+        return KNOWN[distribution_id]
     family = next((KNOWN[like][1] for like in release.get("ID_LIKE", "").split() if like in KNOWN), None)
     words = root.text("/etc/redhat-release", "").split()
     if words and family in (None, "RedHat"):
         name = "RedHat" if "Red Hat" in " ".join(words) else words[0]
-    if family is None and kind.startswith(("sl-micro", "sle-")):
+    if family is None and distribution_id.startswith(("sl-micro", "sle-")):
         family = "Suse"
     return name, family or name
 
@@ -153,7 +163,7 @@ def _version(root: Root, release: dict, name: str) -> str:
         major, dot, minor = exact.partition(".")
         numbers = major.isdecimal() and (minor.isdecimal() or not dot)
         return exact if numbers or not version else version
-    if name == "CentOS":  # its os-release has the major number alone
+    if name == "CentOS":  # its os-release has only the major version
         import re  # noqa: PLC0415  # slow to import
 
         match = re.search(r"\d+\.\d+", root.text("/etc/centos-release", ""))
@@ -164,7 +174,10 @@ def _version(root: Root, release: dict, name: str) -> str:
 
 
 def _codename(root: Root, release: dict, name: str) -> str:
-    """Return the codename from os-release, or else the text in parentheses there or in a release file."""
+    """Return the release's code name.
+
+    If os-release has no VERSION_CODENAME, use the text in parentheses from its VERSION or from another release file.
+    """
     if name in ("SLES", "SLED", "SLES_SAP", "SLE Micro"):
         return release.get("VERSION_ID", "").partition(".")[2] or "0"
     if name == "openSUSE Leap":
@@ -194,19 +207,19 @@ def _codename(root: Root, release: dict, name: str) -> str:
 
 def _release_file_facts(root: Root, release: dict, name: str) -> dict:
     """Return the facts about the file that identified the distribution."""
-    kind = release.get("ID", "")
-    variety, path = _FILES.get(kind, ("NA", "/etc/os-release"))
+    distribution_id = release.get("ID", "")
+    variety, path = _FILES.get(distribution_id, ("NA", "/etc/os-release"))
     if name == "Archlinux" and root.exists("/etc/arch-release"):
         return {"distribution_file_path": "/etc/arch-release", "distribution_file_variety": "Archlinux"}
     if name == "Alpine" and root.exists("/etc/alpine-release"):
         variety, path = "Alpine", "/etc/alpine-release"
-    elif kind in _DEBIANS or kind == "cumulus-linux":
+    elif distribution_id in _DEBIANS or distribution_id == "cumulus-linux":
         variety = "Debian"
-    elif kind in _SUSES or kind.startswith(("opensuse", "sl-micro", "sle-")):
+    elif distribution_id in _SUSES or distribution_id.startswith(("opensuse", "sl-micro", "sle-")):
         variety = "SUSE"
-    elif kind == "centos" and "Stream" in root.text("/etc/centos-release", ""):
+    elif distribution_id == "centos" and "Stream" in root.text("/etc/centos-release", ""):
         variety, path = "CentOS", "/etc/centos-release"
-    elif kind not in _FILES and root.exists("/etc/redhat-release"):
+    elif distribution_id not in _FILES and root.exists("/etc/redhat-release"):
         variety, path = "RedHat", "/etc/redhat-release"
     facts = {"distribution_file_path": path, "distribution_file_variety": variety, "distribution_file_parsed": True}
     searched = "Red Hat" if name == "RedHat" else _SEARCH_STRINGS.get(name)

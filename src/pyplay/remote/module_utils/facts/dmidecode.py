@@ -25,11 +25,11 @@ _DMI = (
 
 
 def collect(root: Root) -> dict:
-    """Return the firmware facts; NA if a value or the program is missing, or access is denied."""
+    """Return the firmware facts. A fact is `NA` if it has no value, or if dmidecode is missing or denied access."""
     program = root.program("dmidecode")
     facts = {}
-    for fact, word in _DMI:
-        text = root.run(["dmidecode", "-s", word]) if program else None
+    for fact, keyword in _DMI:
+        text = root.run(["dmidecode", "-s", keyword]) if program else None
         lines = [line for line in (text or "").splitlines() if not line.startswith("#")]
         facts[fact] = "".join(lines).strip() or "NA"
     return facts

@@ -80,10 +80,10 @@ def _is_mount(line: str) -> bool:
     return len(line.split()) > 3 and not line.lstrip().startswith("#")
 
 
-def _mount(root: Root, words: list, timeout: float) -> dict:
-    entry = {"mount": words[1], "device": words[0], "fstype": words[2], "options": words[3]}
-    if root.live and words[1].startswith("/"):
-        entry.update((usage_in_time(words[1], timeout) if ":" in words[0] else usage(words[1])) or {})
+def _mount(root: Root, fields: list, timeout: float) -> dict:
+    entry = {"mount": fields[1], "device": fields[0], "fstype": fields[2], "options": fields[3]}
+    if root.is_real_host and fields[1].startswith("/"):
+        entry.update((usage_in_time(fields[1], timeout) if ":" in fields[0] else usage(fields[1])) or {})
     return entry
 
 
@@ -111,14 +111,16 @@ def network(root: Root) -> dict:
         for address in interface["ipv6"]:
             if address["address"] not in ("::1", "fe80::1%lo0"):
                 facts["all_ipv6_addresses"].append(address["address"])
-    for family, words in (("ipv4", []), ("ipv6", ["-inet6"])):
-        facts["default_" + family] = _default_route(root, family, words, interfaces)
+    for family, route_options in (("ipv4", []), ("ipv6", ["-inet6"])):
+        facts["default_" + family] = _default_route(root, family, route_options, interfaces)
     return facts
 
 
-def _default_route(root: Root, family: str, words: list, interfaces: dict) -> dict:
+def _default_route(root: Root, family: str, route_options: list, interfaces: dict) -> dict:
     rows = re.findall(
-        r"^\s*(gateway|interface): (\S+)", root.run(["route", "-n", "get"] + words + ["default"]) or "", re.MULTILINE
+        r"^\s*(gateway|interface): (\S+)",
+        root.run(["route", "-n", "get"] + route_options + ["default"]) or "",
+        re.MULTILINE,
     )
     default = dict(rows)
     device = interfaces.get(default.get("interface"))
@@ -134,31 +136,31 @@ def _interfaces(text: str) -> dict:
     interfaces = {}
     interface = {}
     for line in text.splitlines():
-        words = line.split()
-        if not words:
+        fields = line.split()
+        if not fields:
             continue
         if not line[0].isspace():
-            interface = _new_interface(line, words)
+            interface = _new_interface(line, fields)
             interfaces[interface["device"]] = interface
-        elif words[0] == "ether":
-            interface["macaddress"], interface["type"] = words[1], "ether"
-        elif words[0].startswith(("options=", "nd6")):
+        elif fields[0] == "ether":
+            interface["macaddress"], interface["type"] = fields[1], "ether"
+        elif fields[0].startswith(("options=", "nd6")):
             interface["options"] = _flags_in(line)
-        elif words[0] == "inet":
-            interface["ipv4"].append(_inet(words))
-        elif words[0] == "inet6":
-            interface["ipv6"].append(_inet6(words))
-        elif words[0] == "media:":
-            _media(interface, words)
-        elif words[0] == "status:":
-            interface["status"] = words[1]
+        elif fields[0] == "inet":
+            interface["ipv4"].append(_inet(fields))
+        elif fields[0] == "inet6":
+            interface["ipv6"].append(_inet6(fields))
+        elif fields[0] == "media:":
+            _media(interface, fields)
+        elif fields[0] == "status:":
+            interface["status"] = fields[1]
     return interfaces
 
 
-def _new_interface(line: str, words: list) -> dict:
+def _new_interface(line: str, fields: list) -> dict:
     flags = _flags_in(line)
     interface = {
-        "device": words[0].rstrip(":"),
+        "device": fields[0].rstrip(":"),
         "ipv4": [],
         "ipv6": [],
         "type": "loopback" if "LOOPBACK" in flags else "unknown",
@@ -166,8 +168,8 @@ def _new_interface(line: str, words: list) -> dict:
         "macaddress": "unknown",
     }
     for name in ("metric", "mtu"):
-        if name in words:
-            interface[name] = words[words.index(name) + 1]
+        if name in fields:
+            interface[name] = fields[fields.index(name) + 1]
     return interface
 
 
@@ -176,38 +178,40 @@ def _flags_in(line: str) -> list:
     return match.group(1).split(",") if match else []
 
 
-def _inet(words: list) -> dict:
-    number = int(words[words.index("netmask") + 1], 16) if "netmask" in words else 0xFFFFFFFF
-    address = struct.unpack("!I", socket.inet_aton(words[1]))[0]
+def _inet(fields: list) -> dict:
+    number = int(fields[fields.index("netmask") + 1], 16) if "netmask" in fields else 0xFFFFFFFF
+    address = struct.unpack("!I", socket.inet_aton(fields[1]))[0]
 
     def format_address(value: int) -> str:
         return socket.inet_ntoa(struct.pack("!I", value))
 
     broadcast = (
-        words[words.index("broadcast") + 1] if "broadcast" in words else format_address(address | ~number & 0xFFFFFFFF)
+        fields[fields.index("broadcast") + 1]
+        if "broadcast" in fields
+        else format_address(address | ~number & 0xFFFFFFFF)
     )
     return {
-        "address": words[1],
+        "address": fields[1],
         "netmask": format_address(number),
         "network": format_address(address & number),
         "broadcast": broadcast,
     }
 
 
-def _inet6(words: list) -> dict:
-    entry = {"address": words[1]}
+def _inet6(fields: list) -> dict:
+    entry = {"address": fields[1]}
     for word, key in (("prefixlen", "prefix"), ("scopeid", "scope")):
-        if word in words:
-            entry[key] = words[words.index(word) + 1]
+        if word in fields:
+            entry[key] = fields[fields.index(word) + 1]
     return entry
 
 
-def _media(interface: dict, words: list) -> None:
-    """Read "media: Ethernet autoselect (1000baseT <full-duplex>)"."""
-    interface["media"] = words[1]
-    if len(words) > 2:
-        interface["media_select"] = words[2]
-    if len(words) > 3:
-        interface["media_type"] = words[3].strip("()")
-    if len(words) > 4:
-        interface["media_options"] = _flags_in(words[4])
+def _media(interface: dict, fields: list) -> None:
+    """Parse a line such as `media: Ethernet autoselect (1000baseT <full-duplex>)` into `interface`."""
+    interface["media"] = fields[1]
+    if len(fields) > 2:
+        interface["media_select"] = fields[2]
+    if len(fields) > 3:
+        interface["media_type"] = fields[3].strip("()")
+    if len(fields) > 4:
+        interface["media_options"] = _flags_in(fields[4])

@@ -4,7 +4,7 @@ import os
 
 from pyplay.remote.module_utils.facts.root import Root
 
-# SMBIOS specification 3.5, table 17: chassis types from 1
+# The chassis types, numbered from 1. Source: SMBIOS specification 3.5, table 17.
 _CHASSIS = (
     "Other", "Unknown", "Desktop", "Low Profile Desktop", "Pizza Box", "Mini Tower", "Tower", "Portable", "Laptop",
     "Notebook", "Hand Held", "Docking Station", "All In One", "Sub Notebook", "Space-saving", "Lunch Box",
@@ -36,7 +36,7 @@ _DMI = (
 
 
 def dmi(root: Root) -> dict:
-    """Return the firmware facts; NA if a value is missing or unreadable."""
+    """Return the firmware facts. A fact is `NA` if its value is missing or unreadable."""
     if not root.exists("/sys/devices/virtual/dmi/id/product_name"):
         from pyplay.remote.module_utils.facts import dmidecode  # noqa: PLC0415  # rarely needed
 
@@ -91,7 +91,7 @@ def processor(root: Root) -> dict:
     facts["processor_cores"] = per_socket
     facts["processor_threads_per_core"] = threads
     facts["processor_vcpus"] = facts["processor_count"] * per_socket * threads
-    facts["processor_nproc"] = len(os.sched_getaffinity(0)) if root.live else count
+    facts["processor_nproc"] = len(os.sched_getaffinity(0)) if root.is_real_host else count
     return facts
 
 
@@ -100,9 +100,9 @@ def memory(root: Root) -> dict:
     sizes = {}
     for line in root.lines("/proc/meminfo"):
         name, _, rest = line.partition(":")
-        words = rest.split()
-        if words and words[0].isdigit():
-            sizes[name] = int(words[0]) // 1024
+        fields = rest.split()
+        if fields and fields[0].isdigit():
+            sizes[name] = int(fields[0]) // 1024
     if "MemTotal" not in sizes:
         return {}
 

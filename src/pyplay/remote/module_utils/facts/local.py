@@ -23,7 +23,7 @@ def collect(root: Root, directory: str, warn: object) -> dict:
         key = name[: -len(".fact")]
         try:
             if os.access(path, os.X_OK):
-                text = _run(path) if root.live else root.run([os.path.join(directory, name)]) or ""
+                text = _run(path) if root.is_real_host else root.run([os.path.join(directory, name)]) or ""
             else:
                 with open(path, "rb") as stream:
                     text = stream.read().decode("utf-8")
@@ -35,7 +35,7 @@ def collect(root: Root, directory: str, warn: object) -> dict:
 
 
 def _run(path: str) -> str:
-    from pyplay.remote.module_utils import process  # noqa: PLC0415  # only with fact programs
+    from pyplay.remote.module_utils import process  # noqa: PLC0415  # needed only for executable fact files
 
     rc, out, err = process.run([path])
     if rc != 0:
@@ -44,7 +44,7 @@ def _run(path: str) -> str:
 
 
 def parse(text: str) -> object:
-    """Read JSON, else INI. Raises ValueError."""
+    """Parse `text` as JSON, or as INI if it is not JSON. Raises ValueError."""
     import json  # noqa: PLC0415  # most hosts have no local facts
 
     try:

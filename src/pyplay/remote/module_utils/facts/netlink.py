@@ -33,7 +33,7 @@ class Netlink:
     def __enter__(self) -> "Netlink":
         return self
 
-    def __exit__(self, *about: object) -> None:
+    def __exit__(self, *exc_info: object) -> None:
         self.socket.close()
 
     def ask(self, kind: int, body: bytes, dump: bool = True) -> list:
@@ -45,14 +45,14 @@ class Netlink:
         while True:
             data = self.socket.recv(1 << 17)
             while len(data) >= 16:
-                size, what, _, sequence, _ = struct.unpack_from("=LHHLL", data)
+                size, answer_type, _, sequence, _ = struct.unpack_from("=LHHLL", data)
                 body = data[16:size]
                 data = data[(size + 3) & ~3 :]
                 if sequence != self.sequence:
                     continue
-                if what == _DONE:
+                if answer_type == _DONE:
                     return answers
-                if what == _ERROR:
+                if answer_type == _ERROR:
                     number = -struct.unpack_from("=i", body)[0]
                     raise OSError(number, "netlink")
                 answers.append(body)
@@ -60,7 +60,7 @@ class Netlink:
                 return answers
 
     def addresses(self) -> list:
-        """Return every address: (index, family, prefix, flags, scope, attributes)."""
+        """Return every address of the host, as (interface index, family, prefix length, flags, scope, attributes)."""
         rows = []
         for body in self.ask(GETADDR, struct.pack("=BBBBi", 0, 0, 0, 0, 0)):
             family, prefix, flags, scope, index = struct.unpack_from("=BBBBI", body)
@@ -73,14 +73,17 @@ class Netlink:
         for body in self.ask(GETROUTE, struct.pack("=BBBBBBBBI", family, 0, 0, 0, TABLE_LOCAL, 0, 0, TYPE_LOCAL, 0)):
             prefix, table, kind = body[1], body[4], body[7]
             by_type = attributes(body[12:])
-            if 15 in by_type:
+            if 15 in by_type:  # RTA_TABLE; attribute 1 is RTA_DST, the destination
                 table = struct.unpack("=I", by_type[15])[0]
             if table == TABLE_LOCAL and kind == TYPE_LOCAL and 1 in by_type:
                 rows.append((by_type[1], prefix))
         return rows
 
     def route_to(self, family: int, destination: bytes) -> dict:
-        """Return the attributes of the route to `destination`: 4 is the interface, 5 the gateway and 7 the source."""
+        """Return the attributes of the route to `destination`, by type.
+
+        Type 4 is the index of the interface, type 5 is the gateway, and type 7 is the source address.
+        """
         body = struct.pack("=BBBBBBBBI", family, len(destination) * 8, 0, 0, 0, 0, 0, 0, 0)
         body += struct.pack("=HH", 4 + len(destination), 1) + destination
         answers = self.ask(GETROUTE, body, dump=False)

@@ -24,7 +24,7 @@ def collect(root: Root) -> dict:
     facts = {"all_ipv4_addresses": [], "all_ipv6_addresses": [], "default_ipv4": {}, "default_ipv6": {}}
     facts["locally_reachable_ips"] = {"ipv4": [], "ipv6": []}
     indices = {root.text("/sys/class/net/%s/ifindex" % name): name for name in interfaces}
-    open_netlink = root.netlink or (Netlink if root.live else None)
+    open_netlink = root.netlink or (Netlink if root.is_real_host else None)
     if open_netlink:
         try:
             with open_netlink() as netlink:
@@ -131,7 +131,11 @@ def _add_addresses(netlink: Netlink, interfaces: dict, indices: dict, facts: dic
 
 
 def _add_ipv4(interfaces: dict, name: str, prefix: int, flags: int, attributes: dict) -> dict:
-    """Record an IPv4 address under its interface or label; eth0:1 is listed as eth0_1."""
+    """Record an IPv4 address under its interface or label. The label `eth0:1` is listed as `eth0_1`.
+
+    `attributes` holds netlink attributes by type: 1 and 2 are the address, 3 is the label, and 4 is the broadcast
+    address.
+    """
     address = _format_address(attributes.get(2) or attributes[1])
     mask = (0xFFFFFFFF << (32 - prefix)) & 0xFFFFFFFF
     network = struct.unpack("!I", _socket.inet_aton(address))[0] & mask
@@ -169,6 +173,10 @@ def _add_local_addresses(netlink: Netlink, facts: dict) -> None:
 def _add_default_route(
     netlink: Netlink, family: int, outside: bytes, interfaces: dict, indices: dict, by_address: dict, facts: dict
 ) -> None:
+    """Set `default_ipv4` or `default_ipv6` in `facts`, from the route to the external address `outside`.
+
+    For the numeric keys of a route, see `Netlink.route_to`.
+    """
     key = "default_ipv4" if family == _socket.AF_INET else "default_ipv6"
     try:
         route = netlink.route_to(family, outside)

@@ -7,18 +7,21 @@ import os
 
 
 class Root:
-    """The file tree that facts are read from. `live` is true for the running host itself."""
+    """The file tree that facts are read from. `is_real_host` is false for the recorded files that tests use."""
 
     def __init__(
         self, prefix: str = "", kernel: object = None, commands: object = None, netlink: object = None
     ) -> None:
-        """Use `prefix` as the root directory, or "" for the host itself.
+        """Use `prefix` as the root directory. The default, "", means the real host.
 
-        A recorded host also supplies its uname(2) result, command outputs such as {"sysctl -n hw.model": text}, and a
-        factory for a Netlink with its routing tables.
+        The other parameters describe a recorded host:
+
+        - `kernel` is its uname(2) result.
+        - `commands` maps command lines to their output, such as {"sysctl -n hw.model": text}.
+        - `netlink` creates a stand-in for `Netlink` that holds the host's routing tables.
         """
         self.prefix = prefix.rstrip("/")
-        self.live = not self.prefix
+        self.is_real_host = not self.prefix
         self.commands = commands or {}
         self.netlink = netlink
         self._kernel = kernel
@@ -34,19 +37,19 @@ class Root:
     def text(self, path: str, default: object = None) -> object:
         """Return a file's text stripped, or `default` if it cannot be read or is empty."""
         try:
-            number = os.open(self.prefix + path, os.O_RDONLY)  # a file object would cost more than the read
+            fd = os.open(self.prefix + path, os.O_RDONLY)  # creating a file object would cost more than the read
         except OSError:
             return default
         pieces = [b""]
         try:
             while len(pieces) == 1 or pieces[-1]:
-                pieces.append(os.read(number, 1 << 16))
+                pieces.append(os.read(fd, 1 << 16))
                 if path.startswith("/sys/"):  # a sysfs attribute is always returned by a single read
                     break
         except OSError:
             return default
         finally:
-            os.close(number)
+            os.close(fd)
         return b"".join(pieces).decode("utf-8", "replace").strip() or default
 
     def lines(self, path: str) -> list:
@@ -80,7 +83,7 @@ class Root:
 
         On a recorded host, a program exists if there is recorded output for it.
         """
-        if not self.live:
+        if not self.is_real_host:
             return name if any(line.split(" ")[0] == name for line in self.commands) else None
         from pyplay.remote.module_utils import process  # noqa: PLC0415  # few facts need a program
 
@@ -88,7 +91,7 @@ class Root:
 
     def run(self, argv: list) -> object:
         """Return a program's output, or None if it is missing, fails, or takes more than ten seconds."""
-        if not self.live:
+        if not self.is_real_host:
             return self.commands.get(" ".join(argv))
         program = self.program(argv[0])
         if program is None:

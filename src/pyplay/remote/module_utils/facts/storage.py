@@ -19,7 +19,7 @@ def format_size(size: float) -> str:
 
 
 def device_links(root: Root) -> dict:
-    """Return each device's udev names, and the devices built on it."""
+    """Return the udev names of each device, and under `masters` the devices that are built on top of it."""
     links = {kind: _udev_names(root, directory) for kind, directory in _LINKS}
     links["masters"] = {}
     for device in root.names("/sys/block"):
@@ -148,8 +148,11 @@ def _partition(root: Root, name: str, base: str, links: dict) -> dict:
 
 
 def lvm(root: Root) -> dict:
-    """Return volume groups, logical and physical volumes; N/A without the tools or the privileges."""
-    if (root.live and os.geteuid() != 0) or not root.program("vgs"):
+    """Return the volume groups, logical volumes and physical volumes.
+
+    The fact is `N/A` without root or the LVM tools.
+    """
+    if (root.is_real_host and os.geteuid() != 0) or not root.program("vgs"):
         return {"lvm": "N/A"}
     options = ["--noheadings", "--nosuffix", "--units", "g", "--separator", ","]
     groups, volumes, physical = {}, {}, {}
@@ -180,9 +183,9 @@ def read_mounts(root: Root) -> list:
     """Return the rows of the mount table: device, mount point, type, options, dump, passno."""
     rows = []
     for line in root.lines("/proc/self/mounts") or root.lines("/proc/mounts") or root.lines("/etc/mtab"):
-        words = line.split(" ")
-        if len(words) >= 4:
-            rows.append([decode_octal(word) for word in words[:4]] + (words[4:6] + ["0", "0"])[:2])
+        fields = line.split(" ")
+        if len(fields) >= 4:
+            rows.append([decode_octal(word) for word in fields[:4]] + (fields[4:6] + ["0", "0"])[:2])
     return rows
 
 
@@ -190,9 +193,9 @@ def bind_mounts(root: Root) -> set:
     """Return the mount points that show only a subdirectory of their file system."""
     points = set()
     for line in root.lines("/proc/self/mountinfo"):
-        words = line.split(" ")
-        if len(words) > 6 and words[3] != "/":
-            points.add(decode_octal(words[4]))
+        fields = line.split(" ")
+        if len(fields) > 6 and fields[3] != "/":
+            points.add(decode_octal(fields[4]))
     return points
 
 
@@ -203,7 +206,7 @@ def mounts(root: Root, timeout: float) -> dict:
     """
     by_uuid = _udev_names(root, "by-uuid")
     binds = bind_mounts(root)
-    by_point = {}  # by mount point: of stacked mounts, only the last one is visible
+    by_point = {}  # if several mounts share a mount point, only the last one is visible
     for device, path, kind, options, dump, passno in read_mounts(root):
         if (not device.startswith(("/", "\\")) and ":/" not in device) or kind == "none":
             continue
@@ -217,7 +220,7 @@ def mounts(root: Root, timeout: float) -> dict:
             "passno": int(passno),
             "uuid": uuids[0],
         }
-        if not root.live:
+        if not root.is_real_host:
             pass
         elif kind.startswith(_REMOTE):
             entry.update(_network_usage(path, timeout))

@@ -30,7 +30,7 @@ def platform(root: Root) -> dict:  # every collector takes the root
         "userspace_bits": str(bits),
         "python_version": "%d.%d.%d" % sys.version_info[:3],
     }
-    if architecture in ("x86_64", "i386"):  # elsewhere ansible-core leaves it out
+    if architecture in ("x86_64", "i386"):  # ansible-core omits this fact on other architectures
         facts["userspace_architecture"] = "x86_64" if bits == 64 else "i386"
     machine_id = root.text("/var/lib/dbus/machine-id") or root.text("/etc/machine-id")
     if machine_id:
@@ -109,15 +109,18 @@ def date_time(root: Root, clock: object = time.time) -> dict:  # noqa: ARG001
 
 
 def cmdline(root: Root) -> dict:
-    """Return the kernel command line, both with the last value of each parameter and with all values."""
+    """Return the kernel's parameters.
+
+    If one is repeated, `cmdline` has its last value and `proc_cmdline` has all values.
+    """
     text = root.text("/proc/cmdline", "")
-    words = text.split()
+    parameters = text.split()
     if '"' in text:  # quoted values may contain spaces
         import re  # noqa: PLC0415  # it takes a host 4 ms to load
 
-        words = re.findall(r'(?:[^\s"]|"[^"]*")+', text)
+        parameters = re.findall(r'(?:[^\s"]|"[^"]*")+', text)
     last, all_values = {}, {}
-    for word in words:
+    for word in parameters:
         name, equals, value = word.partition("=")
         value = value.strip('"') if equals else True
         last[name] = value
@@ -151,7 +154,7 @@ def python(root: Root) -> dict:  # noqa: ARG001
 
 
 def lsb(root: Root) -> dict:
-    """Return the LSB facts from their files, running lsb_release only if those are insufficient."""
+    """Return the LSB facts. They are read from files if possible, and otherwise from the program lsb_release."""
     facts = {}
     has_program = bool(root.program("lsb_release"))
     values = assignments(root.text("/etc/lsb-release", ""))
@@ -190,14 +193,16 @@ def service_manager(root: Root) -> dict:
     if kernel != "Linux":
         known = {"Darwin": "launchd", "SunOS": "smf", "AIX": "src"}
         return {"service_mgr": "bsdinit" if kernel.endswith("BSD") else known.get(kernel, "service")}
-    first = os.path.basename(root.text("/proc/1/comm", "") or "")
-    if first == "COMMAND":
-        first = ""
-    first = {"procd": "openwrt_init", "runit-init": "runit", "svscan": "svc", "openrc-init": "openrc"}.get(first, first)
-    if first.endswith("sh"):
-        first = ""  # in a container, process 1 is often a shell or an entry-point script
-    if first and first != "init":
-        return {"service_mgr": first}
+    init_name = os.path.basename(root.text("/proc/1/comm", "") or "")
+    if init_name == "COMMAND":
+        init_name = ""
+    init_name = {"procd": "openwrt_init", "runit-init": "runit", "svscan": "svc", "openrc-init": "openrc"}.get(
+        init_name, init_name
+    )
+    if init_name.endswith("sh"):
+        init_name = ""  # in a container, process 1 is often a shell or an entry-point script
+    if init_name and init_name != "init":
+        return {"service_mgr": init_name}
     if root.exists("/run/systemd/system") or root.exists("/dev/.systemd"):
         manager = "systemd"
     elif root.exists("/etc/init/") and root.exists("/sbin/initctl"):
@@ -256,11 +261,11 @@ def capabilities(root: Root) -> dict:
     if text is None:
         return {"system_capabilities_enforced": "N/A", "system_capabilities": "N/A"}
     current = next((line for line in text.splitlines() if line.startswith("Current: ")), "")[len("Current: ") :]
-    words = (current[1:] if current.startswith("=") else current).strip()
-    enforced = "False" if words == "ep" else "True"
+    capability_list = (current[1:] if current.startswith("=") else current).strip()
+    enforced = "False" if capability_list == "ep" else "True"
     return {
         "system_capabilities_enforced": enforced,
-        "system_capabilities": [] if enforced == "False" else [item.strip() for item in words.split(",")],
+        "system_capabilities": [] if enforced == "False" else [item.strip() for item in capability_list.split(",")],
     }
 
 
@@ -273,25 +278,25 @@ def dns(root: Root) -> dict:
     """Return the settings in /etc/resolv.conf."""
     facts = {}
     for line in root.lines("/etc/resolv.conf"):
-        words = line.split()
-        if not words or words[0][0] in "#;":
+        fields = line.split()
+        if not fields or fields[0][0] in "#;":
             continue
-        if words[0] == "nameserver":
-            facts.setdefault("nameservers", []).extend(words[1:])
-        elif words[0] == "domain" and len(words) > 1:
-            facts["domain"] = words[1]
-        elif words[0] in ("search", "sortlist"):
-            facts[words[0]] = words[1:]
-        elif words[0] == "options":
+        if fields[0] == "nameserver":
+            facts.setdefault("nameservers", []).extend(fields[1:])
+        elif fields[0] == "domain" and len(fields) > 1:
+            facts["domain"] = fields[1]
+        elif fields[0] in ("search", "sortlist"):
+            facts[fields[0]] = fields[1:]
+        elif fields[0] == "options":
             facts["options"] = {
-                word.partition(":")[0]: word.partition(":")[2] if ":" in word else True for word in words[1:]
+                word.partition(":")[0]: word.partition(":")[2] if ":" in word else True for word in fields[1:]
             }
     return {"dns": facts}
 
 
 def load_average(root: Root) -> dict:
     """Return the three load averages."""
-    if root.live:
+    if root.is_real_host:
         one, five, fifteen = os.getloadavg()
     else:
         one, five, fifteen = (float(word) for word in root.text("/proc/loadavg", "0 0 0").split()[:3])
@@ -300,19 +305,19 @@ def load_average(root: Root) -> dict:
 
 def chroot(root: Root) -> dict:
     """Return the fact `is_chroot`: whether this process has a different root directory than process 1."""
-    if os.environ.get("debian_chroot"):  # noqa: SIM112  # its real name
+    if os.environ.get("debian_chroot"):  # noqa: SIM112  # the variable's name is in lower case
         return {"is_chroot": True}
     own_root = os.stat("/")
     try:
-        first = os.stat("/proc/1/root/.")
+        init_root = os.stat("/proc/1/root/.")
     except OSError:
-        usual = 2  # the root inode of most file systems
+        root_inode = 2  # the root inode of most file systems
         for line in root.lines("/proc/mounts"):
-            words = line.split()
-            if len(words) > 2 and words[1] == "/":
-                usual = {"btrfs": 256, "xfs": 128}.get(words[2], 2)
-        return {"is_chroot": own_root.st_ino != usual}
-    return {"is_chroot": (own_root.st_ino, own_root.st_dev) != (first.st_ino, first.st_dev)}
+            fields = line.split()
+            if len(fields) > 2 and fields[1] == "/":
+                root_inode = {"btrfs": 256, "xfs": 128}.get(fields[2], 2)
+        return {"is_chroot": own_root.st_ino != root_inode}
+    return {"is_chroot": (own_root.st_ino, own_root.st_dev) != (init_root.st_ino, init_root.st_dev)}
 
 
 def ssh_keys(root: Root) -> dict:
@@ -320,10 +325,10 @@ def ssh_keys(root: Root) -> dict:
     facts = {}
     for kind in ("dsa", "rsa", "ecdsa", "ed25519"):
         for directory in ("/etc/ssh", "/etc/openssh", "/etc"):
-            words = root.text("%s/ssh_host_%s_key.pub" % (directory, kind), "").split()
-            if len(words) > 1:
-                facts["ssh_host_key_%s_public" % kind] = words[1]
-                facts["ssh_host_key_%s_public_keytype" % kind] = words[0]
+            fields = root.text("%s/ssh_host_%s_key.pub" % (directory, kind), "").split()
+            if len(fields) > 1:
+                facts["ssh_host_key_%s_public" % kind] = fields[1]
+                facts["ssh_host_key_%s_public_keytype" % kind] = fields[0]
                 break
     return facts
 

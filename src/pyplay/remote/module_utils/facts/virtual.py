@@ -27,7 +27,7 @@ _BY_VENDOR = (
     ("KubeVirt", "KubeVirt"),
     ("Parallels", "parallels"),
 )
-_BY_CPU = (  # key in /proc/cpuinfo, and a substring of its value
+_BY_CPU = (  # rows of: key in /proc/cpuinfo, substring of its value, technologies
     ("vendor_id", "User Mode Linux", ("uml",)),
     ("model name", "UML", ("uml",)),
     ("model name", "QEMU Virtual CPU", ("kvm",)),
@@ -48,7 +48,7 @@ class Detection:
         self.host = []
 
     def add_guest(self, kind: str, *also: str) -> None:
-        """Record that the host runs inside `kind`."""
+        """Record that the host is a guest of the technology `kind`. `also` lists further names for `self.guest`."""
         self.guest.extend(name for name in (kind,) + also if name not in self.guest)
         if not self.kind:
             self.kind, self.role = kind, "guest"

@@ -61,16 +61,16 @@ def compare(one: str, operator: str, other: str) -> bool:
 
 
 def _native_names(names: list) -> dict:
-    """Return {name:arch: name} for those `names` whose architecture is the host's own or `all`."""
+    """Map each `name:arch` in `names` to its bare name, if the architecture is the host's own or `all`."""
     qualified = [name.partition(":") for name in names if ":" in name]
     native = process.run(["dpkg", "--print-architecture"])[1].strip() if qualified else ""
     return {"%s:%s" % (name, arch): name for name, _, arch in qualified if arch in (native, "all")}
 
 
 def installed(names: list) -> dict:
-    """Return (version, status) of each package in `names` that dpkg knows, keyed by both `name` and `name:arch`.
+    """Return (version, dpkg status) for each package in `names` that is in dpkg's database.
 
-    `names` may contain globs.
+    The result has each package under both `name` and `name:arch`. `names` may contain globs.
     """
     form = "${Package}\\t${Architecture}\\t${Version}\\t${db:Status-Status}\\n"
     for_all = {name: bare + ":all" for name, bare in _native_names(names).items()}  # apt counts `all` as native
@@ -89,7 +89,7 @@ def _with_aliases(by_name: dict, aliases: dict) -> dict:
 
 
 def provided(names: list) -> set:
-    """Return those `names` that an installed package provides as a virtual package."""
+    """Return the virtual packages in `names` that some installed package provides."""
     _, out, _ = process.run(["dpkg-query", "-W", "-f", "${db:Status-Status}\\t${Provides}\\n"])
     virtual = set()
     for line in out.splitlines():
@@ -111,7 +111,7 @@ class Available:
 
 
 def available(names: list, release: object = None) -> dict:
-    """Return {name: Available} for the real packages among `names`. `release` has the effect of `apt-get -t`."""
+    """Return {name: Available} for the packages in `names` that are not virtual. `release` acts like `apt-get -t`."""
     options = ["-o", "APT::Default-Release=%s" % release] if release else []
     _, out, _ = process.run(["apt-cache"] + options + ["policy"] + list(names))
     by_name = {}
@@ -169,12 +169,12 @@ def cache_time() -> int:
 def run_when_unlocked(argv: list, timeout: float) -> tuple:
     """Run an APT program and return (rc, stdout, stderr).
 
-    While the lock is taken, retry for up to `timeout` seconds.
+    While another process holds APT's lock, retry for up to `timeout` seconds.
     """
-    limit = time.monotonic() + timeout
+    deadline = time.monotonic() + timeout
     while True:
         rc, out, err = process.run(argv, environment=ENVIRONMENT)
-        if rc == 0 or not _LOCKED.search(err) or time.monotonic() > limit:
+        if rc == 0 or not _LOCKED.search(err) or time.monotonic() > deadline:
             return rc, out, err
         time.sleep(1)
 

@@ -2,6 +2,8 @@
 
 This avoids dnf's Python bindings, so that it works under every Python interpreter. Where possible it queries rpm
 directly, which is a hundred times faster than loading the repositories.
+
+A package is identified by its NEVRA: `name-[epoch:]version-release.arch`.
 """
 
 import os
@@ -30,7 +32,7 @@ class Transaction:
         self.installed = []
         self.removed = []
         self.downgraded = []
-        self.replaced = []  # (name, arch) whose installed version goes away
+        self.replaced = []  # (name, arch) of the packages whose installed version is replaced
 
     def __bool__(self) -> bool:
         return bool(self.installed or self.removed)
@@ -38,11 +40,11 @@ class Transaction:
 
 def read_table(text: str) -> Transaction:
     """Parse the table of packages that dnf prints before a transaction. A row with a long name spans several lines."""
-    transaction, section, words = Transaction(), "", []
+    transaction, section, fields = Transaction(), "", []
     for line in text.splitlines():
         head = _SECTION.match(line)
         if head:
-            section, words = head.group(1), []
+            section, fields = head.group(1), []
         elif line.startswith("Transaction Summary") or not line.strip():
             section = ""
         elif section and line.startswith(" "):
@@ -50,15 +52,15 @@ def read_table(text: str) -> Transaction:
             if parts[0] == "replacing":
                 transaction.removed.append(_nevra(*parts[1:4]) if len(parts) > 3 else _nevra_from_dnf4(*parts[1:3]))
                 continue
-            words += parts
-            if len(words) >= 5:
-                _add(transaction, section, words)
-                words = []
+            fields += parts
+            if len(fields) >= 5:
+                _add(transaction, section, fields)
+                fields = []
     return transaction
 
 
 def _nevra_from_dnf4(name: str, version: str) -> str:
-    """Convert dnf 4's `name.arch version` to our package format."""
+    """Convert dnf 4's `name.arch version` to a NEVRA."""
     base, _, arch = name.rpartition(".")
     return _nevra(base, arch, version)
 
@@ -67,8 +69,8 @@ def _nevra(name: str, arch: str, version: str) -> str:
     return "%s-%s.%s" % (name, re.sub(r"^0:", "", version), arch)
 
 
-def _add(transaction: Transaction, section: str, words: list) -> None:
-    name, arch, version = words[:3]
+def _add(transaction: Transaction, section: str, fields: list) -> None:
+    name, arch, version = fields[:3]
     text = _nevra(name, arch, version)
     if section == "Removing":
         transaction.removed.append(text)
@@ -95,17 +97,17 @@ class Dnf:
     def options(self) -> list:
         """Return the arguments common to every command."""
         args, five = self.args, self.five
-        words = ["--setopt=%s" % item for item in self._settings()]
+        argv = ["--setopt=%s" % item for item in self._settings()]
         for flag, name in (
             ("--releasever", "releasever"),
             ("--setopt=disable_excludes" if five else "--disableexcludes", "disable_excludes"),
         ):
             if args[name]:
-                words.append("%s=%s" % (flag, args[name]))
+                argv.append("%s=%s" % (flag, args[name]))
         if args["installroot"] != "/":
-            words.append("--installroot=%s" % args["installroot"])
+            argv.append("--installroot=%s" % args["installroot"])
         if args["conf_file"]:
-            words += ["--config=%s" % args["conf_file"]]
+            argv += ["--config=%s" % args["conf_file"]]
         for flag, name in (
             ("--disableplugin" if not five else "--disable-plugin", "disable_plugin"),
             ("--enableplugin" if not five else "--enable-plugin", "enable_plugin"),
@@ -113,12 +115,12 @@ class Dnf:
             ("--enablerepo" if not five else "--enable-repo", "enablerepo"),
             ("--exclude", "exclude"),
         ):
-            words += ["%s=%s" % (flag, item) for item in args[name]]
+            argv += ["%s=%s" % (flag, item) for item in args[name]]
         if args["cacheonly"]:
-            words.append("--cacheonly")
+            argv.append("--cacheonly")
         if args["update_cache"]:
-            words.append("--refresh")
-        return words
+            argv.append("--refresh")
+        return argv
 
     def _settings(self) -> list:
         args = self.args
@@ -133,44 +135,47 @@ class Dnf:
 
     def solver_options(self, removes: bool) -> list:
         """Return the arguments that control dependency solving."""
-        args, words = self.args, []
+        args, argv = self.args, []
         if args["allowerasing"] and not removes:
-            words.append("--allowerasing")
+            argv.append("--allowerasing")
         best = args["best"] if args["best"] is not None else None if args["nobest"] is None else not args["nobest"]
         if best is not None and not removes:
-            words.append("--best" if best else "--no-best" if self.five else "--nobest")
+            argv.append("--best" if best else "--no-best" if self.five else "--nobest")
         if args["skip_broken"] and not removes:
-            words += ["--skip-broken", "--skip-unavailable"] if self.five else ["--skip-broken", "--setopt=strict=0"]
+            argv += ["--skip-broken", "--skip-unavailable"] if self.five else ["--skip-broken", "--setopt=strict=0"]
         if removes and not args["autoremove"]:
-            words.append("--no-autoremove" if self.five else "--noautoremove")
+            argv.append("--no-autoremove" if self.five else "--noautoremove")
         if args["download_only"] and not removes:
-            words.append("--downloadonly")
+            argv.append("--downloadonly")
             if args["download_dir"]:
-                words.append(("--destdir=" if self.five else "--downloaddir=") + args["download_dir"])
-        return words
+                argv.append(("--destdir=" if self.five else "--downloaddir=") + args["download_dir"])
+        return argv
 
-    def call(self, words: list) -> tuple:
+    def call(self, argv: list) -> tuple:
         """Run dnf and return (rc, stdout, stderr). While another dnf holds the lock, retry for up to `lock_timeout`."""
-        limit = self.clock.monotonic() + self.args["lock_timeout"]
+        deadline = self.clock.monotonic() + self.args["lock_timeout"]
         while True:
-            rc, out, err = self.module.run_command([self.program] + self.options() + words)
-            if rc == 0 or not (rc == 200 or _LOCKED.search(err)) or self.clock.monotonic() >= limit:
+            rc, out, err = self.module.run_command([self.program] + self.options() + argv)
+            if rc == 0 or not (rc == 200 or _LOCKED.search(err)) or self.clock.monotonic() >= deadline:
                 return rc, out, err
             self.clock.sleep(1)
 
-    def rpm(self, words: list) -> tuple:
+    def rpm(self, argv: list) -> tuple:
         """Run rpm on the same root; return (rc, stdout)."""
-        return self.module.run_command(["rpm"] + self.root + words)[:2]
+        return self.module.run_command(["rpm"] + self.root + argv)[:2]
 
     def installed(self, name: str) -> list:
-        """Return the installed packages, as name-version-release.arch, that match a name, glob, path or capability."""
+        """Return the NEVRAs of the installed packages that match `name`.
+
+        It may also be a glob, a path or a capability.
+        """
         form = ["--qf", "%{NEVRA}\\n"]
         if re.search(r"[*?\[]", name):
             return self.rpm(["-qa", name] + form)[1].split()
-        for words in (["-q", name], ["-q", "--whatprovides", name]):
-            if words[1] == name and re.search(r"\s|[/(]", name):
+        for argv in (["-q", name], ["-q", "--whatprovides", name]):
+            if argv[1] == name and re.search(r"\s|[/(]", name):
                 continue
-            rc, out = self.rpm(words + form)
+            rc, out = self.rpm(argv + form)
             if rc == 0:
                 return out.split()
         return []
@@ -180,9 +185,9 @@ class Dnf:
         names = self.rpm(["-qa", "--qf", "%{NEVRA}\\n"])[1].split()
         return {name for name in names if not name.startswith("gpg-pubkey-")}
 
-    def plan(self, words: list) -> tuple:
+    def plan(self, argv: list) -> tuple:
         """Do a dry run of a command; return (Transaction, rc, stdout, stderr)."""
-        rc, out, err = self.call(["--assumeno"] + words)
+        rc, out, err = self.call(["--assumeno"] + argv)
         return read_table(out), rc, out, err
 
 
@@ -226,14 +231,14 @@ class Outcome:
         return self.notes + ["%s: %s" % (verb, name) for verb, names in done for name in sorted(set(names))]
 
 
-def run_transaction(dnf: Dnf, words: list, outcome: Outcome, removes: bool = False) -> None:
+def run_transaction(dnf: Dnf, argv: list, outcome: Outcome, removes: bool = False) -> None:
     """Run one dnf command, or simulate it in check mode, and add its changes to `outcome`. Raises ModuleFailed."""
     module = dnf.module
-    requested = words[1:] if words[0] == "install" else []
-    words = words[:1] + dnf.solver_options(removes) + words[1:]
+    requested = argv[1:] if argv[0] == "install" else []
+    argv = argv[:1] + dnf.solver_options(removes) + argv[1:]
     downloads = module.args["download_only"] and not removes
     before = set() if module.check_mode or downloads else dnf.all_installed()
-    rc, out, err = dnf.call(["--assumeno" if module.check_mode else "-y"] + words)
+    rc, out, err = dnf.call(["--assumeno" if module.check_mode else "-y"] + argv)
     transaction = read_table(out)
     unknown = no_match_messages(out, err)
     if rc != 0 and "There are no enabled repositories" in err:
@@ -266,7 +271,7 @@ def fail_with_error(module: object, rc: int, out: str, err: str) -> None:
 
 
 def ensure_present(dnf: Dnf, names: list, outcome: Outcome) -> None:
-    """Install packages, or with state latest, update them."""
+    """Install the packages in `names`. If the option `state` is `latest`, also update them."""
     args = dnf.args
     latest = args["state"] == "latest"
     install, upgrade = [], []

@@ -54,36 +54,37 @@ def keys_in(data: bytes) -> list:
 
 def _packets(data: bytes) -> object:
     """Yield (tag, body) of each packet."""
-    at = 0
-    while at < len(data):
-        head = data[at]
+    offset = 0
+    while offset < len(data):
+        head = data[offset]
         if not head & 0x80:
             raise ValueError("it is not OpenPGP data")
         try:
             if head & 0x40:
-                tag, (size, at) = head & 0x3F, _new_length(data, at + 1)
+                tag, (size, offset) = head & 0x3F, _new_length(data, offset + 1)
             else:
                 tag, kind = (head >> 2) & 0x0F, head & 3
                 width = 1 << kind
                 if kind == 3:
                     raise ValueError("a packet has no length")
-                size, at = int.from_bytes(data[at + 1 : at + 1 + width], "big"), at + 1 + width
+                size, offset = int.from_bytes(data[offset + 1 : offset + 1 + width], "big"), offset + 1 + width
         except IndexError:
             raise ValueError("it ends in the middle of a packet") from None
-        if at + size > len(data) or (size == 0 and tag in (_PUBLIC, _SUBKEY)):
+        if offset + size > len(data) or (size == 0 and tag in (_PUBLIC, _SUBKEY)):
             raise ValueError("it ends in the middle of a packet")
-        yield tag, data[at : at + size]
-        at += size
+        yield tag, data[offset : offset + size]
+        offset += size
 
 
-def _new_length(data: bytes, at: int) -> tuple:
-    first = data[at]
+def _new_length(data: bytes, offset: int) -> tuple:
+    """Decode the new-format packet length at `offset`. Returns the length, and the offset of the packet's body."""
+    first = data[offset]
     if first < 192:
-        return first, at + 1
+        return first, offset + 1
     if first < 224:
-        return ((first - 192) << 8) + data[at + 1] + 192, at + 2
+        return ((first - 192) << 8) + data[offset + 1] + 192, offset + 2
     if first == 255:
-        return int.from_bytes(data[at + 1 : at + 5], "big"), at + 5
+        return int.from_bytes(data[offset + 1 : offset + 5], "big"), offset + 5
     raise ValueError("a key is split into partial packets")
 
 

@@ -21,9 +21,9 @@ def apt(module: object) -> list:
 
 
 def _apt_origins(module: object, names: list) -> dict:
-    """Return the Origin field of the release that provides each package's installed version.
+    """Return, for each package, the Origin field of the release that provides its installed version.
 
-    A package from no release has no origin. Source: `policy` in apt-cache(8).
+    A package that comes from no release has no origin. Source: `policy` in apt-cache(8).
     """
     if not names or module.find_program("apt-cache") is None:
         return {}
@@ -127,8 +127,8 @@ def pkg_info(module: object) -> list:
     return packages
 
 
-# For each package manager: a program that shows that it is installed, and the function that lists its packages. `auto`
-# tries them in this order.
+# Maps each package manager to a program whose presence shows that the manager is installed, and to the function that
+# lists its packages. For `manager: auto`, they are tried in this order.
 MANAGERS = {
     "apt": ("dpkg-query", apt),
     "rpm": ("rpm", rpm),

@@ -1,4 +1,10 @@
-"""Surveys for the resource kinds `user` and `group`. The identity is the user's or group's name."""
+"""Surveys for the resource kinds `user` and `group`.
+
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
+The identity is the user's or group's name.
+"""
 
 import os
 
@@ -66,7 +72,7 @@ class Group(Survey):
         group = _group_target(
             self.args["name"], self.args["local"], with_values(self.args, "gid") if self.present else None
         )
-        # files keep the old gid, and so lose their group
+        # Files keep the old gid, so a new gid may affect any file. `opaque` marks effects that cannot be listed.
         group.opaque = group.before is not None and group.wanted not in ({}, group.before)
         return [group]
 
@@ -75,7 +81,7 @@ class User(Survey):
     """The survey for the module `user`."""
 
     def targets(self):
-        """Return the user, and the group, the home and the key that are created or removed with it."""
+        """Return the user. Also return the group, home and SSH key, if they are created or removed with the user."""
         args, name = self.args, self.args["name"]
         self.exact = not with_values(args, "seuser", "login_class")
         user = Target("user", name, lambda: observe_user(name, args["local"]), None, writes=_USER_FILES)
@@ -106,9 +112,10 @@ class User(Survey):
         return wanted
 
     def _want_groups(self, user):
+        """Add the primary and supplementary groups to the target `user`, and record that those groups must exist."""
         args, before = self.args, user.before or {}
 
-        def needed(text):
+        def need_group(text):
             entry = accounts.find_group(text, args["local"])
             if entry is None and text.isdigit():
                 user.reads.append("/etc/group")
@@ -117,15 +124,16 @@ class User(Survey):
             return entry.gr_name if entry else text
 
         if args["group"] is not None:
-            (user.derived if args["group"].isdigit() else user.wanted)["group"] = needed(args["group"])
+            (user.derived if args["group"].isdigit() else user.wanted)["group"] = need_group(args["group"])
         if args["groups"] is not None:
-            groups = {needed(text.strip()) for text in args["groups"] if text.strip()}
+            groups = {need_group(text.strip()) for text in args["groups"] if text.strip()}
             groups.update(before.get("groups", ()) if args["append"] else ())
             groups.discard(user.predicted().get("group") or before.get("group", args["name"]))
             derived = args["append"] or any(text.strip().isdigit() for text in args["groups"])
             (user.derived if derived else user.wanted)["groups"] = sorted(groups)
 
     def _home_targets(self, user):
+        """Return targets for the home directory and the SSH key, if the module will create them."""
         args, paths, old = self.args, self.paths, (user.before or {}).get("home")
         home = paths.real(args["home"] or old or _default_home(args["name"]))
         user.reads.append(home)

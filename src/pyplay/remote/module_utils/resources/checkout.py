@@ -1,4 +1,10 @@
-"""Surveys for the resource kind `checkout`, a git or Subversion working copy. The identity is its real path."""
+"""Surveys for the resource kind `checkout`, a git or Subversion working copy.
+
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
+The identity is the working copy's path, with symlinks resolved.
+"""
 
 import os
 
@@ -31,11 +37,10 @@ class Checkout(Survey):
         return with_parents(self.paths, target)
 
     def want(self, target, name, value, fixed):
-        """Set the version attribute `name` that the working copy will have.
+        """Record that the working copy's version attribute `name` will have `value`.
 
-        Unless it is `fixed`, it is marked as moving.
-
-        An existing working copy keeps its version if the option `update` is false.
+        If `fixed` is false, the attribute is marked as *moving*: it follows something that changes by itself, such as a
+        branch. An existing working copy keeps its version if the option `update` is false.
         """
         if target.before is not None and not self.args["update"]:
             return
@@ -74,14 +79,14 @@ class Git(Checkout):
         return {"repo": without_login(url), "commit": repository.head(), "modified": repository.has_local_changes()}
 
     def revise(self, targets, result):
-        """Add the commit. With `track_submodules` the prediction is unsure, because check mode ignores submodules."""
+        """Add the commit. Check mode ignores submodules, so `track_submodules` makes the prediction unreliable."""
         for target in targets[-1:]:
             self.want(target, "commit", result["after"], fixed=result["after"] == self.args["version"].lower())
         if self.args["track_submodules"]:
             result[UNSURE] = True
 
     def pin(self, values):
-        """Pin the branch or tag to the approved commit. A bare repository fetches everything and is not pinned."""
+        """Make the module check out the approved commit. This does nothing for a bare repository, which fetches all."""
         for attributes in () if self.args["bare"] else values.values():
             self.module.notes["commit"] = attributes["commit"]
 
@@ -102,7 +107,7 @@ class Subversion(Checkout):
         return {"repo": without_login(url), "revision": revision, "modified": svn.has_local_changes()}
 
     def revise(self, targets, result):
-        """Add the revision. If the working copy will be switched to another URL, the prediction is unsure."""
+        """Add the revision. If the working copy will be switched to another URL, mark the prediction as unreliable."""
         if not targets or not self.module.check_mode or (targets[-1].before and not self.args["update"]):
             return
         target, line = targets[-1], result.get("after") or self.code["Svn"](self.module).remote_revision()

@@ -1,4 +1,7 @@
-"""Surveys for the modules that manage the whole content of a file: copy, template, assemble and get_url."""
+"""Surveys for the modules that manage the whole content of a file: copy, template, assemble and get_url.
+
+A *survey* finds the resources that a module call manages or reads, and describes each as a `Target` (see `survey`).
+"""
 
 import os
 
@@ -18,9 +21,9 @@ _NOT_MODIFIED = 304
 
 
 def file_target(survey, real):
-    """Return the target for a regular file, with the attributes that the arguments ask for.
+    """Return the target for a regular file, with the attributes that the module's arguments ask for.
 
-    Its directory must exist.
+    The target records that the file's directory must exist.
     """
     target = path_target(survey.paths, real, {"type": "file"})
     want_attributes(target, survey.args)
@@ -102,7 +105,11 @@ class Assemble(PathSurvey):
 
 
 class Download(PathSurvey):
-    """The survey for the module `get_url`. Without a checksum, the content is moving: the server may change it."""
+    """The survey for the module `get_url`.
+
+    Unless the task gives a checksum, the content is a *moving* attribute: the server may change it between plan and
+    apply.
+    """
 
     pinned = False
 

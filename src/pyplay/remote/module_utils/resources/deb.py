@@ -1,6 +1,9 @@
 """Surveys for the resource kinds `package` and `selection` on Debian systems.
 
-The identity is `NAME:ARCHITECTURE`. A package for the architecture `all` is listed under the host's own.
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
+The identity is `NAME:ARCHITECTURE`. A package for the architecture `all` is listed under the host's architecture.
 """
 
 import fnmatch
@@ -25,13 +28,20 @@ _FIELD = re.compile(r"^(Package|Status|Architecture|Version|Provides): (.*)", re
 
 
 class Database:
-    """A snapshot of dpkg's database. Its file is read directly: dpkg-query would double the cost of most calls."""
+    """A snapshot of dpkg's database.
+
+    The file is read directly, because dpkg-query would double the cost of most calls.
+    """
 
     def __init__(self):
         self.data = b"\n" + files.read_bytes(STATUS) + b"\n\n"
         self.native = next(self._stanzas("dpkg\n"))["Architecture"]
 
     def _stanzas(self, prefix):
+        """Yield the fields of each package whose name starts with `prefix`.
+
+        End `prefix` with a newline to match exactly.
+        """
         head = b"\nPackage: " + prefix.encode()
         start = self.data.find(head)
         while start >= 0:
@@ -68,7 +78,7 @@ class Database:
         return fields and {"selection": fields["Status"].split()[0]}
 
     def providers(self, name):
-        """Return the packages that provide a virtual one."""
+        """Return the identities of the packages that provide the virtual package `name`."""
         return [key for key, fields in self.known().items() if name in re.split(r"[ ,]", fields.get("Provides", ""))]
 
 
@@ -87,7 +97,7 @@ class Packages(Survey):
         self.settings, self.pinned = SettingsFiles(), {}
 
     def targets(self):
-        """Return the packages that the task names, and a read of the package lists if the call depends on them."""
+        """Return the packages that the task names. If the call depends on the package lists, add a read-only target."""
         args, self.database = self.args, Database()
         named = {identity: spec for spec in self.specs for identity in self._matching_identities(spec)}
         targets = [self._named_target(identity, spec) for identity, spec in named.items()]
@@ -155,6 +165,7 @@ class Packages(Survey):
         return list(dict.fromkeys(requested))
 
     def _parse_simulation(self, out):
+        """Parse the output of a simulated apt-get run into {identity: new attributes, or None for a removal}."""
         steps = _STEP.findall(out)
         return {self.database.identity(new or old): {"version": to} if new else None for new, to, old in steps}
 
@@ -163,7 +174,10 @@ class Packages(Survey):
         return {name: after.get(name) for name in set(before).union(after) if before.get(name) != after.get(name)}
 
     def _note_refresh(self, targets, result):
-        """In check mode, mark the prediction as unsure if it depends on package lists that the call refreshes first."""
+        """In check mode, record that a real call would first refresh the package lists.
+
+        If the prediction depends on those lists, it is marked as unreliable.
+        """
         if not self.module.check_mode or not self.module.notes.get("refreshes"):
             return
         targets[-1].writes = [apt.LISTS + "/"]
@@ -176,7 +190,10 @@ class Packages(Survey):
             self._note_refresh(targets, result)
 
     def pin(self, values):
-        """Allow only the approved versions. Unlike `NAME=VERSION`, this keeps dependencies marked as automatic."""
+        """Allow only the approved versions, through a temporary APT preferences file.
+
+        Passing `NAME=VERSION` to apt-get instead would mark the dependencies as manually installed.
+        """
         self.pinned = values
         versions = dict(self.database.installed() if self.upgrades else {}, **values)
         native_suffix = ":" + self.database.native

@@ -1,5 +1,8 @@
 """The survey for the resource kind `iptables`, which is a chain, a chain's policy or a rule.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 The identity is `VERSION TABLE CHAIN`, followed by `policy` or by the rule's arguments.
 """
 
@@ -21,22 +24,27 @@ class Rules(Survey):
         args, wanted = self.args, {} if self.present else None
         chain = " ".join((version, args["table"], args["chain"]))
 
-        def query(method, *words):
+        def query(method, *arguments):
             if self.module.find_program(_PROGRAMS[version]) is None:
                 return None
-            return getattr(self.code["Tables"](self.module.copy_with(numeric=True), _PROGRAMS[version]), method)(*words)
+            return getattr(self.code["Tables"](self.module.copy_with(numeric=True), _PROGRAMS[version]), method)(
+                *arguments
+            )
 
         if args["policy"]:
             return [
                 Target("iptables", chain + " policy", lambda: {"policy": query("policy")}, {"policy": args["policy"]})
             ]
-        words = self.code["rule_arguments"](dict(args, wait=None), version)
+        rule_parts = self.code["rule_arguments"](dict(args, wait=None), version)
         chain_target = Target("iptables", chain, lambda: {} if query("has_chain") else None, wanted)
-        if not words:
+        if not rule_parts:
             return [chain_target if args["chain_management"] else Target.read("iptables", chain)]
         rule_arguments = self.code["rule_arguments"](args, version)
         rule = Target(
-            "iptables", " ".join([chain] + words), lambda: {} if query("has_rule", rule_arguments) else None, wanted
+            "iptables",
+            " ".join([chain] + rule_parts),
+            lambda: {} if query("has_rule", rule_arguments) else None,
+            wanted,
         )
         rule.need("iptables", chain, chain_target.before is not None)
         return [chain_target, rule] if args["chain_management"] and self.present else [rule]

@@ -1,5 +1,8 @@
 """The survey for the resource kind `mount`.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 The identity is `FSTAB#POINT`, such as `/etc/fstab#/srv`. Swap has no mount point, so its source is used instead.
 """
 

@@ -1,4 +1,8 @@
-"""Read the current state of resources given only their kind and identity, for example to detect drift."""
+"""Read the current state of resources given only their kind and identity, for example to detect drift.
+
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+"""
 
 import os
 
@@ -9,7 +13,10 @@ from pyplay.remote.module_utils.resources.target import Target
 
 
 class Observation(Survey):
-    """A survey that reports the resources listed in the call's term `observe`, skipping any that it cannot read."""
+    """A survey that only reads resources, and skips any that it cannot read.
+
+    The controller lists the resources as (kind, identity) pairs in `module.terms["observe"]`.
+    """
 
     def targets(self):
         """Return a read-only target for each resource."""
@@ -17,7 +24,7 @@ class Observation(Survey):
         observers, targets = self._observers({kind for kind, _ in requested}), []
         for kind, identity in requested:
             try:
-                # a `#` means an installroot, which dpkg lacks
+                # A `#` in a package's identity means dnf's installroot, which cannot be looked up with dpkg.
                 if kind in observers and not (kind == "package" and "#" in identity):
                     targets.append(Target.read(kind, identity, observers[kind](identity)))
             except (UnobservableError, ModuleFailed, OSError):

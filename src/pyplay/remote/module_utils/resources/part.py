@@ -1,5 +1,8 @@
 """Surveys for the resource kind `part`: a line or block within a text file.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 The identity is `PATH#SELECTOR`. The *selector* says how to find the part in the file:
 
 - `regexp:PATTERN` or `text:STRING`: the lines that match the pattern or contain the string.
@@ -45,7 +48,7 @@ def content_of(lines):
 
 
 def describe(select, selector, data):
-    """Return the attributes of a part in the file content `data`, or None if `select` does not find it."""
+    """Return the attributes of a part in the file content `data`, or None if the function `select` does not find it."""
     lines = data.decode("utf-8", "surrogateescape").split("\n")
     attributes = select(selector, lines if lines[-1] else lines[:-1])
     return None if attributes is None else dict(attributes, file_content=files.digest_of(data))
@@ -80,7 +83,7 @@ def select_text(selector, lines):
     bare = [line.rstrip("\r") for line in lines]
     if form == "line":
         wanted, _, count = value.partition("*")
-        runs = ("\n".join(bare[at : at + int(count or 1)]) for at in range(len(bare)))
+        runs = ("\n".join(bare[start : start + int(count or 1)]) for start in range(len(bare)))
         return content_of([run for run in runs if short_digest(run) == wanted][:1])
     if form == "block":
         begin, _, end = value.partition(_MARKER_SEPARATOR)
@@ -122,9 +125,9 @@ class PartSurvey(PathSurvey):
             self._lock.release()
 
     def part(self, real, selector, shown=None):
-        """Return the target for a part of the file at the path `real`.
+        """Return the target for a part of the file whose real path is `real`.
 
-        If `shown` is given, the identity uses that path.
+        If `shown` is given, the identity uses that path instead of the real one.
         """
         self.lock(os.path.dirname(real))
         identity, wanted = identity_of(real, selector), {} if self.present else None
@@ -136,7 +139,10 @@ class PartSurvey(PathSurvey):
         return part
 
     def with_file(self, parts, creates, makes_parents=False):
-        """Return `parts`, preceded by their file if the module `creates` it or sets its attributes."""
+        """Return the targets in `parts`, preceded by a target for their file if the module manages the file too.
+
+        The module manages the file if it sets the file's attributes, or if `creates` is true and the file is missing.
+        """
         real = parts[0].writes[0]
         for part in parts:
             need_path(part, real)
@@ -179,8 +185,8 @@ class TextSurvey(PartSurvey):
         args = self.args
         selector = self.selector() if args["encoding"].lower() in ("utf-8", "utf8", "ascii") else None
         if selector is None:
-            words = [args.get(name) for name in ("regexp", "search_string", "marker", "after", "before")]
-            selector = "edit:" + short_digest("\n".join(filter(None, words)) or args.get("line") or "")
+            patterns = [args.get(name) for name in ("regexp", "search_string", "marker", "after", "before")]
+            selector = "edit:" + short_digest("\n".join(filter(None, patterns)) or args.get("line") or "")
             self.select = _select_edit
         part = self.part(self.paths.real(args["path"]), selector)
         return self.with_file([part], bool(args.get("create")), makes_parents=True)
@@ -193,7 +199,7 @@ class Line(TextSurvey):
     """
 
     def selector(self):
-        """Return a `regexp:`, `text:` or `line:` selector, or None with `backrefs`."""
+        """Return a `regexp:`, `text:` or `line:` selector. Returns None if the task uses `backrefs`."""
         args, matcher = self.args, self.code["Matcher"](self.args)
         if args["backrefs"] and self.present:
             return None

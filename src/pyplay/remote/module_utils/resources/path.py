@@ -1,5 +1,8 @@
 """The resource kind `path`, which is a file, directory or symlink, and the survey for the module `file`.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 The identity is the *real* path: absolute, and with the symlinks in its directories resolved (`real_paths`).
 """
 
@@ -29,18 +32,18 @@ def observe(real, content=True):
 
 
 def path_target(paths, real, wanted, content=True, **options):
-    """Return the target for the path `real`. Pass `content=False` if the module does not manage the file's content."""
+    """Return the target for a real path. Pass `content=False` if the module does not manage the file's content."""
     target = Target("path", real, lambda: observe(real, content), wanted, [real] + paths.links, [real], **options)
-    if target.before is None:  # creating anything below it also creates it
+    if target.before is None:  # a task that creates anything below the path would also create the path
         target.reads[0] = tree(real)
-    # a new account may be given this unused id
+    # The owner or group has no name yet, but a new account could be given its ID.
     elif target.before["owner"].isdigit() or target.before["group"].isdigit():
         target.reads.append("/etc/group")
     return target
 
 
 def need_path(target, real):
-    """Record that `target` requires the path `real` to exist."""
+    """Record that `target` requires a path to exist. `real` is that path, with its symlinks resolved."""
     target.need("path", real, os.path.lexists(real))
 
 
@@ -86,7 +89,7 @@ def want_attributes(target, args):
         return
     directory = kind == "directory"
     mode_from_zero = modes.parse_mode(mode, 0, directory)
-    if mode_from_zero == modes.parse_mode(mode, 0o7777, directory):
+    if mode_from_zero == modes.parse_mode(mode, 0o7777, directory):  # the result does not depend on the old mode
         target.wanted["mode"] = modes.format_mode(mode_from_zero)
     elif "mode" in before:
         target.derived["mode"] = modes.format_mode(modes.parse_mode(mode, int(before["mode"], 8), directory))
@@ -136,6 +139,7 @@ class File(PathSurvey):
         return [target]
 
     def _link(self, real):
+        """Return the symlink. If the task sets attributes through the link, also return the file that it points to."""
         args, paths = self.args, self.paths
         link = path_target(paths, real, {"type": "link", "target": args["src"]} if args["src"] else {})
         need_path(link, os.path.dirname(real))

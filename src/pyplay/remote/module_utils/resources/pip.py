@@ -1,5 +1,8 @@
 """The survey for the resource kind `python_package`.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 The identity is `ENVIRONMENT#NAME`: the prefix of the Python environment, and the package's normalized name.
 """
 
@@ -71,6 +74,7 @@ class Packages(Survey):
         return after
 
     def _dry_run(self):
+        """Return {name: version} for the packages that pip would install, or None if pip cannot predict that."""
         argv = self.module.notes["command"] + ["--dry-run", "--no-cache-dir", "--disable-pip-version-check"]
         projects = [
             name for name in self.args["name"] or () if os.path.isdir(os.path.join(self.args["chdir"] or "/", name))

@@ -10,7 +10,7 @@ import stat
 from pyplay.remote.module_utils.module import ModuleFailed, with_lacks
 
 _TYPES = {stat.S_IFREG: "file", stat.S_IFDIR: "directory", stat.S_IFLNK: "link"}
-_MAX_LINKS = 40  # as Linux: path_resolution(7)
+_MAX_LINKS = 40  # the same limit as in Linux; see path_resolution(7)
 
 
 class UnknownHomeError(ModuleFailed):
@@ -18,20 +18,24 @@ class UnknownHomeError(ModuleFailed):
 
 
 def type_of(status):
-    """Return file, directory, link or other."""
+    """Return `file`, `directory`, `link` or `other` for an lstat result."""
     return _TYPES.get(stat.S_IFMT(status.st_mode), "other")
 
 
 def tree(path):
-    """Return `path` with a trailing slash, which in a target's `reads` and `writes` means the whole directory tree."""
+    """Return `path` with a trailing slash.
+
+    In `Target.reads` and `Target.writes`, that means the whole directory tree.
+    """
     return path.rstrip("/") + "/"
 
 
 class Paths:
-    """Resolves paths. `predicted` maps real paths to their future attributes, or to None if they will be removed.
+    """Resolves paths.
 
-    `links` collects the symlinks followed so far. A target depends on them, since changing one changes what it refers
-    to.
+    `predicted` maps real paths to their future attributes, or to None if they will be removed.
+    `links` collects the symlinks followed so far. A resource depends on those links, because changing a link would make
+    its path lead somewhere else.
     """
 
     def __init__(self, predicted):
@@ -39,7 +43,7 @@ class Paths:
         self.links = []
 
     def type(self, real):
-        """Return the type that the path `real` will have, as in `type_of`, or None if it will not exist."""
+        """Return the type that a real path will have (see `type_of`), or None if it will not exist."""
         attributes = self.predicted.get(real, {})
         if attributes is None or "type" in attributes:
             return attributes and attributes["type"]
@@ -49,19 +53,19 @@ class Paths:
             return None
 
     def real(self, path, follow=True):
-        """Return `path` with its parent resolved; with `follow`, a final link is resolved too."""
+        """Return the real path for `path`. If `follow` is false, a symlink in the last component is not resolved."""
         path = self._from_home(path) if path.startswith("~") else path
-        waiting = (path if path.startswith("/") else os.getcwd() + "/" + path).split("/")[::-1]
+        components = (path if path.startswith("/") else os.getcwd() + "/" + path).split("/")[::-1]
         real, links_left = "", _MAX_LINKS
-        while waiting:
-            name = waiting.pop()
+        while components:
+            name = components.pop()
             if name in ("", ".", ".."):
                 real = real.rpartition("/")[0] if name == ".." else real
                 continue
             inner = real + "/" + name
-            if (waiting or follow) and links_left and self.type(inner) == "link":
+            if (components or follow) and links_left and self.type(inner) == "link":
                 target = self._follow(inner)
-                waiting += target.split("/")[::-1]
+                components += target.split("/")[::-1]
                 real, links_left = "" if target.startswith("/") else real, links_left - 1
             else:
                 real = inner
@@ -69,10 +73,12 @@ class Paths:
 
     def _from_home(self, path):
         """Expand `~NAME`, even for a user that an earlier task will create. Raises UnknownHomeError."""
-        word, slash, rest = path.partition("/")
-        home = (self.predicted.get(word) or {}).get("home") or os.path.expanduser(word)
-        if home == word and not os.path.lexists(word):
-            raise UnknownHomeError("the user %s does not exist" % word[1:], with_lacks(("user", word[1:]), {}))
+        tilde_user, slash, rest = path.partition("/")
+        home = (self.predicted.get(tilde_user) or {}).get("home") or os.path.expanduser(tilde_user)
+        if home == tilde_user and not os.path.lexists(tilde_user):
+            raise UnknownHomeError(
+                "the user %s does not exist" % tilde_user[1:], with_lacks(("user", tilde_user[1:]), {})
+            )
         return home + slash + rest
 
     def _follow(self, link):

@@ -1,5 +1,8 @@
 """The survey for the resource kind `package` on hosts with dnf.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 The identity is `NAME:ARCHITECTURE`, or `ROOT#NAME:ARCHITECTURE` if the task has an `installroot`.
 """
 
@@ -20,7 +23,7 @@ class Packages(Survey):
     exact = False
 
     def targets(self):
-        """Store what the task asks for, and return []. `revise` adds the targets, using the module's result."""
+        """Note what the task asks for, and return no targets yet. `revise` adds them from the module's result."""
         args = self.args
         self.names = [
             part.strip() for name in args["name"] for part in name.split(",") if part.strip() not in ("", "*")

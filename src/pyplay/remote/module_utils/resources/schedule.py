@@ -1,5 +1,8 @@
 """Surveys for the resource kinds `cron` and `at_job`.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 The identity of a cron entry is `TABLE#job:NAME` or `TABLE#env:NAME`, where TABLE is a file's path or a user's name.
 """
 
@@ -61,7 +64,10 @@ class Cron(part.PartSurvey):
 
 
 class At(Survey):
-    """The survey for the module `at`. Without `unique`, each call adds a job and manages no resource."""
+    """The survey for the module `at`.
+
+    Unless the option `unique` is set, each call adds a job and manages no resource.
+    """
 
     exact = False
 

@@ -1,5 +1,8 @@
 """Surveys for the resource kind `service`.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 Under systemd, the identity is the unit's canonical name, such as `ssh.service`. It is prefixed with `USER/` for the
 scope `user`, and with `global/` for the scope `global`.
 """
@@ -22,11 +25,11 @@ def _has_systemd():
 def _attributes(manager, status):
     if status.get("LoadState") == "not-found" and not status.get("UnitFileState") and not systemd.is_running(status):
         return None
-    word = status.get("UnitFileState")
+    file_state = status.get("UnitFileState")
     return {
         "state": "started" if systemd.is_running(status) else "stopped",
-        "enabled": _PLAIN_STATES[word] if word in _PLAIN_STATES else systemd.is_enabled(manager),
-        "masked": "masked" in (status.get("LoadState"), word),
+        "enabled": _PLAIN_STATES[file_state] if file_state in _PLAIN_STATES else systemd.is_enabled(manager),
+        "masked": "masked" in (status.get("LoadState"), file_state),
     }
 
 
@@ -86,7 +89,7 @@ class Service(Survey):
         return target
 
     def script(self, choose, wanted):
-        """Return the service of the init script that `choose(module)` finds."""
+        """Return the target for a service that has an init script. `choose(module)` finds the script."""
 
         def observe_script():
             try:
@@ -101,7 +104,7 @@ class Service(Survey):
         )
 
     def revise_for_missing(self, _targets, result):
-        """If the unit does not exist yet, report a change for a restart or reload, since that always happens."""
+        """If the unit does not exist yet, predict a change for a restart or reload, since those always make one."""
         result["changed"] = result[LACKS][0] == "unit" and self.args["state"] in ("restarted", "reloaded")
 
 

@@ -1,4 +1,8 @@
-"""Surveys for single system settings: the resource kinds `hostname`, `debconf`, `seboolean` and `selinux`."""
+"""Surveys for single system settings: the resource kinds `hostname`, `debconf`, `seboolean` and `selinux`.
+
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+"""
 
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources.survey import Survey, digest, with_values
@@ -44,7 +48,7 @@ class Boolean(Survey):
     """The survey for the module `seboolean`."""
 
     def targets(self):
-        """Return the boolean: its `state` now, and the `persistent` one if that is asked for."""
+        """Return the SELinux boolean. Its attributes are `state`, and `persistent` if the task sets that option."""
         target = Target("seboolean", self.args["name"], self._observe, {})
         target.wanted = dict.fromkeys(target.before, self.args["state"])
         return [target]

@@ -1,4 +1,4 @@
-"""Temporary configuration files with which a survey makes apt or pip install exactly the approved versions."""
+"""Temporary configuration files that make apt or pip install exactly the versions that a plan approved."""
 
 import os
 
@@ -12,7 +12,7 @@ class SettingsFiles:
         self.streams, self.saved = [], {}
 
     def write(self, text, then=None):
-        """Return the path of a new file with `text`, followed by the content of the file `then` if that exists."""
+        """Write `text` to a new file and return its path. If `then` names an existing file, its content is appended."""
         import tempfile  # noqa: PLC0415  # slow to load, and most calls pin nothing
 
         stream = tempfile.NamedTemporaryFile(prefix="pyplay-", buffering=0)  # noqa: SIM115  # `close` removes it

@@ -1,5 +1,8 @@
 """Surveys for the resource kinds `authorized_key` and `known_host`.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 Their identities are `FILE#FINGERPRINT` and `FILE#HOST TYPE`, where TYPE is the key type.
 """
 
@@ -14,9 +17,9 @@ from pyplay.remote.module_utils.resources.survey import local_paths
 
 
 def _fingerprint(line):
-    """Return the fingerprint of the key in a line as ssh-keygen shows it, or None if it has none."""
-    words = [] if line.lstrip().startswith("#") else line.split()
-    keys = [data for kind, data in zip(words, words[1:]) if kind.startswith(("ssh-", "ecdsa-", "sk-"))]
+    """Return the fingerprint of the key in `line`, as ssh-keygen shows it. Returns None if the line holds no key."""
+    fields = [] if line.lstrip().startswith("#") else line.split()
+    keys = [data for kind, data in zip(fields, fields[1:]) if kind.startswith(("ssh-", "ecdsa-", "sk-"))]
     if not keys:
         return None
     text = next((key for key in keys if key.startswith("AAAA")), keys[0])
@@ -43,7 +46,10 @@ class AuthorizedKeys(part.PartSurvey):
     exact = False
 
     def targets(self):
-        """Return the task's keys, those that `exclusive` removes, and the file and directory if they may change."""
+        """Return the task's keys, and any keys that the option `exclusive` removes.
+
+        The file and its directory are included if the module may change them.
+        """
         args, entry = self.args, accounts.find_user(self.args["user"])
         default_path = os.path.join(entry.pw_dir if entry else "/home/" + args["user"], ".ssh/authorized_keys")
         real = self.paths.real(args["path"] or default_path, args["follow"])
@@ -76,7 +82,7 @@ class KnownHost(part.PartSurvey):
     exact = False
 
     def select(self, selector, lines):
-        """Return the attributes of a host's keys of one type, or of all if the selector names none."""
+        """Return the attributes of a host's keys. If the selector names a key type, only keys of that type count."""
         name, _, kind = selector.partition(" ")
         rows = [
             row
@@ -95,7 +101,7 @@ class KnownHost(part.PartSurvey):
     def revise(self, targets, result):
         """Add the attributes that the key will have.
 
-        With `hash_host`, a random salt makes the file's digest unknown.
+        If the option `hash_host` is set, the line gets a random salt, so the file's digest cannot be predicted.
         """
         self.module.notes["content"] = result["diff"]["after"]
         super().revise(targets, result)

@@ -1,7 +1,9 @@
 """The base class of surveys. A *survey* finds the resources that one call of a built-in module manages.
 
-A module names its survey class in its OPTIONS, under `resource.survey`. On the host, `examining.examination` uses it in
-these steps:
+A resource has a *kind*, such as `path` or `user`, and an *identity*, which is its unique name within that kind.
+
+A module names its survey class in its OPTIONS, under `resource.survey`. On the host, `examining.examination` uses the
+survey in these steps:
 
 1. `targets` returns a `Target` for each resource, with its current and wanted attributes.
 2. During an apply, `pin` makes the module use the approved values of *moving* attributes. Those are attributes whose
@@ -27,7 +29,8 @@ class Survey:
     """Finds the resources of one module call.
 
     Attributes:
-        module: The call's `Module`, and `args` its arguments.
+        module: The call's `Module`.
+        args: The call's arguments.
         code: The globals of the module's file, so that the survey can reuse the module's functions.
         paths: A `real_paths.Paths`, which resolves paths.
         present: Whether the resource should exist after the call.
@@ -36,7 +39,7 @@ class Survey:
     exact = True
     """Whether `targets` captures everything that decides what the module will do.
 
-    If not, an apply first runs the module in check mode, to compare that with the plan.
+    If this is false, an apply first runs the module in check mode, and compares the outcome with the plan.
     """
     has_side_effects = False
     """Whether the module may do things that alter no resource, such as restarting a service."""
@@ -90,7 +93,7 @@ def without_login(url):
 def local_paths(url):
     """Return the paths on this host that determine the content of `url`, for a target's `reads`.
 
-    A server on localhost could serve any file, so that gives the whole file system. A remote URL gives [].
+    A server on localhost could serve any file, so its URL gives ["/"], the whole file system. A remote URL gives [].
     """
     if url.startswith(("/", "file://")):
         return [url.split("file://", 1)[-1].rstrip("/") + "/"]

@@ -1,5 +1,8 @@
 """The survey for the resource kind `sysctl`, a kernel parameter that is set in a file.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 The identity is `FILE#NAME`, such as `/etc/sysctl.conf#net.ipv4.ip_forward`.
 """
 
@@ -25,7 +28,10 @@ def _proc_path(name):
 
 
 def observe(identity):
-    """Return the `value` in the file and the kernel's `live` value, or None if the file does not set the parameter."""
+    """Return a parameter's attributes, or None if the file does not set the parameter.
+
+    `value` is the value in the file, and `live` is the kernel's current value.
+    """
     attributes = part.observe_with(_select, identity)
     try:
         live = files.read_bytes(_proc_path(part.split(identity)[1])).decode("utf-8", "replace")
@@ -35,7 +41,10 @@ def observe(identity):
 
 
 class Parameter(part.PartSurvey):
-    """The survey for the module `sysctl`. The kernel's value is an attribute only with `sysctl_set`."""
+    """The survey for the module `sysctl`.
+
+    The kernel's value is an attribute only if the option `sysctl_set` is true.
+    """
 
     kind = "sysctl"
     select = staticmethod(_select)

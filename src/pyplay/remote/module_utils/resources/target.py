@@ -1,8 +1,9 @@
 """`Target`, one resource that a module call manages, and the *entry* that reports it to the controller.
 
-A survey (`resources.survey`) creates the targets of a call. An entry is a JSON object, which the controller turns into
-a `pyplay.resources.model.Resource`. That class explains the fields `reads`, `writes`, `opaque`, `implied`, `unknown`,
-`moving`, `needs` and `missing`.
+The targets of a call are created by the module's *survey*, the class that finds its resources (`resources.survey`).
+
+An entry is a JSON object, which the controller turns into a `pyplay.resources.model.Resource`. That class explains the
+fields `reads`, `writes`, `opaque`, `implied`, `unknown`, `moving`, `needs` and `missing`.
 """
 
 _OPTIONAL = ("moving", "needs", "missing", "reads", "writes", "opaque", "implied")
@@ -16,8 +17,8 @@ class Target:
         identity: Its unique name within that kind.
         observe: A function that returns its current attributes, or None if it does not exist.
         before: What `observe` returned before the module ran.
-        wanted: The attributes after the call that follow from the arguments alone; None if it is to be removed.
-        derived: The attributes after the call that also depend on the host's state, such as the mode after `u+x`.
+        wanted: The future attributes that follow from the arguments alone. None if the resource is to be removed.
+        derived: The future attributes that also depend on the host's state, such as the mode after `u+x`.
     """
 
     def __init__(self, kind, identity, observe, wanted, reads=(), writes=(), opaque=False, implied=False):
@@ -38,22 +39,26 @@ class Target:
 
     @classmethod
     def between(cls, kind, identity, before, after, **options):
-        """Create a target whose attributes `before` and `after` the call are already known, usually from the result."""
+        """Create a target whose attributes before and after the call are already known, usually from the result."""
         target = cls(kind, identity, lambda: after, None if after is None else {}, **options)
         target.before, target.derived = before, dict(after or {})
         return target
 
     @classmethod
     def inferred(cls, kind, identity, present, result, **options):
-        """Create a target without attributes, inferring from the module's `result` whether it existed before.
+        """Create a target that has no attributes. Whether it existed before is inferred from the module's `result`.
 
-        `present` says whether it should exist. If the module changed nothing, it was already in that state.
+        `present` says whether the resource should exist. If the module changed nothing, the resource was already in
+        that state.
         """
         existed = present != bool(result.get("changed") or result.get("failed"))
         return cls.between(kind, identity, {} if existed else None, {} if present else None, **options)
 
     def need(self, kind, identity, exists):
-        """Record that this resource depends on another one, and whether that one `exists` now."""
+        """Record that this resource depends on another resource.
+
+        `exists` says whether the other resource exists now.
+        """
         self.needs.append([kind, identity])
         if not exists:
             self.missing.append([kind, identity])
@@ -61,7 +66,7 @@ class Target:
     def set_moving(self, name, value, local=False):
         """Set an attribute whose wanted value changes by itself over time, such as the latest version of a package.
 
-        `local` means that the value comes from this host, where an earlier task could alter it.
+        Pass `local=True` if the value comes from this host, where an earlier task could alter it.
         """
         self.moving.append(name)
         self.derived.pop(name, None)
@@ -74,7 +79,10 @@ class Target:
         return None if self.wanted is None else dict(self.derived, **self.wanted)
 
     def entry(self, after, check):
-        """Return the entry for this resource, given its attributes `after` the call. `check` means check mode."""
+        """Return the entry for this resource.
+
+        `after` holds its attributes after the call. `check` is true in check mode.
+        """
         change = "read" if self.read_only else _kind_of_change(self.before, after)
         entry = {"kind": self.kind, "id": self.identity, "change": change, "before": self.before}
         entry["after"] = self.before if check and change == "none" else after
@@ -92,6 +100,10 @@ class Target:
 
 
 def _kind_of_change(before, after):
+    """Return `none`, `create`, `remove` or `update`.
+
+    `file_content` is ignored. It is the digest of the whole file around a line or block, not of the resource itself.
+    """
     if before is after:
         return "none"
     if before is None:
@@ -110,8 +122,9 @@ def is_change(entry):
 def make_entries(targets, result, check, has_side_effects=False):
     """Return the entries for `targets`, after the module has returned `result`.
 
-    If the module reports a change that no attribute shows, it is counted as an update of the first resource that the
-    task names. With `has_side_effects` it is not, because the change may have been a restart or the like.
+    A module may report a change that no attribute shows. That change is counted as an update of the first resource that
+    the task names. If `has_side_effects` is true, it is not counted, because it may have been an action such as a
+    restart.
     """
     if not result.get("changed") and not result.get("failed"):
         entries = [target.entry(target.before, check) for target in targets]

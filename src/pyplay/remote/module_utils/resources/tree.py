@@ -1,5 +1,8 @@
 """Surveys for resources that consist of many files: the kinds `archive`, `patch` and `tree`.
 
+A *survey* finds the resources that a module call manages, and describes each one as a `Target`. A resource's
+*identity* is its unique name within its kind. `survey` explains the steps.
+
 The identity is `DESTINATION#SOURCE`.
 """
 
@@ -22,9 +25,9 @@ def _target_from_differences(kind, identity, existed, differences, check):
 
 
 class Archive(Survey):
-    """The survey for the module `unarchive`.
+    """The survey for the module `unarchive`. A *member* is a file or directory in the archive.
 
-    A real run reports every new member, and a plan only the outermost ones.
+    A real run reports every new member. A plan reports only the outermost new members.
     """
 
     exact = False

@@ -1,4 +1,7 @@
-"""Remove a git or Subversion working copy that pyplay created, unless it has local changes."""
+"""Remove a git or Subversion working copy that pyplay created, unless it has local changes.
+
+An `item` describes one resource to undo. `take_back` lists its keys.
+"""
 
 import os
 import stat
@@ -11,7 +14,10 @@ _LOCAL_WORK = ("commit", "merge", "rebase", "cherry-pick", "revert", "am:")
 
 
 def undo(context, item):
-    """Remove the working copy `item`, and return DONE or GONE. Raises LeftInPlace, OSError or ModuleFailed."""
+    """Remove the working copy that `item` describes, and return DONE or GONE.
+
+    Raises LeftInPlace, OSError or ModuleFailed.
+    """
     with OpenPath(context, item["id"]) as checkout:
         if checkout.status is not None and not stat.S_ISDIR(checkout.status.st_mode):
             raise LeftInPlace(CHANGED)
@@ -31,14 +37,18 @@ def undo(context, item):
     return DONE
 
 
-def _run_vcs(checkout, name, *words):
+def _run_vcs(checkout, name, *arguments):
+    """Run the program `name`, which is git or svn, in the working copy and return its output.
+
+    Raises LeftInPlace if that fails, because the working copy might then hold changes.
+    """
     module = checkout.context.module
     program, pin = module.find_program(name), pinning.Pin(checkout.path)
     if not os.path.samestat(os.fstat(pin.descriptor), checkout.status):
         raise LeftInPlace(CHANGED)
     if program is not None and "." + name in checkout.members():
         options = {"cwd": checkout.path, "environment": {"GIT_OPTIONAL_LOCKS": "0"}, "prepare": pinning.enforcer([pin])}
-        rc, out, _ = module.run_command([program, *words], **options)
+        rc, out, _ = module.run_command([program, *arguments], **options)
         if rc == 0:
             return out
     raise LeftInPlace("%s cannot tell whether the working copy is clean" % name)
@@ -50,10 +60,12 @@ def _dirty_git_files(checkout, applied):
     moved = _run_vcs(checkout, "git", "rev-parse", "HEAD").strip() != applied["commit"]
     if moved or any(line.startswith(_LOCAL_WORK) for line in log) or _run_vcs(checkout, "git", "stash", "list"):
         raise LeftInPlace("the working copy has local commits")
-    status = ["status", "--porcelain", "-z", "--ignored", "-uall", "--ignore-submodules=none"]
-    out = _run_vcs(checkout, "git", *status)
+    status_command = ["status", "--porcelain", "-z", "--ignored", "-uall", "--ignore-submodules=none"]
+    out = _run_vcs(checkout, "git", *status_command)
     if ".gitmodules" in checkout.members():
-        out += _run_vcs(checkout, "git", "submodule", "--quiet", "foreach", "--recursive", "git " + " ".join(status))
+        out += _run_vcs(
+            checkout, "git", "submodule", "--quiet", "foreach", "--recursive", "git " + " ".join(status_command)
+        )
     return [line[3:] for line in out.split("\0") if line]
 
 

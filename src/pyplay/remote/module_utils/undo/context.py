@@ -1,7 +1,7 @@
-"""The state and helpers that all removals in one call of `take_back` share.
+"""The state and helpers that are shared by all removals in one call of the internal module `take_back`.
 
-In check mode nothing is changed. The context remembers what would have been removed or rewritten instead, so that later
-removals see the host as it would be by then.
+In check mode nothing is changed. Instead, the context remembers what would have been removed or rewritten, so that
+later removals see the host as it would be by then.
 """
 
 import errno
@@ -17,9 +17,9 @@ CHANGED = "it has changed since pyplay applied it"
 
 
 class LeftInPlace(Exception):
-    """A resource is not removed or restored, for the given reason.
+    """Raised if a resource must not be removed or restored. The message gives the reason.
 
-    `needed_by` holds the identities of the resources that still need it, if that is the reason.
+    If the reason is that other resources still need this one, `needed_by` holds their identities.
     """
 
     def __init__(self, reason, needed_by=()):
@@ -30,8 +30,10 @@ class LeftInPlace(Exception):
 class UndoContext:
     """The simulated state of the host during removals. `state` comes from the previous call on this host.
 
-    In check mode, `gone` holds the paths and packages that would have been removed, and `texts` the content of the
-    files and crontabs that would have been rewritten.
+    These attributes are filled only in check mode:
+
+    - `gone` holds the paths and packages that would have been removed.
+    - `texts` holds the content of the files and crontabs that would have been rewritten.
     """
 
     def __init__(self, module, state):
@@ -46,7 +48,10 @@ class UndoContext:
 
 
 def _open_parent(path):
-    """Return a descriptor of the directory above a real path, or None if there is none. Raises LeftInPlace, OSError."""
+    """Open the parent directory of `path` without following any symlink, and return its file descriptor.
+
+    Returns None if the directory does not exist. Raises LeftInPlace or OSError.
+    """
     flags = getattr(os, "O_PATH", os.O_RDONLY) | os.O_DIRECTORY | os.O_NOFOLLOW
     descriptor = os.open("/", flags)
     for name in path.split("/")[1:-1]:
@@ -83,7 +88,7 @@ class OpenPath:
     def __enter__(self):
         return self
 
-    def __exit__(self, *about):
+    def __exit__(self, *exc_info):
         if self.held is not None:
             self.held.__exit__()
         if self.parent is not None:
@@ -120,8 +125,8 @@ class OpenPath:
     def check_unchanged(self):
         """Raise LeftInPlace if the file was modified or replaced since it was opened."""
         now = os.lstat(self.name, dir_fd=self.parent)
-        written = not stat.S_ISDIR(now.st_mode) and now.st_ctime_ns != self.status.st_ctime_ns
-        if written or not os.path.samestat(now, self.status):
+        was_modified = not stat.S_ISDIR(now.st_mode) and now.st_ctime_ns != self.status.st_ctime_ns
+        if was_modified or not os.path.samestat(now, self.status):
             raise LeftInPlace(CHANGED)
 
     def clear(self):

@@ -11,7 +11,7 @@ def _command(module, user):
 
 
 def read(module, user):
-    """Return the table, or None if the user has none."""
+    """Return the user's crontab as bytes, or None if the user has none."""
     if module.find_program("crontab") is None:
         return None
     rc, out, _ = module.run_command(_command(module, user) + ["-l"], binary=True)
@@ -19,5 +19,5 @@ def read(module, user):
 
 
 def write(module, user, data):
-    """Replace the table; an empty one is removed. Raises ModuleFailed."""
+    """Replace the user's crontab with `data`. If `data` is empty, remove the crontab. Raises ModuleFailed."""
     module.run_command(_command(module, user) + ["-" if data else "-r"], stdin=data, check=True)

@@ -5,7 +5,7 @@ An *edit* is a dictionary with these keys:
 - `old` and `new`: the lines that were replaced and the lines that replaced them, without newlines.
 - `above` and `below`: the neighbouring lines, or None at the start or end of the file.
 - `at`: the index of the first new line.
-- `unended`: the file's previous last line, if that had no newline. Only the first edit has this key.
+- `unended`: the old last line of the file. Only the first edit has this key, and only if that line had no newline.
 """
 
 _MAX_PAIRS = 4000000  # the most line pairs that difflib may have to compare
@@ -46,9 +46,10 @@ def _differences(old: list, new: list) -> list:
 
 
 def with_former_lines(before: str, after: str, is_own: object) -> str:
-    """Return the text `after`, with only the lines for which `is_own` is true restored from `before`.
+    """Return the text `after`, with some of its lines restored to what they were in `before`.
 
-    If one call changed several parts of a file, this gives the text from which to compute the edits of a single part.
+    The restored lines are those for which `is_own(line)` is true. One call may change several parts of a file, such as
+    several SSH keys. Comparing the returned text with `after` gives the edits of just one part.
     """
     lines = lines_of(after)
     start = next((index for index, line in enumerate(lines) if is_own(line)), 0)
@@ -68,7 +69,7 @@ def _line_at(lines: list, index: int) -> object:
 
 
 def revert(text: str, edits: list) -> object:
-    """Return `text` without the edits of one call; None if one of them has since been changed."""
+    """Revert the edits of one module call in `text`. Returns None if any of the edited lines have changed since."""
     lines, ends_with_newline = lines_of(text), not text or text.endswith("\n")
     limit = len(lines)
     for edit in reversed(edits):
@@ -83,9 +84,11 @@ def revert(text: str, edits: list) -> object:
 
 
 def _locate(lines: list, edit: dict, limit: int) -> object:
-    """Return the index at which the edit's new lines are now, before the index `limit`; None if they cannot be found.
+    """Return the index at which the edit's new lines are now, or None if they cannot be found.
 
-    If they occur several times, prefer the place with matching neighbours, and then the one closest to `at`.
+    Only the lines before the index `limit` are searched. If the new lines occur several times, the place with matching
+    neighbours wins, and after that the place closest to `edit["at"]`. A place without any matching neighbour counts
+    only if it is the only place.
     """
     new = edit["new"]
     ranked = [
@@ -104,10 +107,11 @@ def _locate(lines: list, edit: dict, limit: int) -> object:
 
 
 def revert_all(text: str, calls: list) -> object:
-    """Revert the edits of several `calls`, which are listed oldest first. Returns None if none of them can be reverted.
+    """Revert the edits of several module calls in `text`. Returns None if no call can be reverted.
 
-    A call that only corrected drift wrote the same lines as an earlier call, and reverting it would bring the drift
-    back. So this reverts the oldest call whose lines are in `text`, and then the calls before that one.
+    `calls` holds the edits of each call, oldest first. A later call may only have repaired someone's manual change, by
+    writing the same lines as an earlier call. Reverting that later call would bring the manual change back. So this
+    function reverts the oldest call whose lines are in `text`, and then the calls before it.
     """
     for index, edits in enumerate(calls):
         earlier = revert(text, edits)

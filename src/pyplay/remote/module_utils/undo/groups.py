@@ -1,4 +1,7 @@
-"""Check whether a group may be removed. The removal itself is done afterwards by the module `group`."""
+"""Check whether a group may be removed. The removal itself is done afterwards by the module `group`.
+
+An `item` describes one resource to undo. `take_back` lists its keys.
+"""
 
 import pwd
 
@@ -9,7 +12,8 @@ from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace
 def undo(_context, item):
     """Return DONE if the group may be removed, or GONE if it does not exist. This changes nothing.
 
-    Raises LeftInPlace if the group has members other than the users in `item["leaving"]`, who are being removed too.
+    Raises LeftInPlace if the group still has members. The users in `item["leaving"]` do not count, because they are
+    being removed too.
     """
     group = accounts.find_group(item["id"], False)
     if group is None:

@@ -2,6 +2,8 @@
 
 This uses dpkg and rpm, which refuse to remove a package that others depend on. apt-get and dnf would remove those other
 packages as well.
+
+An `item` describes one package to remove. `take_back` lists its keys.
 """
 
 import os
@@ -18,9 +20,10 @@ _NEEDED = re.compile(r"^\s+(\S+).* is needed by \(installed\) (\S+)-[^-]+-[^-]+\
 
 
 def undo(context, items):
-    """Remove the packages `items`, all at once because they may depend on each other, and return an outcome for each.
+    """Remove the packages in `items`, and return an outcome for each.
 
-    An outcome is DONE, GONE, a LeftInPlace, or a remark for a package that was removed but not purged.
+    They are removed all at once, because they may depend on each other. An outcome is DONE, GONE or a LeftInPlace. For
+    a package that was removed but not purged, it is a message that says why.
     """
     manager = Dpkg(context) if items[0]["module"] == "apt" else Rpm(context, items)
     to_remove = {item["id"]: item for item in items if manager.has(item["id"])}
@@ -45,7 +48,7 @@ def undo(context, items):
 
 
 def _names(text, separator):
-    return {re.split(r"[ (:]", each.strip())[0] for each in text.split(separator) if each.strip()}
+    return {re.split(r"[ (:]", item.strip())[0] for item in text.split(separator) if item.strip()}
 
 
 class Dpkg:
@@ -62,8 +65,8 @@ class Dpkg:
                 self.names[identity], self.provides[identity] = name, _names(name + "," + provides, ",")
                 self.depends[identity] = [_names(choices, "|") for choices in depends.split(",")]
 
-    def _query(self, *words):
-        return self.context.module.run_command(["dpkg-query", *words], check=True)[1]
+    def _query(self, *arguments):
+        return self.context.module.run_command(["dpkg-query", *arguments], check=True)[1]
 
     def has(self, identity):
         """Whether a package is installed."""
@@ -82,10 +85,10 @@ class Dpkg:
     def needed(self, to_remove):
         """Return the packages in `to_remove` that others depend on, each with its dependents."""
         staying = set(self.names) - to_remove
-        remaining = {name for each in staying for name in self.provides[each]}
+        remaining = {name for package in staying for name in self.provides[package]}
         unmet = [(user, choices) for user in staying for choices in self.depends[user] if not choices & remaining]
         users = {name: {user for user, choices in unmet if choices & self.provides[name]} for name in to_remove}
-        return {name: each for name, each in users.items() if each}
+        return {name: dependents for name, dependents in users.items() if dependents}
 
     def remove(self, to_remove):
         """Remove packages, purging them if that deletes no other data. Return the outcomes."""
@@ -119,7 +122,7 @@ class Dpkg:
 
 
 class Rpm:
-    """The packages of a system with rpm. All `items` are under one root."""
+    """The packages of a system with rpm. All `items` must have the same installroot."""
 
     def __init__(self, context, items):
         self.context, self.root = context, items[0]["id"].rpartition("#")[0]
@@ -129,20 +132,20 @@ class Rpm:
             installed.setdefault(identity, {})[version] = name
         self.names = {
             identity: name
-            for identity, each in installed.items()
-            for version, name in each.items()
-            if len(each) == 1 or version == versions.get(identity)  # kernels are installed side by side
+            for identity, by_version in installed.items()
+            for version, name in by_version.items()
+            if len(by_version) == 1 or version == versions.get(identity)  # kernels are installed side by side
         }
 
-    def _run(self, *words, check=False):
-        return self.context.module.run_command(["rpm", "--root", self.root or "/", *words], check=check)
+    def _run(self, *arguments, check=False):
+        return self.context.module.run_command(["rpm", "--root", self.root or "/", *arguments], check=check)
 
     def _identity(self, name, architecture):
         own = os.uname().machine if architecture == "noarch" else architecture
         return "%s%s:%s" % (self.root and self.root + "#", name, own)
 
-    def _query(self, *words):
-        out = self._run("-q", "--qf", "%{NAME}\\t%{VERSION}-%{RELEASE}\\t%{ARCH}\\n", *words)[1]
+    def _query(self, *arguments):
+        out = self._run("-q", "--qf", "%{NAME}\\t%{VERSION}-%{RELEASE}\\t%{ARCH}\\n", *arguments)[1]
         rows = [tuple(line.split("\t")) for line in out.splitlines() if "\t" in line]
         return [(self._identity(row[0], row[2]), row[1], "%s-%s.%s" % row) for row in rows]
 
@@ -161,12 +164,12 @@ class Rpm:
 
     def needed(self, to_remove):
         """Return the packages in `to_remove` that others depend on, each with its dependents."""
-        names = [self.names[each] for each in to_remove | self.context.gone if each in self.names]
+        names = [self.names[package] for package in to_remove | self.context.gone if package in self.names]
         users = {}
         for capability, name, architecture in _NEEDED.findall(self._run("-e", "--test", *names)[2]):
             for identity, _, _ in self._query("--whatprovides", capability):
                 users.setdefault(identity, set()).add(self._identity(name, architecture))
-        return {identity: each for identity, each in users.items() if identity in to_remove}
+        return {identity: dependents for identity, dependents in users.items() if identity in to_remove}
 
     def remove(self, to_remove):
         """Remove packages, and return the outcomes. rpm saves configuration files that were edited."""

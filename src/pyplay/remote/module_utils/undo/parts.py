@@ -1,4 +1,7 @@
-"""Undo changes to parts of text files: lines, blocks, keys, cron jobs, kernel parameters, mounts."""
+"""Undo changes to *parts* of text files: lines, blocks, keys, cron jobs, kernel parameters and mounts.
+
+An `item` describes one part to undo. `take_back` lists its keys.
+"""
 
 import glob
 import os
@@ -18,12 +21,15 @@ SELECTS = {
     "sysctl": sysctl.Parameter.select,
     "yum_repository": repository.YumRepository.select,
 }
-"""For each kind, the function that finds a resource in its file's lines. None if only the saved edits can find it."""
+"""For each kind of part, the function that finds the part in its file's lines.
+
+None means that the part can be found only through the edits that were saved when it was written.
+"""
 _SYSCTL_FILES = ("/etc/sysctl.conf", "/etc/sysctl.d/*.conf")
 
 
 def undo(context, item):
-    """Restore the part `item` in its file, and return DONE or GONE. Raises LeftInPlace, OSError or ModuleFailed.
+    """Restore the part that `item` describes, and return DONE or GONE. Raises LeftInPlace, OSError or ModuleFailed.
 
     For a kernel parameter or a mount, this also restores the state of the running system.
     """
@@ -41,13 +47,15 @@ def undo(context, item):
         original = file.original()
         old = context.texts.get(name, original.data)
         new = encode(former_text(decode(old), item))
-        live = _UNDO_LIVE_STATE[item["kind"]](context, item, selector) if item["kind"] in _UNDO_LIVE_STATE else False
+        live_state_changed = (
+            _UNDO_LIVE_STATE[item["kind"]](context, item, selector) if item["kind"] in _UNDO_LIVE_STATE else False
+        )
         if new != old and context.check:
             context.texts[name] = new
         elif new != old:
             files.replace_content(name, new, original=original)
             context.edited = [name, files.digest_of(old), files.digest_of(new)]
-    return DONE if live or new != old else GONE
+    return DONE if live_state_changed or new != old else GONE
 
 
 def _undo_in_crontab(context, item, user):
@@ -66,13 +74,13 @@ def _fingerprint(attributes):
 
 
 def former_text(text, item):
-    """Return `text` with the part `item` restored to its previous state, and everything else unchanged.
+    """Return `text` with the part that `item` describes restored to its previous state, and all else unchanged.
 
-    Raises LeftInPlace if that is impossible, or would alter a part that another task manages.
+    Raises LeftInPlace if that is impossible, or if it would alter a part that another task manages.
     """
     reverted = _revert_part(text, item)
     for kind, identity in item.get("neighbours", ()):
-        before, after = (_find(kind, identity, edits.lines_of(each)) for each in (text, reverted))
+        before, after = (_find(kind, identity, edits.lines_of(version)) for version in (text, reverted))
         if before != after:
             raise LeftInPlace("another task manages the same lines", [identity])
     return reverted
@@ -84,6 +92,12 @@ def _find(kind, identity, lines):
 
 
 def _revert_part(text, item):
+    """Return `text` with one part restored. Raises LeftInPlace.
+
+    The saved edits are reverted if that gives the part its former content. Otherwise the part can only be removed,
+    which is correct only if it did not exist before.
+    """
+
     def find(lines):
         return _find(item["kind"], item["id"], lines)
 
@@ -115,17 +129,17 @@ def _remove_part(lines, find):
     return "".join(line + "\n" for line in lines[:start] + lines[end:])
 
 
-def _bisect(most, is_enough):
-    """Return the smallest number up to `most` for which `is_enough` is true."""
-    least = 0
-    while least < most:
-        middle = (least + most) // 2
-        least, most = (least, middle) if is_enough(middle) else (middle + 1, most)
-    return most
+def _bisect(high, is_enough):
+    """Return the smallest number from 0 to `high` for which `is_enough` is true."""
+    low = 0
+    while low < high:
+        middle = (low + high) // 2
+        low, high = (low, middle) if is_enough(middle) else (middle + 1, high)
+    return high
 
 
 def _restore_kernel_value(context, item, name):
-    """Restore the kernel's former value if it still has the applied one; return whether it changed."""
+    """Restore a kernel parameter's former value, if it still has the value that pyplay set. Returns True if it did."""
     path, former = "/proc/sys/" + name.translate(str.maketrans("./", "/.")), item["kept"].get("live")
     if former is None or not os.access(path, os.R_OK | os.W_OK):
         return False
@@ -140,12 +154,12 @@ def _restore_kernel_value(context, item, name):
     return True
 
 
-def _is_set_elsewhere(context, item, name, words):
+def _is_set_elsewhere(context, item, name, value_fields):
     """Whether another file that is read at boot gives a kernel parameter this value. Source: sysctl.d(5)."""
     paths = {os.path.realpath(path) for pattern in _SYSCTL_FILES for path in glob.glob(pattern)}
     others = [path for path in paths - {part.split(item["id"])[0]} - context.gone if os.path.isfile(path)]
     settings = (part.observe_with(sysctl.Parameter.select, part.identity_of(path, name)) for path in others)
-    return any(each and each["value"].split() == words for each in settings)
+    return any(setting and setting["value"].split() == value_fields for setting in settings)
 
 
 def _unmount(context, item, point):

@@ -1,4 +1,7 @@
-"""Remove a path that pyplay created, or restore one that it changed."""
+"""Remove a path that pyplay created, or restore a path that it changed.
+
+An `item` describes one path to undo. `take_back` lists its keys.
+"""
 
 import os
 import stat
@@ -13,7 +16,10 @@ _ATTRIBUTES = ("owner", "group", "mode")
 
 
 def undo(context, item):
-    """Remove or restore the path `item`, and return DONE or GONE. Raises LeftInPlace, OSError or ModuleFailed."""
+    """Remove or restore the path that `item` describes, and return DONE or GONE.
+
+    Raises LeftInPlace, OSError or ModuleFailed.
+    """
     applied, former, undo_data = item["applied"], item["former"], item["kept"]
     with OpenPath(context, item["id"]) as target:
         if former is None:
@@ -46,9 +52,9 @@ def _check_is_as_applied(target, item):
     if _type_and_target(now) != _type_and_target(applied):
         raise LeftInPlace(CHANGED)
     if now["type"] == "file":
-        written = item["kept"].get("written", applied.get("content"))
-        if written != target.digest():
-            raise LeftInPlace(CHANGED if written else "pyplay cannot confirm that it wrote the content")
+        written_digest = item["kept"].get("written", applied.get("content"))
+        if written_digest != target.digest():
+            raise LeftInPlace(CHANGED if written_digest else "pyplay cannot confirm that it wrote the content")
     members = target.members() if now["type"] == "directory" else []
     if members:
         more = " and %d more" % (len(members) - 3) if len(members) > 3 else ""
@@ -65,7 +71,7 @@ def _remove(target, item):
         if _observe(target)["owner"] != item["applied"].get("owner"):
             raise LeftInPlace("its owner has changed")
         target.clear()
-    # in check mode, a mount that would be gone by now still hides the directory
+    # In check mode, a file system that a real run would have unmounted still hides the directory, so skip the checks.
     if "mount " + target.path not in target.context.gone:
         if os.path.ismount(target.path):
             raise LeftInPlace("a file system is mounted on it")
@@ -115,6 +121,7 @@ def _write(target, former, data):
 
 
 def _restore_attributes(target, applied, former):
+    """Restore the owner, group and mode that pyplay changed. Raises LeftInPlace if they were changed again since."""
     now = _observe(target)
     to_restore = {
         name: former[name] for name in _ATTRIBUTES if former.get(name) not in (None, applied.get(name), now[name])

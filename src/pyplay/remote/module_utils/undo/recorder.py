@@ -1,7 +1,10 @@
 """Save the data that is needed to undo a call's changes later, such as the previous content of a file.
 
-The data goes into each resource entry under the key `undo_data`, and the ledger stores it. The controller's package
-`pyplay.resources` describes and validates its keys.
+A module call reports one *entry* for each resource that it manages. The undo data goes into that entry under the key
+`kept`, and from there into the ledger, the database of applied resources. The controller's package `pyplay.resources`
+describes and validates its keys.
+
+A *part* is a resource inside a text file, such as a line or a cron job (`resources.part`).
 """
 
 import os
@@ -28,9 +31,9 @@ def _may_lose_content(target):
 
 
 class UndoRecorder:
-    """Reads the state of a survey's `targets`.
+    """Saves the state of the resources in `targets`, which `survey` found for the call (`resources.survey`).
 
-    Create it before the module changes anything, and call `add_to` after.
+    Create the recorder before the module changes anything, and call `add_to` afterwards.
     """
 
     def __init__(self, survey, targets):
@@ -71,6 +74,10 @@ class UndoRecorder:
                 entry["kept"] = undo_data
 
     def _path_data(self, entry):
+        """Return the undo data of a path.
+
+        `written` is the digest of the new content. `content` is the old content, or False if that could not be saved.
+        """
         old, new = ((entry[side] or {}).get("content") for side in ("before", "after"))
         if entry["before"] is None and any(entry["id"] == part.writes[0] for part in self.parts.values()):
             new = files.digest_of(b"")  # the file itself counts as empty; its lines are undone with the parts

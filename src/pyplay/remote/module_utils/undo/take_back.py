@@ -2,13 +2,14 @@
 
 The argument `items` lists the resources. Each item has these keys:
 
-- `kind` and `id`: which resource it is. `module` is the module that applied it.
-- `applied`: its attributes as pyplay left them.
-- `former`: the attributes to restore, or None if pyplay created it and it is to be removed.
+- `kind` and `id`: the type and the name of the resource.
+- `module`: the module that applied the resource.
+- `applied`: the resource's attributes as pyplay left them.
+- `former`: the attributes to restore. None means that pyplay created the resource, so it is to be removed.
 - `kept`: the undo data that `recorder` saved.
-- `implied`: whether it came with another resource, as a package's dependency does.
+- `implied`: whether the resource was a side effect of another one, such as a package's dependency.
 - `with_data`: whether the user also allows deleting data that pyplay did not write.
-- `neighbours`: the resources that must stay intact, which are other parts of the same file, or services.
+- `neighbours`: the resources that must stay intact. These are services, or other parts of the same file.
 
 Outside check mode, the module stops at the first item that fails or must be left in place.
 """
@@ -32,6 +33,8 @@ _UNITS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/syst
 
 
 def _batches(items):
+    """Group consecutive packages that have the same module and installroot. Every other item is a batch of its own."""
+
     def key(item):
         return (item["module"], item["id"].rpartition("#")[0]) if item["kind"] == "package" else id(item)
 
@@ -42,7 +45,7 @@ def _undo_batch(context, batch):
     try:
         if batch[0]["kind"] == "package":
             return packages.undo(context, batch)
-        if batch[0]["kind"] == "data":  # it exists only in the ledger
+        if batch[0]["kind"] == "data":  # this kind exists only in the controller's records, not on the host
             return [DONE]
         if batch[0]["kind"] == "archive":  # each file that it created is a separate resource
             return [

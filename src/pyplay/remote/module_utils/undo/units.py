@@ -27,7 +27,8 @@ def _files_of(unit):
 def needed_by_service(item, paths):
     """Return a LeftInPlace if removing `paths` would leave a service without any unit file, else None.
 
-    The services to check are the `neighbours` of `item`.
+    `item` describes the resource that is being removed (see `take_back`). `item["neighbours"]` lists the services to
+    check.
     """
     removed = {_real(path) for path in paths if "/systemd/" in path or "/init.d/" in path}
     for _, unit in item.get("neighbours", ()):

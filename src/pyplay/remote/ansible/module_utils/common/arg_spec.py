@@ -28,7 +28,7 @@ class ValidationResult:
 
     @property
     def unsupported_parameters(self):
-        """The names of the arguments that are not options."""
+        """The names of the arguments that the spec does not define."""
         return self._unsupported_parameters
 
     @property
@@ -86,7 +86,7 @@ class ArgumentSpecValidator:
 def _unsupported_message(supported, module_name):
     """Return the error message about unsupported arguments.
 
-    `supported` maps each unsupported argument to the (options, aliases) that are valid in its place.
+    `supported` maps each unsupported argument to a pair: the option names and the aliases that are valid at its level.
     """
     import difflib  # noqa: PLC0415  # only needed for errors
 

@@ -68,7 +68,7 @@ def is_string(seq):
 
 
 def is_iterable(seq, include_strings=False):
-    """Whether `seq` is iterable. str and bytes count only with `include_strings`."""
+    """Whether `seq` is iterable. For str and bytes, the answer is True only if `include_strings` is true."""
     if not include_strings and is_string(seq):
         return False
     try:
@@ -79,7 +79,7 @@ def is_iterable(seq, include_strings=False):
 
 
 def is_sequence(seq, include_strings=False):
-    """Whether `seq` is a sequence. str and bytes count only with `include_strings`."""
+    """Whether `seq` is a sequence. For str and bytes, the answer is True only if `include_strings` is true."""
     if not include_strings and is_string(seq):
         return False
     return isinstance(seq, Sequence)

@@ -6,9 +6,10 @@ from copy import deepcopy
 
 
 def camel_dict_to_snake_dict(camel_dict, reversible=False, ignore_list=()):
-    """Convert a mapping's keys to snake_case, recursively, except below the keys in `ignore_list`.
+    """Convert a mapping's keys to snake_case, recursively. The values of the keys in `ignore_list` are left unchanged.
 
-    HTTPEndpoint becomes http_endpoint, or with `reversible` h_t_t_p_endpoint, which can be converted back.
+    `HTTPEndpoint` becomes `http_endpoint`. If `reversible` is true, it becomes `h_t_t_p_endpoint`, which can be
+    converted back.
     """
 
     def convert(value):
@@ -23,7 +24,10 @@ def camel_dict_to_snake_dict(camel_dict, reversible=False, ignore_list=()):
 
 
 def snake_dict_to_camel_dict(snake_dict, capitalize_first=False):
-    """Convert a mapping's keys to dromedaryCase, recursively, or to CamelCase with `capitalize_first`."""
+    """Convert a mapping's keys to dromedaryCase, recursively.
+
+    If `capitalize_first` is true, convert them to CamelCase.
+    """
 
     def convert(value):
         if isinstance(value, dict):
@@ -36,7 +40,7 @@ def snake_dict_to_camel_dict(snake_dict, capitalize_first=False):
 
 
 def _snake_to_camel(snake, capitalize_first=False):
-    """Return a word in dromedaryCase, or with `capitalize_first` in CamelCase."""
+    """Convert a name to dromedaryCase, or to CamelCase if `capitalize_first` is true."""
     first, *rest = snake.split("_")
     head = first.capitalize() or "_" if capitalize_first else first
     return head + "".join(word.capitalize() or "_" for word in rest)
@@ -71,7 +75,10 @@ def dict_merge(a, b):
 
 
 def recursive_diff(dict1, dict2):
-    """Return the unique or differing entries of each mapping, as a pair; None if they are equal."""
+    """Compare two mappings recursively, and return None if they are equal.
+
+    Otherwise, return a pair of dicts. Each holds the entries of one mapping that are missing or different in the other.
+    """
     if not all(isinstance(side, MutableMapping) for side in (dict1, dict2)):
         raise TypeError("only mappings can be compared, not %r and %r" % (dict1, dict2))
     left = {key: value for key, value in dict1.items() if key not in dict2}

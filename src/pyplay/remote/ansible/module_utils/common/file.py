@@ -40,12 +40,12 @@ def is_executable(path):
 
 
 def format_attributes(attributes):
-    """Return the words for lsattr's letters."""
+    """Convert lsattr's flag letters to their names: `"ai"` becomes `["append", "immutable"]`."""
     return [FILE_ATTRIBUTES[letter] for letter in attributes if letter in FILE_ATTRIBUTES]
 
 
 def get_flags_from_attributes(attributes):
-    """Return lsattr's letters for these words."""
+    """Convert flag names to lsattr's letters: `["append", "immutable"]` becomes `"ai"`."""
     return "".join(letter for letter, word in FILE_ATTRIBUTES.items() if word in attributes)
 
 

@@ -42,9 +42,9 @@ def to_masklen(val):
 
 
 def to_subnet(addr, mask, dotted_notation=False):
-    """Return the network of an address, as `10.0.0.0/8`, or with `dotted_notation` as `10.0.0.0 255.0.0.0`.
+    """Return the network of an address, such as `10.0.0.0/8`. Raises ValueError.
 
-    Raises ValueError.
+    If `dotted_notation` is true, the form is `10.0.0.0 255.0.0.0`.
     """
     length = to_masklen(mask) if is_netmask(mask) else int(mask)
     netmask = to_netmask(length)
@@ -77,7 +77,7 @@ def to_ipv6_subnet(addr):
 
 
 def to_bits(val):
-    """Return a netmask as a text of ones and zeros."""
+    """Return a netmask as a string of ones and zeros."""
     return "".join("{0:08b}".format(int(part)) for part in val.split("."))
 
 

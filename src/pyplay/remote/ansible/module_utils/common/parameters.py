@@ -88,7 +88,7 @@ PASS_BOOLS = ("check_mode", "debug", "diff", "keep_remote_files", "ignore_unknow
 
 
 def env_fallback(*args, **kwargs):  # the signature of a fallback
-    """Return the first of these environment variables that is set. Raises AnsibleFallbackNotFound."""
+    """Return the value of the first environment variable in `args` that is set. Raises AnsibleFallbackNotFound."""
     for name in args:
         if name in os.environ:
             return os.environ[name]
@@ -96,7 +96,10 @@ def env_fallback(*args, **kwargs):  # the signature of a fallback
 
 
 def set_fallbacks(argument_spec, parameters):
-    """Fill in missing options from their `fallback`. Returns the values filled in for `no_log` options."""
+    """Fill in missing options from their `fallback`.
+
+    Returns those of the new values that belong to `no_log` options.
+    """
     secrets = set()
     for name, option in argument_spec.items():
         fallback = option.get("fallback")
@@ -191,7 +194,10 @@ def remove_values(value, no_log_strings):
 
 
 def sanitize_keys(obj, no_log_strings, ignore_keys=frozenset()):
-    """Return a copy of `obj` with the secrets masked in its mapping keys, except `ignore_keys`."""
+    """Return a copy of `obj` with the secrets masked in its mapping keys.
+
+    The keys in `ignore_keys` are left unchanged.
+    """
     secrets = no_log.longest_first(no_log_strings)
 
     def key_of(key):
@@ -225,9 +231,10 @@ def _get_type_validator(wanted):
 
 
 def get_unsupported_parameters(argument_spec, parameters, options_context=None, store_supported=None):
-    """Return the names of the unsupported arguments. A sub-option is a tuple, such as `("login", "usr")`.
+    """Return the names of the unsupported arguments. The name of a sub-option is a tuple, such as `("login", "usr")`.
 
-    If `store_supported` is given, it receives the valid (options, aliases) for each unsupported name.
+    If the dict `store_supported` is given, each unsupported name is added to it. The value is a pair: the option names
+    and the aliases that are valid at that level.
     """
     unsupported = set()
     aliases = aliases_of(argument_spec)
@@ -327,11 +334,12 @@ _RULES = (
 )
 
 
-def _check_rule(check, kind, rules, parameters, context, errors):
+def _check_rule(check, error_class, rules, parameters, context, errors):
+    """Run one check from `validation`. If it fails, append its message to `errors`, as an instance of `error_class`."""
     try:
         check(rules, parameters, context)
     except TypeError as error:
-        errors.append(kind(to_native(error)))
+        errors.append(error_class(to_native(error)))
 
 
 def check_level(spec, rules, parameters, context, errors, unsupported, secrets, notes):
@@ -345,8 +353,8 @@ def check_level(spec, rules, parameters, context, errors, unsupported, secrets, 
         errors: Receives the validation errors.
         unsupported: Receives the names of unsupported arguments.
         secrets: Receives the values of `no_log` options.
-        notes: Receives `warnings` and `deprecations` about aliases, and under `supported` the valid names for each
-            unsupported argument.
+        notes: Its lists `warnings` and `deprecations` receive problems with aliases. Its dict `supported`
+            receives the valid names for each unsupported argument.
     """
     secrets.update(set_fallbacks(spec, parameters))
     try:
@@ -366,8 +374,8 @@ def check_level(spec, rules, parameters, context, errors, unsupported, secrets, 
     _check_rule(check_required_arguments, RequiredError, spec, parameters, context, errors)
     _validate_argument_types(spec, parameters, options_context=context, errors=errors)
     _validate_argument_values(spec, parameters, context, errors)
-    for name, check, kind in _RULES:
-        _check_rule(check, kind, rules.get(name), parameters, context, errors)
+    for name, check, error_class in _RULES:
+        _check_rule(check, error_class, rules.get(name), parameters, context, errors)
     secrets.update(_set_defaults(spec, parameters))
     _check_sub_options(spec, parameters, context, errors, unsupported, secrets, notes)
     return aliases
@@ -390,6 +398,6 @@ def _check_sub_options(spec, parameters, context, errors, unsupported, secrets, 
                 errors.append(SubParameterTypeError("the sub-options of %r must be a mapping, not %r" % (name, item)))
                 continue
             items[index] = dict(item)
-            below = [*(context or ()), name]
-            check_level(inner, option, items[index], below, errors, unsupported, secrets, notes)
+            inner_context = [*(context or ()), name]
+            check_level(inner, option, items[index], inner_context, errors, unsupported, secrets, notes)
         parameters[name] = items if isinstance(value, list) else items[0]

@@ -6,7 +6,7 @@ from .file import is_executable
 
 
 def get_bin_path(arg, opt_dirs=None, required=None):  # `required` is ignored; older callers pass it
-    """Return the path of a program, looked for in `opt_dirs`, PATH and the sbin directories. Raises ValueError."""
+    """Search `opt_dirs`, PATH and the sbin directories for a program, and return its path. Raises ValueError."""
     paths = [path for path in opt_dirs or () if path is not None and os.path.exists(path)]
     paths += os.environ.get("PATH", "").split(os.pathsep)
     paths += [path for path in ("/sbin", "/usr/sbin", "/usr/local/sbin") if path not in paths and os.path.exists(path)]

@@ -8,25 +8,25 @@ import sys
 import tempfile
 import zipfile
 
-_MARK = "PYPLAY_RESPAWNED"
-_START = "import runpy; runpy.run_module(%r, run_name='__main__', alter_sys=True)"
+_RESPAWNED_VARIABLE = "PYPLAY_RESPAWNED"
+_MAIN_TEMPLATE = "import runpy; runpy.run_module(%r, run_name='__main__', alter_sys=True)"
 
 
 def has_respawned():
     """Whether this process was started by `respawn_module`."""
-    return os.environ.get(_MARK) == "1"
+    return os.environ.get(_RESPAWNED_VARIABLE) == "1"
 
 
 def respawn_module(interpreter_path):
-    """Rerun the module under this interpreter and exit with its status. Raises Exception on a second respawn."""
+    """Rerun the module under another interpreter, and exit with its status. Raises Exception on a second respawn."""
     if has_respawned():
-        raise Exception("the module has already been respawned")  # noqa: TRY002  # importers catch Exception
+        raise Exception("the module has already been respawned")  # noqa: TRY002  # what modules catch
     from ..basic import load_arguments  # noqa: PLC0415  # avoids an import cycle
 
     data = json.dumps({"ANSIBLE_MODULE_ARGS": load_arguments()}).encode()
-    environment = dict(os.environ, **{_MARK: "1"})
+    environment = dict(os.environ, **{_RESPAWNED_VARIABLE: "1"})
     sys.stdout.flush()
-    with _program() as program:
+    with _open_module_archive() as program:
         program.flush()
         path = program.name if isinstance(program.name, str) else "/proc/self/fd/%d" % program.fileno()
         child = subprocess.Popen(
@@ -36,8 +36,13 @@ def respawn_module(interpreter_path):
     sys.exit(child.returncode)
 
 
-def _program():
-    """Return the module as an open file that Python can run: in memory if the kernel supports that."""
+def _open_module_archive():
+    """Return an open file from which another Python can run the current module.
+
+    The module's files normally exist only in memory, in the loader of `__main__`, so they are written to a zip archive.
+    The archive stays in memory too, if the kernel supports that. The loader's `table` maps each import name to an entry
+    that starts with the file's digest and its path. The loader's `parts` maps digests to file contents.
+    """
     main = sys.modules["__main__"]
     parts = getattr(main.__loader__, "parts", None)
     if parts is None:  # started by hand, from a file
@@ -53,14 +58,16 @@ def _program():
                 archive.writestr(entry[1], parts[entry[0]])
             elif main.__package__:  # relative imports work only from the module's own package
                 archive.writestr("%s/%s" % (main.__package__.replace(".", "/"), entry[1]), parts[entry[0]])
-                archive.writestr("__main__.py", _START % ("%s.%s" % (main.__package__, entry[1][: -len(".py")])))
+                archive.writestr(
+                    "__main__.py", _MAIN_TEMPLATE % ("%s.%s" % (main.__package__, entry[1][: -len(".py")]))
+                )
             else:
                 archive.writestr("__main__.py", parts[entry[0]])
     return file
 
 
 def probe_interpreters_for_module(interpreter_paths, module_name):
-    """Return the first of these interpreters that can import a module, or None if none can."""
+    """Return the first interpreter in `interpreter_paths` that can import `module_name`, or None."""
     for path in interpreter_paths:
         if not os.path.exists(path):
             continue

@@ -43,7 +43,10 @@ def get_distribution_codename():
 
 
 def get_platform_subclass(cls):
-    """Return the subclass of `cls` for this distribution, else for this platform, else `cls` itself."""
+    """Return the subclass of `cls` that matches this host's distribution.
+
+    If there is none, return the subclass that matches the operating system. If that is missing too, return `cls`.
+    """
     system, name = platform.system(), get_distribution()
     chosen = None
     if name is not None:

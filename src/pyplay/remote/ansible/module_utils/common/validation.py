@@ -17,14 +17,14 @@ def _context_suffix(options_context):
 
 
 def count_terms(terms, parameters):
-    """Return how many of `terms` (a name or several) are given."""
+    """Return how many of the option names in `terms` occur in `parameters`. `terms` may also be a single name."""
     return len(set(rules.names_of(terms)).intersection(parameters))
 
 
 def safe_eval(value, locals=None, include_exceptions=False):  # noqa: A002  # the signature that importers use
-    """Parse `value` as a Python literal, or return it unchanged if it is not one.
+    """Parse `value` as a Python literal. If it is not a literal, return it unchanged.
 
-    With `include_exceptions`, return a pair of that result and the exception, if any.
+    If `include_exceptions` is true, return a pair: the result, and the exception or None.
     """
     import ast  # noqa: PLC0415  # rarely needed on hosts
 
@@ -61,7 +61,7 @@ def check_required_together(terms, parameters, options_context=None):
 
 
 def check_required_by(requirements, parameters, options_context=None):
-    """Raise TypeError if an option is given without those that it needs."""
+    """Raise TypeError if an option is given, but the other options that it requires are missing."""
     present = {name for name, value in parameters.items() if value is not None}
     for name, absent in rules.required_by(requirements, present, present):
         message = "missing parameter(s) required by '%s': %s%s"
@@ -78,9 +78,10 @@ def check_required_arguments(argument_spec, parameters, options_context=None):
 
 
 def check_required_if(requirements, parameters, options_context=None):
-    """Raise TypeError if an option has a value that requires other options, and those are missing.
+    """Raise TypeError if the value of an option requires other options that are missing.
 
-    A requirement is [name, value, required names]. With True as a fourth item, one of the names is enough.
+    A requirement is a list: [option name, value, required names]. If it has True as a fourth item, any one of the
+    required names is enough.
     """
     for name, value, missing, any_of in rules.required_if(requirements, parameters):
         message = "%s is %s but %s of the following are missing: %s%s"
@@ -178,5 +179,5 @@ def check_type_bits(value):
 
 
 def check_type_jsonarg(value):
-    """Return JSON text; a string is only stripped of surrounding white space."""
+    """Convert `value` to JSON text. A string is assumed to be JSON already, and is only stripped."""
     return _convert(options.to_json, value)

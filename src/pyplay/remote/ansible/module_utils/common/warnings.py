@@ -4,14 +4,14 @@ _warnings = {}
 _deprecations = {}
 
 
-def warn(warning, **_about):
+def warn(warning, **_details):
     """Add a warning to the result. Raises TypeError if it is not a string."""
     if not isinstance(warning, str):
         raise TypeError("a warning must be a string, not %r" % type(warning))
     _warnings[warning] = True
 
 
-def deprecate(msg, version=None, date=None, collection_name=None, **_about):
+def deprecate(msg, version=None, date=None, collection_name=None, **_details):
     """Add a deprecation notice, with the version or date of removal."""
     if not isinstance(msg, str):
         raise TypeError("a warning must be a string, not %r" % type(msg))
@@ -20,7 +20,7 @@ def deprecate(msg, version=None, date=None, collection_name=None, **_about):
     _deprecations[(msg, version, str(date), collection_name)] = entry
 
 
-def error_as_warning(msg, exception, **_about):
+def error_as_warning(msg, exception, **_details):
     """Add an exception to the result as a warning."""
     warn("%s: %s" % (msg, exception) if msg else str(exception))
 

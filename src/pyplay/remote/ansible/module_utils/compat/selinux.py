@@ -1,7 +1,7 @@
-"""The libselinux functions that modules use, implemented through the kernel's files.
+"""The libselinux functions that modules use, implemented with the kernel's files in /sys/fs/selinux.
 
-Importing raises ImportError if the kernel has no SELinux. Return values match the bindings: numbers, or [status, text].
-Failures raise OSError.
+Importing this file raises ImportError if the kernel has no SELinux. As in libselinux's Python bindings, the functions
+return a number or a list [status, text]. Failures raise OSError.
 """
 
 import os

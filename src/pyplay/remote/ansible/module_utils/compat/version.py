@@ -4,7 +4,10 @@ import re
 
 
 class Version:
-    """The common base: parsed from text, and comparable with strings and other versions."""
+    """The base class of versions.
+
+    A version is parsed from text, and can be compared with strings and other versions.
+    """
 
     def __init__(self, vstring=None):
         if vstring:
@@ -14,6 +17,7 @@ class Version:
         return "%s ('%s')" % (type(self).__name__, self)
 
     def _pair(self, other):
+        """Return the sort keys of this version and of `other`, or None if `other` is neither a version nor a string."""
         if isinstance(other, str):
             other = type(self)(other)
         return (self._order(), other._order()) if isinstance(other, Version) else None
@@ -42,12 +46,12 @@ class Version:
 
 
 class StrictVersion(Version):
-    """Numbers with two or three parts and an optional a1 or b1 suffix; other texts raise ValueError."""
+    """A version such as `1.2`, `1.2.3` or `1.2.3b4`. Any other format raises ValueError."""
 
     version_re = re.compile(r"(\d+)\.(\d+)(?:\.(\d+))?(?:([ab])(\d+))?$", re.ASCII)
 
     def parse(self, vstring):
-        """Read the text."""
+        """Set this version from the text `vstring`."""
         match = self.version_re.match(vstring)
         if not match:
             raise ValueError("%r is not a version of the form 1.2, 1.2.3 or 1.2.3b4" % (vstring,))
@@ -61,6 +65,7 @@ class StrictVersion(Version):
         return ".".join(str(part) for part in parts) + tail
 
     def _order(self):
+        """Return the sort key. A pre-release sorts before the release with the same number."""
         return self.version, self.prerelease is None, self.prerelease or ()
 
 
@@ -73,7 +78,7 @@ class LooseVersion(Version):
     component_re = re.compile(r"(\d+|[a-z]+|\.)", re.IGNORECASE)
 
     def parse(self, vstring):
-        """Read the text."""
+        """Set this version from the text `vstring`."""
         self.vstring = vstring
         parts = [part for part in self.component_re.split(vstring) if part and part != "."]
         self.version = [int(part) if part.isdigit() else part for part in parts]

@@ -2,7 +2,7 @@
 
 
 def deprecate_value(value, msg, version=None, date=None, collection_name=None, deprecator=None, help_text=None):
-    """Return the value."""
+    """Return `value` unchanged."""
     return value
 
 

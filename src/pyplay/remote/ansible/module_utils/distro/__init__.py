@@ -69,13 +69,16 @@ def id():  # noqa: A001  # the name that importers use
 
 
 def name(pretty=False):
-    """Return the distribution's full name. With `pretty`, it includes the version."""
+    """Return the distribution's full name. If `pretty` is true, the name includes the version."""
     info = os_release_info()
     return info.get("pretty_name", "") if pretty else info.get("name", "")
 
 
 def version(pretty=False, best=False):
-    """Return the version. `best` picks the most detailed one that is known; `pretty` adds the code name."""
+    """Return the distribution's version.
+
+    If `best` is true, return the most detailed version that is available. If `pretty` is true, append the code name.
+    """
     info = os_release_info()
     versions = [info.get("version_id", ""), distro_release_info().get("version_id", "")]
     if info.get("id") == "debian":
@@ -120,7 +123,7 @@ def like():
 
 
 def codename():
-    """Return the code name, or "" if it has none."""
+    """Return the distribution's code name, or "" if there is none."""
     return os_release_info().get("codename", "")
 
 

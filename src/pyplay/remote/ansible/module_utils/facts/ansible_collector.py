@@ -27,10 +27,10 @@ def get_ansible_collector(
     gather_timeout=None,
     minimal_gather_subset=None,
 ):
-    """Return a collector for these subsets."""
+    """Return a collector that combines `all_collector_classes` and gathers the fact subsets in `gather_subset`."""
     collectors = []
-    for kind in all_collector_classes:
-        collector = kind(namespace=namespace)
+    for collector_class in all_collector_classes:
+        collector = collector_class(namespace=namespace)
         if isinstance(collector, AllFactsCollector):
             collector.subset = gather_subset
         collectors.append(collector)

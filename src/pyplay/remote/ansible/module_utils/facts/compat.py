@@ -11,7 +11,7 @@ def get_all_facts(module):
 
 
 def ansible_facts(module, gather_subset=None):
-    """Return facts without the ansible_ prefix; by default all except facter's and ohai's."""
+    """Return the host's facts, without the `ansible_` prefix. By default, only facter and ohai are left out."""
     subset = gather_subset or module.params.get("gather_subset") or ["all", "!facter", "!ohai"]
     timeout = module.params.get("gather_timeout") or 10
     path = module.params.get("fact_path") or "/etc/ansible/facts.d"

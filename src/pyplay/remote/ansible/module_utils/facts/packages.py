@@ -8,8 +8,12 @@ from ..common.process import get_bin_path
 
 def get_all_pkg_managers():
     """Return an instance of each package manager class, keyed by its lower-case name."""
-    kinds = (CLIMgr, LibMgr, RespawningLibMgr)
-    return {kind.__name__.lower(): kind() for kind in get_all_subclasses(PkgMgr) if kind not in kinds}
+    base_classes = (CLIMgr, LibMgr, RespawningLibMgr)
+    return {
+        manager_class.__name__.lower(): manager_class()
+        for manager_class in get_all_subclasses(PkgMgr)
+        if manager_class not in base_classes
+    }
 
 
 class PkgMgr(metaclass=ABCMeta):
@@ -28,7 +32,7 @@ class PkgMgr(metaclass=ABCMeta):
         """Return {name, version, …} for one installed package."""
 
     def get_packages(self):
-        """Return the packages by name, a list for each since there may be several versions."""
+        """Return the installed packages by name. Each value is a list, because several versions may be installed."""
         by_name = {}
         for package in self.list_installed():
             details = self.get_package_details(package)
@@ -58,7 +62,7 @@ class LibMgr(PkgMgr):
 
 
 class RespawningLibMgr(LibMgr):
-    """A library manager that respawns the module under another Python if only that one has the library."""
+    """A `LibMgr` that restarts the module under another Python if the current Python lacks the library."""
 
     CLI_BINARIES = []
     INTERPRETERS = []
@@ -66,7 +70,8 @@ class RespawningLibMgr(LibMgr):
     def is_available(self, handle_exceptions=True):
         """Whether the library can be imported.
 
-        If it cannot, but one of `CLI_BINARIES` is installed, restart the module under an interpreter that has it.
+        If the import fails although a program in `CLI_BINARIES` is installed, look for a Python in `INTERPRETERS` that
+        has the library. If there is one, restart the module under it.
         """
         if LibMgr.is_available(self):
             return True

@@ -8,7 +8,10 @@ BOOLEANS = BOOLEANS_TRUE | BOOLEANS_FALSE
 
 
 def boolean(value, strict=True):
-    """Convert `value` to a boolean. An invalid one raises TypeError if `strict`, and is false otherwise."""
+    """Convert `value` to a boolean.
+
+    An invalid value raises TypeError if `strict` is true, and gives False otherwise.
+    """
     if isinstance(value, bool):
         return value
     word = value

@@ -74,7 +74,7 @@ def u(s):
 
 
 def ensure_binary(s, encoding="utf-8", errors="strict"):
-    """Return text or bytes as bytes. Raises TypeError for all else."""
+    """Return text or bytes as bytes. Raises TypeError for any other type."""
     if isinstance(s, str):
         return s.encode(encoding, errors)
     if isinstance(s, bytes):
@@ -83,7 +83,7 @@ def ensure_binary(s, encoding="utf-8", errors="strict"):
 
 
 def ensure_text(s, encoding="utf-8", errors="strict"):
-    """Return text or bytes as text. Raises TypeError for all else."""
+    """Return text or bytes as text. Raises TypeError for any other type."""
     if isinstance(s, bytes):
         return s.decode(encoding, errors)
     if isinstance(s, str):
@@ -130,9 +130,12 @@ def add_metaclass(metaclass):
 
 
 def with_metaclass(meta, *bases):
-    """Return a base for classes with a metaclass."""
+    """Return a placeholder base class.
 
-    class Passing(type):
+    A class that inherits from it gets the metaclass `meta` and the bases `bases`.
+    """
+
+    class TemporaryMetaclass(type):
         def __new__(cls, name, _bases, body):
             return meta(name, bases, body)
 
@@ -140,7 +143,7 @@ def with_metaclass(meta, *bases):
         def __prepare__(cls, name, _bases):
             return meta.__prepare__(name, bases)
 
-    return type.__new__(Passing, "temporary_class", (), {})
+    return type.__new__(TemporaryMetaclass, "temporary_class", (), {})
 
 
 def python_2_unicode_compatible(klass):

@@ -72,6 +72,7 @@ def container_to_text(d, encoding="utf-8", errors="surrogate_or_strict"):
 
 
 def _walk(value, kind, convert):
+    """Return a copy of `value` in which `convert` is applied to every nested key and item of the type `kind`."""
     if isinstance(value, kind):
         return convert(value)
     if isinstance(value, dict):

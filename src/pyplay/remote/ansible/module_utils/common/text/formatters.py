@@ -16,7 +16,10 @@ def lenient_lowercase(lst):
 
 
 def human_to_bytes(number, default_unit=None, isbits=False):
-    """Read an amount such as 10, 5K, 1.5 GB (with `isbits`: 5Kb); units are powers of 1024. Raises ValueError."""
+    """Convert a size such as `10`, `5K` or `1.5 GB` to a number. Units are powers of 1024. Raises ValueError.
+
+    If `isbits` is true, the size is in bits, such as `5Kb`.
+    """
     match = re.match(r"\s*([\d.]+)\s*([A-Za-z]*)\s*$", str(number), re.ASCII)
     if match is None:
         raise ValueError("%r is not a valid size" % (number,))
@@ -37,16 +40,20 @@ def human_to_bytes(number, default_unit=None, isbits=False):
 
 def _check_unit(unit, letter, isbits, number):
     """Raise ValueError if `unit` is a unit of bits when bytes are expected, or the other way round."""
-    mark, word = ("b", "bit") if isbits else ("B", "byte")
-    long = _NAMES.get(letter, "") + word
-    if len(unit) > 1 and unit != letter + mark and unit.lower() not in (long, long + "s")[: 2 if letter != "B" else 1]:
-        raise ValueError("%r is not a size in %ss: expected the unit %s%s" % (number, word, letter, mark))
+    symbol, word = ("b", "bit") if isbits else ("B", "byte")
+    long_name = _NAMES.get(letter, "") + word
+    if (
+        len(unit) > 1
+        and unit != letter + symbol
+        and unit.lower() not in (long_name, long_name + "s")[: 2 if letter != "B" else 1]
+    ):
+        raise ValueError("%r is not a size in %ss: expected the unit %s%s" % (number, word, letter, symbol))
 
 
 def bytes_to_human(size, isbits=False, unit=None):
-    """Format a size, as in `2.00 KB`. Without `unit`, use the largest unit in which the number is at least 1."""
+    """Format a size, as in `2.00 KB`. `unit` defaults to the largest unit in which the number is at least 1."""
     base, suffix = ("bits", "b") if isbits else ("Bytes", "B")
-    for letter, limit in _ORDERED:  # used after the loop
+    for letter, limit in _ORDERED:  # the code below uses the values at which the loop stops
         if (unit is None and size >= limit) or (unit is not None and unit.upper() == letter[0]):
             break
     word = base if limit == 1 else letter + suffix

@@ -1,4 +1,4 @@
-"""The distribution."""
+"""The collector of facts about the distribution."""
 
 from pyplay.remote.module_utils.facts import distribution
 from pyplay.remote.module_utils.facts.root import Root

@@ -1,4 +1,4 @@
-"""SELinux."""
+"""The collector of facts about SELinux."""
 
 from pyplay.remote.module_utils.facts import system
 from pyplay.remote.module_utils.facts.root import Root

@@ -1,4 +1,4 @@
-"""The service manager."""
+"""The collector of the fact that names the service manager."""
 
 import os
 

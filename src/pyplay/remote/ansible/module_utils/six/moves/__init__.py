@@ -52,7 +52,7 @@ _MEMBERS = {"getoutput": ("subprocess", "getoutput"), "reload_module": ("importl
 
 
 class _Moves(ModuleType):
-    """The class of this module object. It provides `__getattr__`, which a module can define only since Python 3.7."""
+    """The class of this module object. It provides `__getattr__`, because Python 3.6 ignores a module-level one."""
 
     def __getattr__(self, name):
         """Import and return the standard library module that six calls `name`."""
