@@ -117,7 +117,7 @@ def run_for_lines(module, argv, batch=None):
     `open_targets`. These files are passed as /proc/self/fd/N, so error messages are translated back to their paths.
     """
     names = {handle.name: path for handle, path in batch or ()}
-    descriptors = tuple(handle.descriptor for handle, _ in batch or () if handle.descriptor >= 0)
+    descriptors = tuple(handle.fd for handle, _ in batch or () if handle.fd >= 0)
 
     def restore_paths(text):
         return re.sub(r"/proc/self/fd/\d+", lambda match: names.get(match.group(), match.group()), text)
@@ -172,7 +172,7 @@ def change_posix_acl(module, action, entry):
             batch = [(stack.enter_context(handle), path) for handle, path in itertools.islice(remaining, BATCH_SIZE)]
             if not batch:
                 return changed
-            batch = [(handle, path) for handle, path in batch if takes_entry(module.args, handle.status.st_mode)]
+            batch = [(handle, path) for handle, path in batch if takes_entry(module.args, handle.file_stat.st_mode)]
             test_output = run_for_lines(module, build_argv(module, action, entry, test=True), batch) if batch else []
             if any(not line.endswith("*,*") for line in test_output):  # setfacl prints * for an unchanged ACL
                 changed = True

@@ -268,7 +268,7 @@ def prepare_git_dir(path, work_tree, cleanup):
     def write_git_file():
         link = os.path.join(work_tree.name, ".git")
         if os.path.isfile(link):
-            with files.Replacement(link, follow=False, directory=work_tree.descriptor) as new:
+            with files.Replacement(link, follow=False, directory=work_tree.fd) as new:
                 new.write(os.fsencode("gitdir: %s\n" % os.path.join(parent.path, os.path.basename(path))))
                 new.commit()
 

@@ -98,7 +98,7 @@ def apply_staged(patch, tree, names):
     Patching in place would be unsafe. GNU patch sets the owner and mode of its temporary file by name, and the owner of
     the directory could swap that file for a link. Raises OSError, ModuleFailed.
     """
-    staging.remove_abandoned(tree.descriptor)
+    staging.remove_abandoned(tree.fd)
     with staging.Stage(tree) as stage:
         for parent in sorted({os.path.dirname(name) for name in names}):
             stage.mirror(parent)
@@ -107,7 +107,7 @@ def apply_staged(patch, tree, names):
         copied = [name for name in names if stage.copy(name)]
         stage.copy_attributes(occupied=True)
         patch.apply(stage.path)
-        deleted = [name for name in copied if files.lstat(name, stage.descriptor) is None]
+        deleted = [name for name in copied if files.lstat(name, stage.fd) is None]
         stage.move()
     for name in deleted:
         delete(tree, name)
@@ -153,7 +153,7 @@ def apply(module, source):
     patch = Patch(module, source, name)
     try:
         with trees.Tree(directory, strict=True) as tree:
-            directory_path = files.descriptor_path(tree.descriptor, directory)
+            directory_path = files.descriptor_path(tree.fd, directory)
             if patch.is_applied(directory_path):
                 return False
             if module.check_mode:

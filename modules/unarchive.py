@@ -512,7 +512,7 @@ def unpack(module, archive, members, destination):
     """
     args = module.args
     if archive.in_place:
-        top = files.descriptor_path(destination.tree.descriptor, destination.tree.path)
+        top = files.descriptor_path(destination.tree.fd, destination.tree.path)
         return archive.unpack(args["include"], args["exclude"], args, top)
     keeps_existing = bool(args["keep_newer"] or args["extra_opts"])
     names = {member.name for member in members}
@@ -589,7 +589,7 @@ def run(module):
             module.fail("the archive %s cannot be read: %s" % (args["src"], error))
         with Destination(module, archive.directory) as destination:
             if not module.check_mode:
-                staging.remove_abandoned(destination.tree.descriptor)
+                staging.remove_abandoned(destination.tree.fd)
             try:
                 changed, result = update_destination(module, archive, members, destination)
             except OSError as error:

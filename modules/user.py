@@ -326,7 +326,7 @@ def ensure_home(account):
         if not parent.complete:
             files.make_directories(parent_path)
             parent = pinning.Pin(parent_path)
-        directory_fd = directories.make_private(name, parent.descriptor)
+        directory_fd = directories.make_private(name, parent.fd)
         try:
             if os.path.isdir(skeleton):
                 copy_skeleton(files.descriptor_path(directory_fd, home), skeleton)

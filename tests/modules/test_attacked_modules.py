@@ -190,7 +190,7 @@ BY_PATH = {
     ),
     *(f"tempfile.{name}" for name in ("mkstemp", "mkdtemp", "NamedTemporaryFile", "TemporaryDirectory")),
 }
-THROUGH_A_DESCRIPTOR = ("dir_fd", "descriptor_path", "held", "temporary", "(handle.name", "(descriptor")
+THROUGH_A_DESCRIPTOR = ("dir_fd", "descriptor_path", "temporary", "(handle.name", "(target.handle.name", "(descriptor")
 REMOVING = {"os.unlink", "os.remove", "os.rmdir"}
 ALLOWED = {
     ("modules/cron.py", "tempfile.mkstemp"): "made anew, in a directory that has the sticky bit",
@@ -210,6 +210,7 @@ ALLOWED = {
     ("src/pyplay/remote/module_utils/resources/settings_files.py", "tempfile.NamedTemporaryFile"): "made anew",
     ("src/pyplay/remote/module_utils/examining/wrapper.py", "os.mkdir"): "made anew, in the call's own directory",
     ("src/pyplay/remote/module_utils/undo/parts.py", "open to write"): "in /proc/sys, where nobody can put a link",
+    ("src/pyplay/remote/module_utils/pinning.py", "os.lchown"): "in a tmpfs that only this mount namespace has",
     ("src/pyplay/remote/module_utils/staging.py", "os.utime"): "a descriptor",
     ("src/pyplay/remote/module_utils/urls.py", "tempfile.mkstemp"): "made anew",
     ("src/pyplay/remote/runner.py", "os.mkdir"): "made anew",

@@ -17,27 +17,27 @@ def make_private(name: str, parent: object = None) -> int:
     in between. This function therefore checks that the directory it opened is private and empty.
     """
     os.mkdir(name, 0o700, dir_fd=parent)
-    descriptor = os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
+    fd = os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=parent)
     try:
-        if _is_private(descriptor) and not os.listdir(descriptor):
-            return os.dup(descriptor)
+        if _is_private(fd) and not os.listdir(fd):
+            return os.dup(fd)
     finally:
-        os.close(descriptor)
+        os.close(fd)
     raise OSError(errno.EBUSY, "another process replaced the new directory %s" % name)
 
 
 def _is_private(directory: int) -> bool:
-    status = os.fstat(directory)
-    if status.st_uid == os.geteuid() and not status.st_mode & 0o022:
+    file_stat = os.fstat(directory)
+    if file_stat.st_uid == os.geteuid() and not file_stat.st_mode & 0o022:
         return True
     # Some file systems (NFS with root_squash, vfat, shared folders) choose the owner and mode themselves. Create a file
     # to see what they choose, and compare the directory with that.
     name = ".pyplay-" + os.urandom(6).hex()
-    descriptor = os.open(name, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600, dir_fd=directory)
-    probe = os.fstat(descriptor)
-    os.close(descriptor)
+    fd = os.open(name, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o600, dir_fd=directory)
+    probe = os.fstat(fd)
+    os.close(fd)
     os.unlink(name, dir_fd=directory)
-    return probe.st_uid == status.st_uid and (not status.st_mode & 0o022 or stat.S_IMODE(probe.st_mode) != 0o600)
+    return probe.st_uid == file_stat.st_uid and (not file_stat.st_mode & 0o022 or stat.S_IMODE(probe.st_mode) != 0o600)
 
 
 class UserDirectory:
@@ -57,7 +57,7 @@ class UserDirectory:
         """
         self._links = {}  # the links followed so far, as {uid of the controlling user: path of the link}
         self._path = "/" if os.path.isabs(path) else "."
-        self.descriptor = files.open_directory(self._path)
+        self.fd = files.open_directory(self._path)
         try:
             self._walk(path.split("/"), create)
         except BaseException as error:
@@ -66,45 +66,43 @@ class UserDirectory:
                 raise
 
     def __enter__(self) -> object:
-        return self.descriptor
+        return self.fd
 
     def __exit__(self, *exc_info: object) -> None:
         self.close()
 
     def close(self) -> None:
         """Close the descriptor."""
-        if self.descriptor is not None:
-            os.close(self.descriptor)
-            self.descriptor = None
+        if self.fd is not None:
+            os.close(self.fd)
+            self.fd = None
 
     def _walk(self, parts: list, create: object) -> None:
         """Open the path components in `parts` one by one. Symlinks are resolved here, to record who controls them."""
         followed = 0
         while parts:
             part = parts.pop(0) or "."
-            status = files.lstat(part, self.descriptor)
-            if status is None and create is not None:
+            file_stat = files.lstat(part, self.fd)
+            if file_stat is None and create is not None:
                 self._check_link_owners()
-                files.make_directories(
-                    os.path.join(files.descriptor_path(self.descriptor, self._path), part), 0o700, create
-                )
-            if status is None or not stat.S_ISLNK(status.st_mode):
+                files.make_directories(os.path.join(files.descriptor_path(self.fd, self._path), part), 0o700, create)
+            if file_stat is None or not stat.S_ISLNK(file_stat.st_mode):
                 self._enter(part)
                 continue
             followed += 1
             if followed > trees.MAX_LINKS:
                 raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
-            for user in {status.st_uid, os.fstat(self.descriptor).st_uid} - {0}:
+            for user in {file_stat.st_uid, os.fstat(self.fd).st_uid} - {0}:
                 self._links[user] = os.path.normpath(os.path.join(self._path, part))
-            target = os.readlink(part, dir_fd=self.descriptor)
+            target = os.readlink(part, dir_fd=self.fd)
             parts[:0] = (["/"] if os.path.isabs(target) else []) + target.split("/")
         self._check_link_owners()
 
     def _enter(self, name: str) -> None:
         flags = getattr(os, "O_PATH", os.O_RDONLY) | os.O_DIRECTORY | os.O_NOFOLLOW
-        inner = os.open(name, flags, dir_fd=self.descriptor)
+        inner = os.open(name, flags, dir_fd=self.fd)
         self.close()
-        self.descriptor, self._path = inner, os.path.join(self._path, name)
+        self.fd, self._path = inner, os.path.join(self._path, name)
 
     def _check_link_owners(self) -> None:
         """Raise OSError if a user who controls one of the followed links does not own the open directory.
@@ -112,7 +110,7 @@ class UserDirectory:
         The check applies only if we are root.
         """
         for user, link in self._links.items():
-            if os.geteuid() == 0 and user != os.fstat(self.descriptor).st_uid:
+            if os.geteuid() == 0 and user != os.fstat(self.fd).st_uid:
                 text = "user %s controls the link %s, which points to another user's directory"
                 raise OSError(errno.EPERM, text % (files.user_name(user), link))
 
@@ -151,7 +149,7 @@ def read_for(entry: object, path: str, directory: int) -> tuple:
         if error.errno != errno.ELOOP:
             raise
     else:
-        if original.data is None or os.fstat(original.descriptor).st_nlink <= 1:
+        if original.data is None or os.fstat(original.fd).st_nlink <= 1:
             return original, original.data
     try:
         return None, _read_as_user(entry, path)

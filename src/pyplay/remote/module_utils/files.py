@@ -85,15 +85,15 @@ def lstat(path: str, directory: object = None) -> object:
         return None
 
 
-def kind_of(status: object) -> str:
+def kind_of(file_stat: object) -> str:
     """Return `absent`, `link`, `directory`, `hard` (a file with several hard links) or `file` for an lstat result."""
-    if status is None:
+    if file_stat is None:
         return "absent"
-    if stat.S_ISLNK(status.st_mode):
+    if stat.S_ISLNK(file_stat.st_mode):
         return "link"
-    if stat.S_ISDIR(status.st_mode):
+    if stat.S_ISDIR(file_stat.st_mode):
         return "directory"
-    return "hard" if status.st_nlink > 1 else "file"
+    return "hard" if file_stat.st_nlink > 1 else "file"
 
 
 def user_name(uid: int) -> str:
@@ -118,19 +118,19 @@ def describe(path: str) -> dict:
     A path that cannot be reached for lack of permission is reported as absent.
     """
     try:
-        status = lstat(path)
+        file_stat = lstat(path)
     except PermissionError:
-        status = None
-    if status is None:
+        file_stat = None
+    if file_stat is None:
         return {"state": "absent"}
     facts = {
-        "uid": status.st_uid,
-        "gid": status.st_gid,
-        "owner": user_name(status.st_uid),
-        "group": group_name(status.st_gid),
-        "mode": format_mode(status.st_mode),
-        "state": kind_of(status),
-        "size": status.st_size,
+        "uid": file_stat.st_uid,
+        "gid": file_stat.st_gid,
+        "owner": user_name(file_stat.st_uid),
+        "group": group_name(file_stat.st_gid),
+        "mode": format_mode(file_stat.st_mode),
+        "state": kind_of(file_stat),
+        "size": file_stat.st_size,
     }
     if selinux_enabled():
         facts["secontext"] = ":".join(read_context(path) or ())
@@ -184,13 +184,13 @@ def default_context(path: str) -> object:
 class FileHandle:
     """A context manager that keeps a file open with O_PATH, so that it cannot be swapped for another file.
 
-    A symlink is not followed. `status` is the file's lstat result. `name` is a path below /proc/self/fd that always
+    A symlink is not followed. `file_stat` is the file's lstat result. `name` is a path below /proc/self/fd that always
     refers to this file, for use with functions such as `os.chmod`. On systems without O_PATH or /proc, `name` is the
     ordinary path.
     Raises OSError, such as FileNotFoundError.
     """
 
-    __slots__ = ("descriptor", "name", "status")
+    __slots__ = ("fd", "file_stat", "name")
 
     def __init__(self, path: str, directory: object = None, full_path: str = "") -> None:
         """Open `path`.
@@ -199,25 +199,25 @@ class FileHandle:
         path.
         """
         self.name = path if directory is None else full_path
-        self.descriptor = -1
+        self.fd = -1
         if not hasattr(os, "O_PATH"):
-            self.status = os.lstat(path, dir_fd=directory)
+            self.file_stat = os.lstat(path, dir_fd=directory)
             return
-        self.descriptor = os.open(path, os.O_PATH | os.O_NOFOLLOW, dir_fd=directory)
-        self.status = os.fstat(self.descriptor)
-        self.name = descriptor_path(self.descriptor, self.name)
+        self.fd = os.open(path, os.O_PATH | os.O_NOFOLLOW, dir_fd=directory)
+        self.file_stat = os.fstat(self.fd)
+        self.name = descriptor_path(self.fd, self.name)
 
     def __enter__(self) -> "FileHandle":
         return self
 
     def __exit__(self, *exc_info: object) -> None:
-        if self.descriptor >= 0:
-            os.close(self.descriptor)
+        if self.fd >= 0:
+            os.close(self.fd)
 
 
-def descriptor_path(descriptor: int, path: str) -> str:
-    """Return a path below /proc that refers to the open file `descriptor`. If there is no /proc, return `path`."""
-    name = "%s%d" % (_PROC_FD, descriptor)
+def descriptor_path(fd: int, path: str) -> str:
+    """Return a path below /proc that refers to the open file `fd`. If there is no /proc, return `path`."""
+    name = "%s%d" % (_PROC_FD, fd)
     return name if os.path.lexists(name) else path
 
 
@@ -231,7 +231,7 @@ class Original:
     Symlinks are resolved once, when the file is opened. If `follow` is false, a symlink raises OSError instead.
     """
 
-    __slots__ = ("base", "data", "descriptor", "directory_fd", "target")
+    __slots__ = ("base", "data", "directory_fd", "fd", "target")
 
     def __init__(self, path: str, follow: bool = True, directory: object = None) -> None:
         """Read the file at `path`. Raises OSError.
@@ -239,16 +239,16 @@ class Original:
         `directory` is a file descriptor of the file's directory, if the caller already has one.
         """
         self.data = None
-        self.directory_fd = self.descriptor = -1
+        self.directory_fd = self.fd = -1
         self.target = os.path.realpath(path) if follow else os.path.abspath(path)
         parent, self.base = os.path.split(self.target)
         try:
             self.directory_fd = open_directory(parent) if directory is None else os.dup(directory)
             flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
-            self.descriptor = os.open(self.base or ".", flags, dir_fd=self.directory_fd)
+            self.fd = os.open(self.base or ".", flags, dir_fd=self.directory_fd)
         except FileNotFoundError:
             return
-        with open(self.descriptor, "rb", closefd=False) as stream:
+        with open(self.fd, "rb", closefd=False) as stream:
             self.data = stream.read()
 
     def __del__(self) -> None:
@@ -257,10 +257,10 @@ class Original:
 
     def close(self) -> None:
         """Close the file and its directory."""
-        for descriptor in (self.directory_fd, self.descriptor):
-            if descriptor >= 0:
-                os.close(descriptor)
-        self.directory_fd = self.descriptor = -1
+        for fd in (self.directory_fd, self.fd):
+            if fd >= 0:
+                os.close(fd)
+        self.directory_fd = self.fd = -1
 
     def text(self) -> str:
         """Return the content as text, with undecodable bytes as surrogates; "" if there is no file."""
@@ -415,7 +415,7 @@ def apply(
     display_path = display_path or path
     try:
         with FileHandle(path, directory, display_path) as handle:
-            _apply_all(handle.name, handle.status, wanted, changes, check, display_path)
+            _apply_all(handle.name, handle.file_stat, wanted, changes, check, display_path)
     except (FileNotFoundError, NotADirectoryError):
         return changes
     except OSError as error:
@@ -424,31 +424,31 @@ def apply(
 
 
 def _apply_all(
-    name: str, status: object, wanted: WantedAttributes, changes: Changes, check: bool, display_path: str
+    name: str, file_stat: object, wanted: WantedAttributes, changes: Changes, check: bool, display_path: str
 ) -> None:
-    _apply_owner(name, wanted, status, changes, check, display_path)
-    _apply_mode(name, wanted, status, changes, check, display_path)
+    _apply_owner(name, wanted, file_stat, changes, check, display_path)
+    _apply_mode(name, wanted, file_stat, changes, check, display_path)
     if wanted.attributes:
         _apply_flags(name, wanted.attributes, changes, check, display_path)
     if any(wanted.context) and selinux_enabled():
         _apply_context(name, wanted.context, changes, check, display_path)
 
 
-def predict(status: object, wanted: WantedAttributes, path: str) -> Changes:
+def predict(file_stat: object, wanted: WantedAttributes, path: str) -> Changes:
     """Return the changes that `apply` would make to a file that does not exist yet.
 
-    `status` is the stat result that the new file would start with.
+    `file_stat` is the stat result that the new file would start with.
     """
     changes = Changes()
-    _apply_owner(path, wanted, status, changes, True, path, lenient=True)
-    _apply_mode(path, wanted, status, changes, True, path)
+    _apply_owner(path, wanted, file_stat, changes, True, path, lenient=True)
+    _apply_mode(path, wanted, file_stat, changes, True, path)
     return changes
 
 
 def _apply_owner(
     path: str,
     wanted: WantedAttributes,
-    status: object,
+    file_stat: object,
     changes: Changes,
     check: bool,
     display_path: str,
@@ -457,46 +457,46 @@ def _apply_owner(
     uid = gid = -1
     if wanted.owner is not None:
         uid = user_id(wanted.owner, display_path, lenient)
-        if uid != status.st_uid:
-            changes.add("owner", status.st_uid, uid)
+        if uid != file_stat.st_uid:
+            changes.add("owner", file_stat.st_uid, uid)
     if wanted.group is not None:
         gid = group_id(wanted.group, display_path, lenient)
-        if gid != status.st_gid:
-            changes.add("group", status.st_gid, gid)
+        if gid != file_stat.st_gid:
+            changes.add("group", file_stat.st_gid, gid)
     if not check and ("owner" in changes.after or "group" in changes.after):
         os.chown(path, uid, gid, follow_symlinks=path.startswith(_PROC_FD))
 
 
 def _apply_mode(
-    path: str, wanted: WantedAttributes, status: object, changes: Changes, check: bool, display_path: str
+    path: str, wanted: WantedAttributes, file_stat: object, changes: Changes, check: bool, display_path: str
 ) -> None:
-    if wanted.mode is None or stat.S_ISLNK(status.st_mode):
+    if wanted.mode is None or stat.S_ISLNK(file_stat.st_mode):
         return
-    mode = _mode(wanted, status, display_path)
-    old_mode = stat.S_IMODE(status.st_mode)
+    mode = _mode(wanted, file_stat, display_path)
+    old_mode = stat.S_IMODE(file_stat.st_mode)
     if mode != old_mode:
         changes.add("mode", format_mode(old_mode), format_mode(mode))
     # chown clears the setuid and setgid bits, so they must be set again even if the mode is otherwise unchanged.
     setid_cleared = mode & (stat.S_ISUID | stat.S_ISGID) and set(changes.after) & {"owner", "group"}
     if not check and (mode != old_mode or setid_cleared):
         os.chmod(path, mode)
-        if stat.S_IMODE(_status_now(path).st_mode) == old_mode:  # the file system has no modes, or ignores a bit
+        if stat.S_IMODE(_stat_now(path).st_mode) == old_mode:  # the file system has no modes, or ignores a bit
             changes.drop("mode")
 
 
-def _status_now(path: str) -> object:
+def _stat_now(path: str) -> object:
     return os.stat(path) if path.startswith(_PROC_FD) else os.lstat(path)
 
 
-def _mode(wanted: WantedAttributes, status: object, display_path: str) -> int:
-    """Return the permission bits that a file should get. `status` is its stat result. Raises ModuleFailed.
+def _mode(wanted: WantedAttributes, file_stat: object, display_path: str) -> int:
+    """Return the permission bits that a file should get. `file_stat` is its stat result. Raises ModuleFailed.
 
     If no mode is wanted, the file keeps its current bits.
     """
     if wanted.mode is None:
-        return stat.S_IMODE(status.st_mode)
+        return stat.S_IMODE(file_stat.st_mode)
     try:
-        return parse_mode(wanted.mode, status.st_mode, stat.S_ISDIR(status.st_mode))
+        return parse_mode(wanted.mode, file_stat.st_mode, stat.S_ISDIR(file_stat.st_mode))
     except ModeError as error:
         return fail(display_path, str(error), details=str(error))
 
@@ -578,10 +578,10 @@ def copy_with_attributes(source: str, target: str, temporary_base: str = "") -> 
         real = os.path.realpath(source)
         handle = os.open(real, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
     with open(handle, "rb", buffering=0) as old:
-        status = os.fstat(old.fileno())
+        file_stat = os.fstat(old.fileno())
         with Replacement(target, follow=False, temporary_base=temporary_base) as new:
             copy_stream(old, new)
-            new.commit_as(descriptor_path(old.fileno(), real), status)
+            new.commit_as(descriptor_path(old.fileno(), real), file_stat)
 
 
 def copy_into(source: str, new: "Replacement") -> None:
@@ -614,18 +614,18 @@ def _copy_xattrs(source: str, target: str, mode: int) -> None:
                 continue
 
 
-def copy_attributes(source: int, target: int, status: object) -> None:
+def copy_attributes(source: int, target: int, file_stat: object) -> None:
     """Copy the owner, mode, times and extended attributes between the file descriptors `source` and `target`.
 
-    `status` is the stat result of `source`. Raises OSError.
+    `file_stat` is the stat result of `source`. Raises OSError.
     """
-    target_status = os.fstat(target)
-    if (target_status.st_uid, target_status.st_gid) != (status.st_uid, status.st_gid):
-        _try_chown(target, status.st_uid, status.st_gid)
-    mode = stat.S_IMODE(status.st_mode)
+    target_stat = os.fstat(target)
+    if (target_stat.st_uid, target_stat.st_gid) != (file_stat.st_uid, file_stat.st_gid):
+        _try_chown(target, file_stat.st_uid, file_stat.st_gid)
+    mode = stat.S_IMODE(file_stat.st_mode)
     _copy_xattrs(descriptor_path(source, "."), descriptor_path(target, "."), mode)
     os.fchmod(target, mode)
-    os.utime(target, ns=(status.st_atime_ns, status.st_mtime_ns))
+    os.utime(target, ns=(file_stat.st_atime_ns, file_stat.st_mtime_ns))
 
 
 def _acl_with_mode(acl: bytes, mode: int) -> bytes:
@@ -651,20 +651,20 @@ def _remove_abandoned(directory: int, prefix: str) -> None:
         if not name.startswith(prefix):
             continue
         try:
-            descriptor = -1
-            status = os.lstat(name, dir_fd=directory)
+            fd = -1
+            file_stat = os.lstat(name, dir_fd=directory)
             # root removes any user's file, because the killed run may have changed the owner
-            if os.geteuid() not in (0, status.st_uid):
+            if os.geteuid() not in (0, file_stat.st_uid):
                 continue
-            if stat.S_ISREG(status.st_mode):
-                descriptor = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=directory)
-                fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            if stat.S_ISREG(file_stat.st_mode):
+                fd = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=directory)
+                fcntl.flock(fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
             os.unlink(name, dir_fd=directory)
         except OSError:
             continue
         finally:
-            if descriptor >= 0:
-                os.close(descriptor)
+            if fd >= 0:
+                os.close(fd)
 
 
 def open_directory(path: str, directory: object = None) -> int:
@@ -779,7 +779,7 @@ class Replacement:
         self.digest = None
         self.size = 0
         self.temporary = ""
-        self.descriptor = -1
+        self.fd = -1
         self.directory_fd = -1  # the directory of the temporary file
         self.in_target_directory = True  # false if the temporary file had to go to TMPDIR
         directory, self.base = os.path.split(self.target)
@@ -804,17 +804,17 @@ class Replacement:
         while True:
             name = prefix + os.urandom(6).hex()
             flags = os.O_RDWR | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW
-            self.descriptor = os.open(name, flags, 0o600, dir_fd=self.directory_fd)
+            self.fd = os.open(name, flags, 0o600, dir_fd=self.directory_fd)
             self.temporary = os.path.join(directory, name)
             try:
-                fcntl.flock(self.descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                fcntl.flock(self.fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except OSError:
                 # The file system has no locks. That is safe, because other runs remove only the files that they can
                 # lock.
                 pass
-            if os.fstat(self.descriptor).st_nlink:
+            if os.fstat(self.fd).st_nlink:
                 return
-            os.close(self.descriptor)  # another run removed it as a leftover before it was locked
+            os.close(self.fd)  # another run removed it as a leftover before it was locked
 
     def __enter__(self) -> "Replacement":
         return self
@@ -824,9 +824,9 @@ class Replacement:
 
     def close(self) -> None:
         """Discard the content unless it was committed."""
-        if self.descriptor >= 0:
-            os.close(self.descriptor)
-            self.descriptor = -1
+        if self.fd >= 0:
+            os.close(self.fd)
+            self.fd = -1
         if self.temporary:
             try:
                 os.unlink(os.path.basename(self.temporary), dir_fd=self.directory_fd)
@@ -848,12 +848,12 @@ class Replacement:
         self.size += len(data)
         view = memoryview(data)
         while view:
-            view = view[os.write(self.descriptor, view) :]
+            view = view[os.write(self.fd, view) :]
 
     def pass_to(self, other: "Replacement") -> None:
         """Copy the content written so far into another replacement. Raises OSError."""
-        os.lseek(self.descriptor, 0, os.SEEK_SET)
-        with open(self.descriptor, "rb", buffering=0, closefd=False) as stream:
+        os.lseek(self.fd, 0, os.SEEK_SET)
+        with open(self.fd, "rb", buffering=0, closefd=False) as stream:
             copy_stream(stream, other)
 
     @property
@@ -902,7 +902,7 @@ class Replacement:
         override them. No intermediate state exposes the new content to other users.
         """
         if self.original is not None and self.original.data is not None:
-            original_fd = self.original.descriptor
+            original_fd = self.original.fd
             self._set_attributes(
                 descriptor_path(original_fd, self.target), os.fstat(original_fd), initial_mode, changes
             )
@@ -913,66 +913,66 @@ class Replacement:
                 if self.in_target_directory
                 else FileHandle(self.target)
             ) as old:
-                if stat.S_ISREG(old.status.st_mode):
-                    self._set_attributes(old.name, old.status, initial_mode, changes)
+                if stat.S_ISREG(old.file_stat.st_mode):
+                    self._set_attributes(old.name, old.file_stat, initial_mode, changes)
                     return
         except (FileNotFoundError, NotADirectoryError):
             pass
-        temporary_status = os.fstat(self.descriptor)
+        temporary_stat = os.fstat(self.fd)
         mode = 0o666 & ~current_umask() if initial_mode is None else initial_mode
-        group = temporary_status.st_gid if gid is None else gid
+        group = temporary_stat.st_gid if gid is None else gid
         self._set_attributes(
-            "", os.stat_result((mode, 0, 0, 1, temporary_status.st_uid, group, 0, 0, 0, 0)), initial_mode, changes
+            "", os.stat_result((mode, 0, 0, 1, temporary_stat.st_uid, group, 0, 0, 0, 0)), initial_mode, changes
         )
 
-    def _set_attributes(self, source: str, status: object, initial_mode: object, changes: Changes) -> None:
+    def _set_attributes(self, source: str, file_stat: object, initial_mode: object, changes: Changes) -> None:
         """Set the temporary file's attributes: those in `self.wanted`, and for the rest those of another file.
 
-        `source` is the path from which extended attributes are copied, or "" for none. `status` is the stat result that
-        supplies the owner, group and mode. `initial_mode`, if given, replaces that mode.
+        `source` is the path from which extended attributes are copied, or "" for none. `file_stat` supplies the owner,
+        group and mode. If `initial_mode` is given, it replaces that mode.
         """
-        wanted, temporary_status = self.wanted, os.fstat(self.descriptor)
-        mode = stat.S_IMODE(status.st_mode) if initial_mode is None else initial_mode
+        wanted, temporary_stat = self.wanted, os.fstat(self.fd)
+        mode = stat.S_IMODE(file_stat.st_mode) if initial_mode is None else initial_mode
         before = os.stat_result(
-            (stat.S_IFREG | mode, 0, 0, 1, *self._owner_before(status, temporary_status), 0, 0, 0, 0)
+            (stat.S_IFREG | mode, 0, 0, 1, *self._owner_before(file_stat, temporary_stat), 0, 0, 0, 0)
         )
         _apply_owner(self.path, wanted, before, changes, True, self.path)
         _apply_mode(self.path, wanted, before, changes, True, self.path)
         mode = _mode(wanted, before, self.path)
         inherited_ids = [
-            -1 if wanted.owner is not None else status.st_uid,
-            -1 if wanted.group is not None else status.st_gid,
+            -1 if wanted.owner is not None else file_stat.st_uid,
+            -1 if wanted.group is not None else file_stat.st_gid,
         ]
-        if inherited_ids[0] not in (-1, temporary_status.st_uid) or inherited_ids[1] not in (
+        if inherited_ids[0] not in (-1, temporary_stat.st_uid) or inherited_ids[1] not in (
             -1,
-            temporary_status.st_gid,
+            temporary_stat.st_gid,
         ):
-            _try_chown(self.descriptor, inherited_ids[0], inherited_ids[1])
+            _try_chown(self.fd, inherited_ids[0], inherited_ids[1])
         requested = [-1, -1]
         if wanted.owner is not None:
             requested[0] = user_id(wanted.owner, self.path, False)
         if wanted.group is not None:
             requested[1] = group_id(wanted.group, self.path, False)
-        if requested[0] not in (-1, temporary_status.st_uid) or requested[1] not in (-1, temporary_status.st_gid):
-            os.fchown(self.descriptor, *requested)
-        name = descriptor_path(self.descriptor, self.temporary)
+        if requested[0] not in (-1, temporary_stat.st_uid) or requested[1] not in (-1, temporary_stat.st_gid):
+            os.fchown(self.fd, *requested)
+        name = descriptor_path(self.fd, self.temporary)
         if source:
             _copy_xattrs(source, name, mode)
         if any(wanted.context) and selinux_enabled():
             _apply_context(name, wanted.context, changes, False, self.path)
-        os.fchmod(self.descriptor, mode)
-        if stat.S_IMODE(os.fstat(self.descriptor).st_mode) == stat.S_IMODE(before.st_mode):
+        os.fchmod(self.fd, mode)
+        if stat.S_IMODE(os.fstat(self.fd).st_mode) == stat.S_IMODE(before.st_mode):
             changes.drop("mode")  # the file system has no modes, or ignores a bit
 
     @staticmethod
-    def _owner_before(status: object, temporary_status: object) -> tuple:
+    def _owner_before(file_stat: object, temporary_stat: object) -> tuple:
         """Return the uid and gid that the file gets if the task asks for no owner or group.
 
         They are those of the old file, except that only root can keep another user's uid.
         """
         return (
-            status.st_uid if temporary_status.st_uid == 0 or os.geteuid() == 0 else temporary_status.st_uid
-        ), status.st_gid
+            file_stat.st_uid if temporary_stat.st_uid == 0 or os.geteuid() == 0 else temporary_stat.st_uid
+        ), file_stat.st_gid
 
     def commit(self, mode: object = None, gid: object = None) -> Changes:
         """Put the new content in place, and return the changes to the attributes. Raises ModuleFailed.
@@ -988,24 +988,24 @@ class Replacement:
             self._move()
             if self.wanted.attributes:
                 self._apply_to_open_file(
-                    self.descriptor, self.target, WantedAttributes(attributes=self.wanted.attributes), changes
+                    self.fd, self.target, WantedAttributes(attributes=self.wanted.attributes), changes
                 )
         except OSError as error:
             fail(self.path, "cannot replace %s: %s" % (self.path, error.strerror or error))
         return changes
 
-    def commit_as(self, source: str, status: object) -> None:
+    def commit_as(self, source: str, file_stat: object) -> None:
         """Put the new content in place, with the attributes and times of the file at `source`. Raises OSError.
 
-        `status` is the stat result of `source`.
+        `file_stat` is the stat result of `source`.
         """
-        self._set_attributes(source, status, None, Changes())
-        os.utime(self.descriptor, ns=(status.st_atime_ns, status.st_mtime_ns))
+        self._set_attributes(source, file_stat, None, Changes())
+        os.utime(self.fd, ns=(file_stat.st_atime_ns, file_stat.st_mtime_ns))
         self._move()
 
-    def _apply_to_open_file(self, descriptor: int, path: str, wanted: WantedAttributes, changes: Changes) -> None:
-        """Apply the wanted attributes to the open file `descriptor`, which is at `path`."""
-        _apply_all(descriptor_path(descriptor, path), os.fstat(descriptor), wanted, changes, False, self.path)
+    def _apply_to_open_file(self, fd: int, path: str, wanted: WantedAttributes, changes: Changes) -> None:
+        """Apply the wanted attributes to the open file `fd`, which is at `path`."""
+        _apply_all(descriptor_path(fd, path), os.fstat(fd), wanted, changes, False, self.path)
 
     def _move(self) -> None:
         try:
@@ -1030,19 +1030,19 @@ class Replacement:
         flags = os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW
         name, directory_fd = (self.base, self.directory_fd) if self.in_target_directory else (self.target, None)
         with open(os.open(name, flags, 0o666, dir_fd=directory_fd), "wb", buffering=0) as target:
-            os.lseek(self.descriptor, 0, os.SEEK_SET)
-            for block in iter(lambda: os.read(self.descriptor, CHUNK), b""):
+            os.lseek(self.fd, 0, os.SEEK_SET)
+            for block in iter(lambda: os.read(self.fd, CHUNK), b""):
                 view = memoryview(block)
                 while view:
                     view = view[target.write(view) :]
             self._apply_to_open_file(target.fileno(), self.target, self.wanted.copy_with(attributes=None), Changes())
 
 
-def _try_chown(descriptor: int, uid: int, gid: int) -> None:
+def _try_chown(fd: int, uid: int, gid: int) -> None:
     """Change a file's owner and group. If that is not permitted, try to change only the group, and ignore a refusal."""
     for user in (uid, -1):
         try:
-            os.fchown(descriptor, user, gid)
+            os.fchown(fd, user, gid)
         except PermissionError:
             continue
         return
@@ -1119,11 +1119,11 @@ def _inner_directory(name: str, directory_fd: int) -> int:
         raise FileExistsError(errno.EEXIST, os.strerror(errno.EEXIST)) from None
 
 
-def _apply_attributes(descriptor: int, path: str, wanted: object) -> None:
+def _apply_attributes(fd: int, path: str, wanted: object) -> None:
     """Apply the wanted attributes to a newly created directory."""
     if wanted is None:
         return
     try:
-        _apply_all(descriptor_path(descriptor, path), os.fstat(descriptor), wanted, Changes(), False, path)
+        _apply_all(descriptor_path(fd, path), os.fstat(fd), wanted, Changes(), False, path)
     except OSError as error:
         fail(path, "cannot change the attributes of %s: %s" % (path, error.strerror or error))

@@ -56,15 +56,15 @@ def _open(path: str) -> object:
 
 
 def _get(path: str, number: int) -> object:
-    descriptor = _open(path)
-    if descriptor is None:
+    fd = _open(path)
+    if fd is None:
         return None
     try:
-        answer = fcntl.ioctl(descriptor, number, struct.pack("L", 0))
+        answer = fcntl.ioctl(fd, number, struct.pack("L", 0))
     except OSError:
         return None
     finally:
-        os.close(descriptor)
+        os.close(fd)
     return struct.unpack("I", answer[:4])[0]
 
 
@@ -109,10 +109,10 @@ def wanted_flags(text: str, current: int) -> int:
 
 def write_flags(path: str, value: int) -> None:
     """Set the flags of a file. Raises OSError if the file system has no flags, or if permission is denied."""
-    descriptor = _open(path)
-    if descriptor is None:
+    fd = _open(path)
+    if fd is None:
         raise OSError(95, "%s does not support file attributes" % path)
     try:
-        fcntl.ioctl(descriptor, _ioctl_number(False, "f", 2), struct.pack("L", value))
+        fcntl.ioctl(fd, _ioctl_number(False, "f", 2), struct.pack("L", value))
     finally:
-        os.close(descriptor)
+        os.close(fd)

@@ -24,9 +24,9 @@ _KEPT_FLAGS = 0xF  # ro, nosuid, nodev and noexec have the same bits in statvfs(
 _CANNOT_START = 126
 
 
-def is_shared(status: object) -> bool:
+def is_shared(file_stat: object) -> bool:
     """Whether a user other than root may be able to write to a directory, given the directory's stat result."""
-    return status.st_uid != 0 or bool(status.st_mode & 0o022)
+    return file_stat.st_uid != 0 or bool(file_stat.st_mode & 0o022)
 
 
 def _may_swap(directory: object, entry: object) -> bool:
@@ -57,11 +57,11 @@ class Pin:
             - whether another user can swap it.
     """
 
-    descriptor = -1
+    fd = -1
 
     def __init__(self, path: str) -> None:
         """Resolve `path`. Raises ModuleFailed if another user's link points outside that user's directories."""
-        self.descriptor, self.path, self.steps = files.open_directory("/"), "/", []
+        self.fd, self.path, self.steps = files.open_directory("/"), "/", []
         self.missing, self.links = "", {}
         # The owners of the directories from / down to the current one. Another user's symlink is accepted only if that
         # user is among them, which means that the path ends inside one of the user's own directories.
@@ -72,8 +72,8 @@ class Pin:
         except OSError:
             self.complete = False
         is_root = os.geteuid() == 0
-        self.name = files.descriptor_path(self.descriptor, self.path)
-        self.blocks_links = self.shared = is_root and self.path != "/" and is_shared(os.fstat(self.descriptor))
+        self.name = files.descriptor_path(self.fd, self.path)
+        self.blocks_links = self.shared = is_root and self.path != "/" and is_shared(os.fstat(self.fd))
         self.swappable = is_root and any(step[-1] for step in self.steps)
         for user, link in self.links.items():
             if is_root and user not in self._ancestor_uids:
@@ -83,8 +83,8 @@ class Pin:
 
     def __del__(self) -> None:
         """Close the directory."""
-        if self.descriptor >= 0:
-            os.close(self.descriptor)
+        if self.fd >= 0:
+            os.close(self.fd)
 
     def _walk(self, path: str) -> None:
         """Resolve `path` one component at a time. Raises OSError at the first component that cannot be entered.
@@ -110,27 +110,27 @@ class Pin:
 
     def _step(self, name: str) -> object:
         """Enter the directory `name` and return None. If `name` is a symlink, return its target instead."""
-        directory, directory_status, path = self.path, os.fstat(self.descriptor), os.path.join(self.path, name)
-        with files.FileHandle(name, self.descriptor, path) as handle:
-            status, target = handle.status, None
-            if stat.S_ISLNK(status.st_mode):
+        directory, directory_stat, path = self.path, os.fstat(self.fd), os.path.join(self.path, name)
+        with files.FileHandle(name, self.fd, path) as handle:
+            file_stat, target = handle.file_stat, None
+            if stat.S_ISLNK(file_stat.st_mode):
                 # Reading through the file descriptor ensures that the owner and the target belong to the same link.
-                is_open = handle.descriptor >= 0
-                target = os.readlink("" if is_open else name, dir_fd=handle.descriptor if is_open else self.descriptor)
-                if status.st_uid != 0:
-                    self.links[status.st_uid] = path
+                is_open = handle.fd >= 0
+                target = os.readlink("" if is_open else name, dir_fd=handle.fd if is_open else self.fd)
+                if file_stat.st_uid != 0:
+                    self.links[file_stat.st_uid] = path
             else:
-                status = self._enter(name)
-                self._ancestor_uids.add(status.st_uid)
-        identity = (status.st_dev, status.st_ino) if target is None else target
-        self.steps.append((directory, path, identity, directory != "/" and _may_swap(directory_status, status)))
+                file_stat = self._enter(name)
+                self._ancestor_uids.add(file_stat.st_uid)
+        identity = (file_stat.st_dev, file_stat.st_ino) if target is None else target
+        self.steps.append((directory, path, identity, directory != "/" and _may_swap(directory_stat, file_stat)))
         return target
 
     def _enter(self, name: str) -> object:
         flags = getattr(os, "O_PATH", os.O_RDONLY) | os.O_DIRECTORY | os.O_NOFOLLOW
-        inner = os.open(name, flags, dir_fd=self.descriptor)
-        os.close(self.descriptor)
-        self.descriptor, self.path = inner, os.path.join(self.path, name)
+        inner = os.open(name, flags, dir_fd=self.fd)
+        os.close(self.fd)
+        self.fd, self.path = inner, os.path.join(self.path, name)
         return os.fstat(inner)
 
     def is_shared_below(self) -> bool:
@@ -157,10 +157,10 @@ class ScratchDirectory(Pin):
     def __init__(self, outer: Pin) -> None:
         """Create the directory inside `outer`, and pin it. Raises OSError."""
         self._outer, self._base = outer, ".pyplay-" + os.urandom(6).hex()
-        private = directories.make_private(self._base, outer.descriptor)
+        private = directories.make_private(self._base, outer.fd)
         try:
             super().__init__(os.path.join(outer.path, self._base))
-            if not os.path.samestat(os.fstat(private), os.fstat(self.descriptor)):
+            if not os.path.samestat(os.fstat(private), os.fstat(self.fd)):
                 raise OSError("%s was replaced while the task ran" % outer.path)
         finally:
             os.close(private)
@@ -170,8 +170,8 @@ class ScratchDirectory(Pin):
 
     def __exit__(self, *exc_info: object) -> None:
         for name in os.listdir(self.name):
-            os.rename(name, name, src_dir_fd=self.descriptor, dst_dir_fd=self._outer.descriptor)
-        remove_if_empty(self._base, self._outer.descriptor)
+            os.rename(name, name, src_dir_fd=self.fd, dst_dir_fd=self._outer.fd)
+        remove_if_empty(self._base, self._outer.fd)
 
 
 def remove_if_empty(path: str, directory: object = None) -> None:
@@ -194,7 +194,7 @@ def pin_or_create(path: str) -> Pin:
         if pin.complete:
             break
         try:
-            os.mkdir(pin.missing, dir_fd=pin.descriptor)
+            os.mkdir(pin.missing, dir_fd=pin.fd)
         except FileExistsError:
             pass
         except OSError as error:
@@ -260,8 +260,10 @@ class _Enforcer:
                     self._freeze(directory)
                 if path in frozen:
                     continue  # it was verified before its snapshot was mounted
-                status = os.lstat(path)
-                if identity != (os.readlink(path) if stat.S_ISLNK(status.st_mode) else (status.st_dev, status.st_ino)):
+                file_stat = os.lstat(path)
+                if identity != (
+                    os.readlink(path) if stat.S_ISLNK(file_stat.st_mode) else (file_stat.st_dev, file_stat.st_ino)
+                ):
                     raise OSError("%s was replaced while the task ran" % path)
             if pin.blocks_links:
                 self._mount(pin.path, pin.path, _BIND | _RECURSIVE)
@@ -270,10 +272,10 @@ class _Enforcer:
     def _freeze(self, directory: str) -> None:
         """Replace `directory` by a snapshot: mount a tmpfs over it, and bind-mount its current entries into that."""
         real = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
-        status = os.fstat(real)
-        mode = stat.S_IMODE(status.st_mode)
+        file_stat = os.fstat(real)
+        mode = stat.S_IMODE(file_stat.st_mode)
         try:  # keep the owner, because git would trust a repository that seems to belong to root
-            self._mount("tmpfs", directory, 0, b"mode=%o,uid=%d" % (mode, status.st_uid))
+            self._mount("tmpfs", directory, 0, b"mode=%o,uid=%d" % (mode, file_stat.st_uid))
         except OSError as error:
             if error.errno != errno.EINVAL:  # the owner is outside of our user namespace
                 raise
@@ -291,11 +293,11 @@ class _Enforcer:
 
     def _copy_entry(self, name: str, real: int, path: str) -> None:
         with files.FileHandle(name, real, path) as handle:
-            if stat.S_ISLNK(handle.status.st_mode):
-                os.symlink(os.readlink("", dir_fd=handle.descriptor), path)
-                os.lchown(path, handle.status.st_uid, handle.status.st_gid)
+            if stat.S_ISLNK(handle.file_stat.st_mode):
+                os.symlink(os.readlink("", dir_fd=handle.fd), path)
+                os.lchown(path, handle.file_stat.st_uid, handle.file_stat.st_gid)
                 return
-            (os.mkdir if stat.S_ISDIR(handle.status.st_mode) else os.mknod)(path)
+            (os.mkdir if stat.S_ISDIR(handle.file_stat.st_mode) else os.mknod)(path)
             self._mount(handle.name, path, _BIND | _RECURSIVE)
 
     def _restrict(self, path: str, flag: int) -> None:

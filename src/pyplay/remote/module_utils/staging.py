@@ -26,17 +26,17 @@ def remove_abandoned(directory: int) -> None:
         if not name.startswith(PREFIX):
             continue
         try:
-            descriptor = os.open(name, _ENTER, dir_fd=directory)
+            fd = os.open(name, _ENTER, dir_fd=directory)
         except OSError:
             continue
         try:
-            if os.fstat(descriptor).st_uid == os.geteuid():
-                fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            if os.fstat(fd).st_uid == os.geteuid():
+                fcntl.flock(fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 _remove(name, directory)
         except OSError:
             continue
         finally:
-            os.close(descriptor)
+            os.close(fd)
 
 
 def _remove(name: str, directory: int) -> None:
@@ -69,18 +69,18 @@ class Stage:
         self.directories = {}  # the mirrored directories: {relative path: stat result}
         self.fallback_directory = None  # the file descriptor of the stage's parent, if that is not the tree
         self.outer = -1  # a private, locked directory; the stage is its subdirectory "d", whose mode may change
-        self.top_stat = os.fstat(tree.descriptor)  # `close` restores the tree's times from this
+        self.top_stat = os.fstat(tree.fd)  # `close` restores the tree's times from this
         try:
-            self.name = self._make(tree.descriptor)
+            self.name = self._make(tree.fd)
         except OSError as error:
             if error.errno not in _NOT_WRITABLE:
                 raise
             self.fallback_directory = os.open(tempfile.gettempdir(), os.O_RDONLY | os.O_DIRECTORY)
             self.name = self._make(self.fallback_directory)
         os.mkdir("d", 0o700, dir_fd=self.outer)
-        self.descriptor = os.open("d", _ENTER, dir_fd=self.outer)
+        self.fd = os.open("d", _ENTER, dir_fd=self.outer)
         parent_path = tree.path if self.fallback_directory is None else tempfile.gettempdir()
-        self.path = files.descriptor_path(self.descriptor, os.path.join(parent_path, self.name, "d"))
+        self.path = files.descriptor_path(self.fd, os.path.join(parent_path, self.name, "d"))
         self.directories["."] = None
 
     def _make(self, directory_fd: int) -> str:
@@ -104,15 +104,15 @@ class Stage:
 
     def close(self) -> None:
         """Remove the stage, including any files that were not moved."""
-        directory_fd = self.tree.descriptor if self.fallback_directory is None else self.fallback_directory
+        directory_fd = self.tree.fd if self.fallback_directory is None else self.fallback_directory
         try:
             _remove(self.name, directory_fd)
-            os.utime(self.tree.descriptor, ns=(self.top_stat.st_atime_ns, self.top_stat.st_mtime_ns))
+            os.utime(self.tree.fd, ns=(self.top_stat.st_atime_ns, self.top_stat.st_mtime_ns))
         except OSError:
             pass  # the next run removes it
-        for descriptor in (self.descriptor, self.outer, self.fallback_directory):
-            if descriptor is not None:
-                os.close(descriptor)
+        for fd in (self.fd, self.outer, self.fallback_directory):
+            if fd is not None:
+                os.close(fd)
 
     # Mirroring
 
@@ -122,7 +122,7 @@ class Stage:
         If `whole` is true, an existing file at `path` is mirrored too, as an empty file with the same times. Raises
         OSError.
         """
-        open_directories, trail = [os.dup(self.tree.descriptor)], []
+        open_directories, trail = [os.dup(self.tree.fd)], []
         parts, links = _parts(path), 0
         try:
             while parts:
@@ -133,18 +133,18 @@ class Stage:
                     os.close(open_directories.pop())
                     trail.pop()
                     continue
-                status = files.lstat(part, open_directories[-1])
-                if status is None:
+                file_stat = files.lstat(part, open_directories[-1])
+                if file_stat is None:
                     return
                 inner = os.path.join(*trail, part)
-                if stat.S_ISDIR(status.st_mode):
+                if stat.S_ISDIR(file_stat.st_mode):
                     open_directories.append(os.open(part, _ENTER, dir_fd=open_directories[-1]))
                     trail.append(part)
                     self._mirror_directory(inner)
                     continue
-                if not stat.S_ISLNK(status.st_mode) or (whole and not parts):
+                if not stat.S_ISLNK(file_stat.st_mode) or (whole and not parts):
                     if parts or whole:
-                        self._add_placeholder(inner, status)
+                        self._add_placeholder(inner, file_stat)
                     return
                 link_target = self._mirror_link(part, open_directories[-1], inner, len(trail), bool(parts))
                 links += 1
@@ -152,21 +152,21 @@ class Stage:
                     return
                 parts = _parts(link_target) + parts
         finally:
-            for descriptor in open_directories:
-                os.close(descriptor)
+            for fd in open_directories:
+                os.close(fd)
 
     def _mirror_directory(self, inner: str) -> None:
         if inner not in self.directories:
-            os.mkdir(inner, 0o700, dir_fd=self.descriptor)
+            os.mkdir(inner, 0o700, dir_fd=self.fd)
             self.directories[inner] = None
 
-    def _add_placeholder(self, inner: str, status: object) -> None:
+    def _add_placeholder(self, inner: str, file_stat: object) -> None:
         """Create an empty file in the stage that stands for a file in the tree, and has the same times."""
         try:
-            os.close(os.open(inner, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600, dir_fd=self.descriptor))
+            os.close(os.open(inner, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600, dir_fd=self.fd))
         except FileExistsError:
             return
-        os.utime(inner, ns=(status.st_atime_ns, status.st_mtime_ns), dir_fd=self.descriptor)
+        os.utime(inner, ns=(file_stat.st_atime_ns, file_stat.st_mtime_ns), dir_fd=self.fd)
         self._remember_mirrored(inner)
 
     def _mirror_link(self, name: str, directory_fd: int, inner: str, depth: int, is_traversed: bool) -> object:
@@ -187,7 +187,7 @@ class Stage:
                 raise OSError(errno.EXDEV, "its link %s points outside it" % inner)
             return None
         try:
-            os.symlink(link_target, inner, dir_fd=self.descriptor)
+            os.symlink(link_target, inner, dir_fd=self.fd)
         except FileExistsError:
             pass
         else:
@@ -203,9 +203,9 @@ class Stage:
         except OSError:
             return  # the program will report the missing file
         try:
-            status = files.lstat(name, directory_fd)
-            if status is not None and stat.S_ISREG(status.st_mode):
-                os.link(name, path, src_dir_fd=directory_fd, dst_dir_fd=self.descriptor, follow_symlinks=False)
+            file_stat = files.lstat(name, directory_fd)
+            if file_stat is not None and stat.S_ISREG(file_stat.st_mode):
+                os.link(name, path, src_dir_fd=directory_fd, dst_dir_fd=self.fd, follow_symlinks=False)
                 self._remember_mirrored(path)
         except OSError:
             return  # the program will report the missing file
@@ -218,7 +218,7 @@ class Stage:
         `mirror` must have been called for the path. Raises OSError.
         """
         parent_path, name = os.path.split(path)
-        stage = trees.Tree(self.path, True, self.descriptor)
+        stage = trees.Tree(self.path, True, self.fd)
         try:
             with stage, trees.Subdirectory(stage, parent_path) as target, trees.Subdirectory(
                 self.tree, parent_path
@@ -229,8 +229,8 @@ class Stage:
         return True
 
     def _remember_mirrored(self, inner: str) -> None:
-        status = os.lstat(inner, dir_fd=self.descriptor)
-        self.mirrored_files[status.st_dev, status.st_ino] = _fingerprint(status)
+        file_stat = os.lstat(inner, dir_fd=self.fd)
+        self.mirrored_files[file_stat.st_dev, file_stat.st_ino] = _fingerprint(file_stat)
 
     def copy_attributes(self, occupied: bool = False) -> None:
         """Copy the attributes of the tree's directories to their mirrors, because new files inherit from them.
@@ -240,12 +240,12 @@ class Stage:
         """
         for inner in sorted(self.directories, key=len, reverse=True):
             with trees.Subdirectory(self.tree, inner) as real:
-                status = os.fstat(real)
-                copy = os.open(inner, _ENTER, dir_fd=self.descriptor)
+                file_stat = os.fstat(real)
+                copy = os.open(inner, _ENTER, dir_fd=self.fd)
                 try:
                     if occupied and inner != "." and os.listdir(real):
-                        self._add_placeholder(os.path.join(inner, PREFIX), status)
-                    files.copy_attributes(real, copy, status)
+                        self._add_placeholder(os.path.join(inner, PREFIX), file_stat)
+                    files.copy_attributes(real, copy, file_stat)
                     self.directories[inner] = os.fstat(copy)
                 finally:
                     os.close(copy)
@@ -258,7 +258,7 @@ class Stage:
         A first pass looks for conflicts, so that most errors are raised before any file has moved.
         """
         for visit in (self._check, self._merge):
-            self._walk(self.descriptor, self.tree.descriptor, ".", visit)
+            self._walk(self.fd, self.tree.fd, ".", visit)
 
     def _walk(self, source: int, target: int, inner: str, visit: object) -> None:
         """Call `visit` for each entry that the program wrote in one directory of the stage.
@@ -270,10 +270,10 @@ class Stage:
         if visit == self._merge and os.geteuid() != 0:
             os.fchmod(source, 0o700)  # the archive's mode may forbid moving files out of it
         for name in sorted(os.listdir(source)):
-            status = os.lstat(name, dir_fd=source)
-            if self.mirrored_files.get((status.st_dev, status.st_ino)) == _fingerprint(status):
+            file_stat = os.lstat(name, dir_fd=source)
+            if self.mirrored_files.get((file_stat.st_dev, file_stat.st_ino)) == _fingerprint(file_stat):
                 continue
-            visit(name, status, source, target, os.path.normpath(os.path.join(inner, name)))
+            visit(name, file_stat, source, target, os.path.normpath(os.path.join(inner, name)))
         if visit == self._merge:
             self._apply_attribute_changes(now, target, inner)
 
@@ -288,55 +288,55 @@ class Stage:
         finally:
             os.close(inner_source)
 
-    def _check(self, name: str, status: object, source: int, target: int, inner: str) -> None:
+    def _check(self, name: str, file_stat: object, source: int, target: int, inner: str) -> None:
         """Raise OSError if a file would replace a directory that is not empty."""
         existing = files.lstat(name, target)
         if existing is None or not stat.S_ISDIR(existing.st_mode):
             return
-        if stat.S_ISDIR(status.st_mode):
+        if stat.S_ISDIR(file_stat.st_mode):
             self._descend(name, source, target, inner, self._check)
             return
-        descriptor = os.open(name, _ENTER, dir_fd=target)
+        fd = os.open(name, _ENTER, dir_fd=target)
         try:
-            if os.listdir(descriptor):
+            if os.listdir(fd):
                 raise OSError(errno.EISDIR, "%s is a non-empty directory" % inner)
         finally:
-            os.close(descriptor)
+            os.close(fd)
 
-    def _merge(self, name: str, status: object, source: int, target: int, inner: str) -> None:
+    def _merge(self, name: str, file_stat: object, source: int, target: int, inner: str) -> None:
         existing = files.lstat(name, target)
         if existing is not None and stat.S_ISDIR(existing.st_mode):
-            if stat.S_ISDIR(status.st_mode):
+            if stat.S_ISDIR(file_stat.st_mode):
                 self._descend(name, source, target, inner, self._merge)
                 return
             os.rmdir(name, dir_fd=target)
-        elif existing is not None and stat.S_ISDIR(status.st_mode):
+        elif existing is not None and stat.S_ISDIR(file_stat.st_mode):
             os.unlink(name, dir_fd=target)
         try:
-            _rename(name, status, source, target)
+            _rename(name, file_stat, source, target)
         except OSError as error:
             if error.errno != errno.EXDEV:
                 raise
-            self._copy_across(name, status, source, target)
+            self._copy_across(name, file_stat, source, target)
 
-    def _copy_across(self, name: str, status: object, source: int, target: int) -> None:
+    def _copy_across(self, name: str, file_stat: object, source: int, target: int) -> None:
         """Move an entry to another file system, by copying it to a temporary name there and renaming it."""
-        if stat.S_ISDIR(status.st_mode):
+        if stat.S_ISDIR(file_stat.st_mode):
             os.mkdir(name, 0o700, dir_fd=target)
             self._descend(name, source, target, "/", self._merge)
             with trees.Subdirectory(source, name) as old, trees.Subdirectory(target, name) as new:
-                files.copy_attributes(old, new, status)
+                files.copy_attributes(old, new, file_stat)
             return
-        if stat.S_ISREG(status.st_mode):
+        if stat.S_ISREG(file_stat.st_mode):
             _copy(name, source, target)
             return
         temporary = files.temporary_prefix(name) + os.urandom(6).hex()
-        if stat.S_ISLNK(status.st_mode):
+        if stat.S_ISLNK(file_stat.st_mode):
             os.symlink(os.readlink(name, dir_fd=source), temporary, dir_fd=target)
         else:
-            os.mknod(temporary, status.st_mode, status.st_rdev, dir_fd=target)
+            os.mknod(temporary, file_stat.st_mode, file_stat.st_rdev, dir_fd=target)
         if os.geteuid() == 0:
-            os.chown(temporary, status.st_uid, status.st_gid, dir_fd=target, follow_symlinks=False)
+            os.chown(temporary, file_stat.st_uid, file_stat.st_gid, dir_fd=target, follow_symlinks=False)
         os.rename(temporary, name, src_dir_fd=target, dst_dir_fd=target)
 
     def _apply_attribute_changes(self, now: object, target: int, inner: str) -> None:
@@ -362,37 +362,37 @@ def _copy(name: str, source: int, target: int) -> None:
     if stat.S_ISLNK(os.lstat(name, dir_fd=source).st_mode):
         os.symlink(os.readlink(name, dir_fd=source), name, dir_fd=target)
         return
-    descriptor = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=source)
+    fd = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=source)
     try:
-        status = os.fstat(descriptor)
-        if not stat.S_ISREG(status.st_mode):
+        file_stat = os.fstat(fd)
+        if not stat.S_ISREG(file_stat.st_mode):
             raise OSError(errno.EINVAL, "%s is not a regular file" % name)
         replacement = files.Replacement(name, follow=False, directory=target)
-        with open(descriptor, "rb", buffering=0, closefd=False) as stream, replacement as new:
+        with open(fd, "rb", buffering=0, closefd=False) as stream, replacement as new:
             files.copy_stream(stream, new)
-            new.commit_as(files.descriptor_path(descriptor, ""), status)
+            new.commit_as(files.descriptor_path(fd, ""), file_stat)
     finally:
-        os.close(descriptor)
+        os.close(fd)
 
 
-def _rename(name: str, status: object, source: int, target: int) -> None:
+def _rename(name: str, file_stat: object, source: int, target: int) -> None:
     """Move an entry to another directory. A read-only directory is made writable meanwhile, as rename requires."""
-    mode = stat.S_IMODE(status.st_mode)
-    if not stat.S_ISDIR(status.st_mode) or mode & 0o200 or os.geteuid() == 0:
+    mode = stat.S_IMODE(file_stat.st_mode)
+    if not stat.S_ISDIR(file_stat.st_mode) or mode & 0o200 or os.geteuid() == 0:
         os.rename(name, name, src_dir_fd=source, dst_dir_fd=target)
         return
-    descriptor = os.open(name, _ENTER, dir_fd=source)
+    fd = os.open(name, _ENTER, dir_fd=source)
     try:
-        os.fchmod(descriptor, mode | 0o200)
+        os.fchmod(fd, mode | 0o200)
         os.rename(name, name, src_dir_fd=source, dst_dir_fd=target)
     finally:
-        os.fchmod(descriptor, mode)
-        os.close(descriptor)
+        os.fchmod(fd, mode)
+        os.close(fd)
 
 
-def _fingerprint(status: object) -> tuple:
+def _fingerprint(file_stat: object) -> tuple:
     """Return a value that changes when the file is written to, even on a file system with coarse timestamps."""
-    return status.st_ctime_ns, status.st_mtime_ns, status.st_size
+    return file_stat.st_ctime_ns, file_stat.st_mtime_ns, file_stat.st_size
 
 
 def _parts(path: str) -> list:

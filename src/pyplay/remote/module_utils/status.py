@@ -28,21 +28,21 @@ PERMISSIONS = (
 )
 
 
-def status_facts(path: str, status: object) -> dict:
+def status_facts(path: str, file_stat: object) -> dict:
     """Return the result fields for an `os.stat` result: mode, file type, owner, size, times and permissions."""
-    mode = status.st_mode
+    mode = file_stat.st_mode
     facts = {
         "path": path,
         "mode": modes.format_mode(mode),
-        "uid": status.st_uid,
-        "gid": status.st_gid,
-        "size": status.st_size,
-        "inode": status.st_ino,
-        "dev": status.st_dev,
-        "nlink": status.st_nlink,
-        "atime": status.st_atime,
-        "mtime": status.st_mtime,
-        "ctime": status.st_ctime,
+        "uid": file_stat.st_uid,
+        "gid": file_stat.st_gid,
+        "size": file_stat.st_size,
+        "inode": file_stat.st_ino,
+        "dev": file_stat.st_dev,
+        "nlink": file_stat.st_nlink,
+        "atime": file_stat.st_atime,
+        "mtime": file_stat.st_mtime,
+        "ctime": file_stat.st_ctime,
     }
     facts.update((name, test(mode)) for name, test in KINDS)
     facts.update((name, bool(mode & bit)) for name, bit in PERMISSIONS)

@@ -43,8 +43,8 @@ def finish(
             module.fail("cannot create the directory of %s: %s" % (path, error.strerror or error))
         attributes = files.replace_content(path, after, wanted, args["validate"], original)
     elif before is None:
-        status = os.stat_result((_new_mode(), 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
-        attributes = files.predict(status, wanted, path)
+        file_stat = os.stat_result((_new_mode(), 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
+        attributes = files.predict(file_stat, wanted, path)
     else:
         attributes = original.apply(path, wanted, module.check_mode)
     if validation and attributes.validation:

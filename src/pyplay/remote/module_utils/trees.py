@@ -56,7 +56,7 @@ class Tree:
         """Open the directory at `path`. If it is already open, pass its file descriptor. Raises OSError."""
         self.path = path
         self.strict = strict
-        self.descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY) if directory_fd is None else os.dup(directory_fd)
+        self.fd = os.open(path, os.O_RDONLY | os.O_DIRECTORY) if directory_fd is None else os.dup(directory_fd)
 
     def __enter__(self) -> "Tree":
         return self
@@ -66,13 +66,13 @@ class Tree:
 
     def close(self) -> None:
         """Close the directory."""
-        if self.descriptor >= 0:
-            os.close(self.descriptor)
-            self.descriptor = -1
+        if self.fd >= 0:
+            os.close(self.fd)
+            self.fd = -1
 
     def enter(self, path: str) -> int:
         """Open the directory at `path`, relative to the tree, and return a new file descriptor. Raises OSError."""
-        open_directories = [os.dup(self.descriptor)]  # from the top of the tree down to the current directory
+        open_directories = [os.dup(self.fd)]  # from the top of the tree down to the current directory
         try:
             parts, links = _parts(path), 0
             while parts:
@@ -103,8 +103,8 @@ class Tree:
                     open_directories.append(self._follow_outside(part, open_directories[-1]))
             return open_directories.pop()
         finally:
-            for descriptor in open_directories:
-                os.close(descriptor)
+            for fd in open_directories:
+                os.close(fd)
 
     def inside(self, path: str) -> object:
         """Convert an absolute path to a path relative to the tree.
@@ -131,9 +131,9 @@ class Tree:
         Raises OSError if it is not trusted.
         """
         with files.FileHandle(name, directory_fd) as link:
-            if self.strict or link.status.st_uid not in (0, os.geteuid()):
+            if self.strict or link.file_stat.st_uid not in (0, os.geteuid()):
                 raise OSError(errno.EXDEV, "its link %s points outside it and belongs to another user" % name)
-            link_location = ("", link.descriptor) if link.descriptor >= 0 else (name, directory_fd)
+            link_location = ("", link.fd) if link.fd >= 0 else (name, directory_fd)
             return os.open(
                 os.readlink(link_location[0], dir_fd=link_location[1]),
                 os.O_RDONLY | os.O_DIRECTORY,
@@ -147,15 +147,15 @@ class Subdirectory:
     def __init__(self, parent: object, path: str) -> None:
         """Open the directory at `path`, relative to `parent`, which is a Tree or a file descriptor. Raises OSError."""
         if isinstance(parent, Tree):
-            self.descriptor = parent.enter(path)
+            self.fd = parent.enter(path)
         else:
-            self.descriptor = os.open(path, _ENTER, dir_fd=parent)
+            self.fd = os.open(path, _ENTER, dir_fd=parent)
 
     def __enter__(self) -> int:
-        return self.descriptor
+        return self.fd
 
     def __exit__(self, *exc_info: object) -> None:
-        os.close(self.descriptor)
+        os.close(self.fd)
 
 
 def _read_link(name: str, directory_fd: int) -> str:

@@ -19,8 +19,8 @@ class EditLock:
     def __init__(self, directory):
         self._path, self._fd = None, None
         try:
-            status = os.stat(directory)
-            self._wait(".pyplay-edit-%d-%d-%d" % (os.geteuid(), status.st_dev, status.st_ino))
+            file_stat = os.stat(directory)
+            self._wait(".pyplay-edit-%d-%d-%d" % (os.geteuid(), file_stat.st_dev, file_stat.st_ino))
         except OSError:  # the directory is missing, or the file system has no locks
             self._close()
 
@@ -46,8 +46,8 @@ class EditLock:
                 self._fd = os.open(self._path, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK, 0o600)
             except OSError:
                 continue
-            status = os.fstat(self._fd)
-            if status.st_uid == os.geteuid() and not status.st_mode & 0o077:
+            file_stat = os.fstat(self._fd)
+            if file_stat.st_uid == os.geteuid() and not file_stat.st_mode & 0o077:
                 return True
             self._close()
         return False

@@ -19,16 +19,16 @@ _UNOBSERVED = ("attributes", "seuser", "serole", "setype", "selevel", "modificat
 
 def observe(real, content=True):
     """Return the attributes of a path, or None if it is missing. Raises OSError."""
-    status = files.lstat(real)
-    if status is None:
+    file_stat = files.lstat(real)
+    if file_stat is None:
         return None
-    kind = type_of(status)
-    attributes = {"type": kind, "owner": files.user_name(status.st_uid), "group": files.group_name(status.st_gid)}
+    kind = type_of(file_stat)
+    attributes = {"type": kind, "owner": files.user_name(file_stat.st_uid), "group": files.group_name(file_stat.st_gid)}
     if kind == "link":
         return dict(attributes, target=os.readlink(real))
     if kind == "file" and content and os.access(real, os.R_OK):
         attributes["content"] = files.checksum(real)
-    return dict(attributes, mode=modes.format_mode(status.st_mode))
+    return dict(attributes, mode=modes.format_mode(file_stat.st_mode))
 
 
 def path_target(paths, real, wanted, content=True, **options):

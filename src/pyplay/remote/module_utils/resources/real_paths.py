@@ -17,9 +17,9 @@ class UnknownHomeError(ModuleFailed):
     """A path begins with `~NAME`, and there is no such user."""
 
 
-def type_of(status):
+def type_of(file_stat):
     """Return `file`, `directory`, `link` or `other` for an lstat result."""
-    return _TYPES.get(stat.S_IFMT(status.st_mode), "other")
+    return _TYPES.get(stat.S_IFMT(file_stat.st_mode), "other")
 
 
 def tree(path):

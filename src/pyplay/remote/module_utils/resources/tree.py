@@ -37,10 +37,11 @@ class Archive(Survey):
         args, paths, notes, check = self.args, self.paths, self.module.notes, self.module.check_mode
         real = paths.real(notes.get("directory", args["dest"]))
         names, different = notes.get("members", ()), notes.get("different", {})
-        new = sorted(name for name, status in different.items() if status is None)
+        new = sorted(name for name, file_stat in different.items() if file_stat is None)
         all_new = bool(result.get("failed") or (new and len(new) == len(names)))
         states = [
-            "%s %s" % (name, status and (status.st_size, status.st_mtime_ns)) for name, status in different.items()
+            "%s %s" % (name, file_stat and (file_stat.st_size, file_stat.st_mtime_ns))
+            for name, file_stat in different.items()
         ]
         identity = identity_of(real, os.path.basename(args["src"].partition("?")[0]))
         archive = _target_from_differences("archive", identity, not all_new, states, check)

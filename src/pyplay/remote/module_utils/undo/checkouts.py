@@ -19,9 +19,9 @@ def undo(context, item):
     Raises LeftInPlace, OSError or ModuleFailed.
     """
     with OpenPath(context, item["id"]) as checkout:
-        if checkout.status is not None and not stat.S_ISDIR(checkout.status.st_mode):
+        if checkout.file_stat is not None and not stat.S_ISDIR(checkout.file_stat.st_mode):
             raise LeftInPlace(CHANGED)
-        if checkout.status is None or not checkout.members():
+        if checkout.file_stat is None or not checkout.members():
             return GONE
         if item["kept"].get("directory") == "used":
             raise LeftInPlace("its directory already contained files")
@@ -44,7 +44,7 @@ def _run_vcs(checkout, name, *arguments):
     """
     module = checkout.context.module
     program, pin = module.find_program(name), pinning.Pin(checkout.path)
-    if not os.path.samestat(os.fstat(pin.descriptor), checkout.status):
+    if not os.path.samestat(os.fstat(pin.fd), checkout.file_stat):
         raise LeftInPlace(CHANGED)
     if program is not None and "." + name in checkout.members():
         options = {"cwd": checkout.path, "environment": {"GIT_OPTIONAL_LOCKS": "0"}, "prepare": pinning.enforcer([pin])}

@@ -53,11 +53,11 @@ def _open_parent(path):
     Returns None if the directory does not exist. Raises LeftInPlace or OSError.
     """
     flags = getattr(os, "O_PATH", os.O_RDONLY) | os.O_DIRECTORY | os.O_NOFOLLOW
-    descriptor = os.open("/", flags)
+    fd = os.open("/", flags)
     for name in path.split("/")[1:-1]:
-        outer = descriptor
+        outer = fd
         try:
-            descriptor = os.open(name, flags, dir_fd=outer)
+            fd = os.open(name, flags, dir_fd=outer)
         except FileNotFoundError:
             return None
         except OSError as error:
@@ -66,51 +66,47 @@ def _open_parent(path):
             raise
         finally:
             os.close(outer)
-    return descriptor
+    return fd
 
 
 class OpenPath:
     """A context manager that keeps a path and its parent directory open. Raises LeftInPlace or OSError.
 
-    No symlink is followed, because the path contained none when it was recorded. `status` is the path's lstat, or None
-    if it does not exist.
+    No symlink is followed, because the path contained none when it was recorded. `file_stat` is the path's lstat
+    result, or None if the path does not exist.
     """
 
     def __init__(self, context, path):
         self.context, self.path, self.name = context, path, os.path.basename(path)
         if not self.name or not path.startswith("/") or os.path.normpath(path) != path:
             raise LeftInPlace("pyplay never removes this path")
-        self.parent, self.held, self.status = _open_parent(path), None, None
+        self.parent, self.handle, self.file_stat = _open_parent(path), None, None
         if self.parent is not None and path not in context.gone and files.lstat(self.name, self.parent):
-            self.held = files.FileHandle(self.name, self.parent, path)
-            self.status = self.held.status
+            self.handle = files.FileHandle(self.name, self.parent, path)
+            self.file_stat = self.handle.file_stat
 
     def __enter__(self):
         return self
 
     def __exit__(self, *exc_info):
-        if self.held is not None:
-            self.held.__exit__()
+        if self.handle is not None:
+            self.handle.__exit__()
         if self.parent is not None:
             os.close(self.parent)
 
     def digest(self):
         """Return the digest of the file's content."""
         data = self.context.texts.get(self.path)
-        return files.checksum(self.held.name) if data is None else files.digest_of(data)
+        return files.checksum(self.handle.name) if data is None else files.digest_of(data)
 
     def members(self):
         """Return the names in the directory."""
-        return sorted(name for name in os.listdir(self.held.name) if self.path + "/" + name not in self.context.gone)
+        return sorted(name for name in os.listdir(self.handle.name) if self.path + "/" + name not in self.context.gone)
 
     def original(self):
         """Return the file as a `files.Original`, ready to be edited. Raises LeftInPlace if it is not a regular file."""
-        original = files.Original(self.path, False, self.parent) if stat.S_ISREG(self.status.st_mode) else None
-        if (
-            original is None
-            or original.data is None
-            or not os.path.samestat(os.fstat(original.descriptor), self.status)
-        ):
+        original = files.Original(self.path, False, self.parent) if stat.S_ISREG(self.file_stat.st_mode) else None
+        if original is None or original.data is None or not os.path.samestat(os.fstat(original.fd), self.file_stat):
             raise LeftInPlace("its file has been replaced by something else")
         return original
 
@@ -120,13 +116,13 @@ class OpenPath:
             self.context.gone.add(self.path)
             return
         self.check_unchanged()
-        (os.rmdir if stat.S_ISDIR(self.status.st_mode) else os.unlink)(self.name, dir_fd=self.parent)
+        (os.rmdir if stat.S_ISDIR(self.file_stat.st_mode) else os.unlink)(self.name, dir_fd=self.parent)
 
     def check_unchanged(self):
         """Raise LeftInPlace if the file was modified or replaced since it was opened."""
         now = os.lstat(self.name, dir_fd=self.parent)
-        was_modified = not stat.S_ISDIR(now.st_mode) and now.st_ctime_ns != self.status.st_ctime_ns
-        if was_modified or not os.path.samestat(now, self.status):
+        was_modified = not stat.S_ISDIR(now.st_mode) and now.st_ctime_ns != self.file_stat.st_ctime_ns
+        if was_modified or not os.path.samestat(now, self.file_stat):
             raise LeftInPlace(CHANGED)
 
     def clear(self):
@@ -137,7 +133,7 @@ class OpenPath:
             if self.context.check:
                 self.context.gone.add(self.path + "/" + name)
             else:
-                trees.remove(self.held.name + "/" + name)
+                trees.remove(self.handle.name + "/" + name)
 
 
 def mount_points():

@@ -42,7 +42,7 @@ def undo(context, item):
         home = os.path.expanduser(item["id"].partition("/")[0])
         name = os.path.join(os.path.realpath(home), os.path.relpath(name, home))
     with OpenPath(context, name) as file:
-        if file.status is None:
+        if file.file_stat is None:
             return GONE
         original = file.original()
         old = context.texts.get(name, original.data)

@@ -26,7 +26,7 @@ def undo(context, item):
             return _remove(target, item)
         if applied is None or "content" in undo_data or _type_and_target(former) != _type_and_target(applied):
             return _replace(target, item)
-        if target.status is None or type_of(target.status) != applied.get("type"):
+        if target.file_stat is None or type_of(target.file_stat) != applied.get("type"):
             raise LeftInPlace(CHANGED)
         return _restore_attributes(target, applied, former)
 
@@ -36,13 +36,13 @@ def _type_and_target(attributes):
 
 
 def _observe(target):
-    status = target.status
+    file_stat = target.file_stat
     return {
-        "type": type_of(status),
-        "target": os.readlink(target.name, dir_fd=target.parent) if stat.S_ISLNK(status.st_mode) else None,
-        "owner": files.user_name(status.st_uid),
-        "group": files.group_name(status.st_gid),
-        "mode": modes.format_mode(status.st_mode),
+        "type": type_of(file_stat),
+        "target": os.readlink(target.name, dir_fd=target.parent) if stat.S_ISLNK(file_stat.st_mode) else None,
+        "owner": files.user_name(file_stat.st_uid),
+        "group": files.group_name(file_stat.st_gid),
+        "mode": modes.format_mode(file_stat.st_mode),
     }
 
 
@@ -62,12 +62,12 @@ def _check_is_as_applied(target, item):
 
 
 def _remove(target, item):
-    if target.status is None:
+    if target.file_stat is None:
         return GONE
     objection = units.needed_by_service(item, [target.path])
     if objection:
         raise objection
-    if item.get("with_data") and stat.S_ISDIR(target.status.st_mode):
+    if item.get("with_data") and stat.S_ISDIR(target.file_stat.st_mode):
         if _observe(target)["owner"] != item["applied"].get("owner"):
             raise LeftInPlace("its owner has changed")
         target.clear()
@@ -86,7 +86,7 @@ def _replace(target, item):
     if former.get("type") != "link" and not (packed and former.get("type") == "file"):
         raise LeftInPlace("cannot be undone: its previous content was not saved")
     data = unpack(packed) if former["type"] == "file" else None
-    if target.status is not None:
+    if target.file_stat is not None:
         if _type_and_target(_observe(target)) == _type_and_target(former) and (
             data is None or target.digest() == files.digest_of(data)
         ):
@@ -103,9 +103,9 @@ def _replace(target, item):
 
 def _write(target, former, data):
     wanted = files.WantedAttributes(*map(former.get, _ATTRIBUTES))
-    if target.status is not None:
+    if target.file_stat is not None:
         target.check_unchanged()
-        if stat.S_ISDIR(target.status.st_mode):
+        if stat.S_ISDIR(target.file_stat.st_mode):
             target.remove()
     if data is not None:
         with files.Replacement(target.path, wanted, follow=False, directory=target.parent) as new:
@@ -116,7 +116,7 @@ def _write(target, former, data):
     os.symlink(former["target"], link_name, dir_fd=target.parent)
     os.rename(link_name, target.name, src_dir_fd=target.parent, dst_dir_fd=target.parent)
     with files.FileHandle(target.name, target.parent, target.path) as link:
-        if stat.S_ISLNK(link.status.st_mode):
+        if stat.S_ISLNK(link.file_stat.st_mode):
             _chown(link, wanted, target.path)
 
 
@@ -131,17 +131,17 @@ def _restore_attributes(target, applied, former):
     if any(now[name] != applied.get(name) for name in ["owner", *to_restore]):
         raise LeftInPlace(CHANGED)
     mode = int(to_restore.get("mode", now["mode"]), 8)
-    if now["type"] == "file" and mode & 0o6000 and target.status.st_uid not in (0, os.geteuid()):
+    if now["type"] == "file" and mode & 0o6000 and target.file_stat.st_uid not in (0, os.geteuid()):
         raise LeftInPlace("set-id bits are not restored on a file that another user could write")
     if not target.context.check:
-        _chown(target.held, files.WantedAttributes(to_restore.get("owner"), to_restore.get("group")), target.path)
+        _chown(target.handle, files.WantedAttributes(to_restore.get("owner"), to_restore.get("group")), target.path)
         if now["type"] != "link":
-            os.chmod(target.held.name, mode)
+            os.chmod(target.handle.name, mode)
     return DONE
 
 
-def _chown(held, wanted, path):
+def _chown(handle, wanted, path):
     uid = -1 if wanted.owner is None else files.user_id(wanted.owner, path, False)
     gid = -1 if wanted.group is None else files.group_id(wanted.group, path, False)
-    if uid not in (-1, held.status.st_uid) or gid not in (-1, held.status.st_gid):
-        os.chown(held.name, uid, gid, follow_symlinks=held.name != path)
+    if uid not in (-1, handle.file_stat.st_uid) or gid not in (-1, handle.file_stat.st_gid):
+        os.chown(handle.name, uid, gid, follow_symlinks=handle.name != path)
