@@ -206,3 +206,12 @@ def test_a_fact_gives_no_group_the_name_of_another_host(pyplay: CommandLine) -> 
     done = pyplay("-i", "liar,db,db_2,written", "-c", "local", "site.json", ANSIBLE_PYTHON_INTERPRETER=sys.executable)
     assert done.code == 0, done.out
     assert "the group name 'localhost' comes from a result or a fact" in done.out
+
+
+def test_a_long_string_is_not_parsed_as_the_list_of_a_loop(pyplay: CommandLine) -> None:
+    answers(pyplay, stdout="[" + " " * 200_000 + "1" + "]")
+    tasks = """
+    - {evil: , register: lied}
+    - {assert: {that: item is string, quiet: true}, with_items: '{{ lied.stdout }}', no_log: true}
+    """
+    assert pyplay.play(tasks).code == 0

@@ -12,7 +12,7 @@ from jinja2 import Undefined, pass_environment
 
 from pyplay.inventory.trust import plain
 from pyplay.templating.filters.aliases import check_aliases
-from pyplay.templating.filters.bounds import check_bounds
+from pyplay.templating.filters.bounds import check_bounds, check_json_size, check_yaml_size, require_thread_if_large
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import (
     is_lazy_sequence,
@@ -125,6 +125,7 @@ def from_json(value: Any, profile: Any = None, **options: Any) -> Any:
         raise FilterError(
             f"Unknown profile name {short_repr(profile)}", help=f"one of {', '.join((*_LEGACY_PROFILES, _TAGLESS))}"
         )
+    check_json_size(value)
     try:
         parsed = json.loads(value, **options)
     except json.JSONDecodeError as error:
@@ -193,6 +194,7 @@ def to_yaml(
         raise FilterError(
             f"unknown option {min(unknown)!r}", help=f"the options are {', '.join(sorted(_YAML_OPTIONS))}"
         )
+    require_thread_if_large(value)
     encoding = options.pop("encoding", None)
     dumper = Dumper.for_vaults(vault_behavior)
     try:
@@ -231,6 +233,7 @@ def from_yaml(environment: Any, value: Any) -> Any:
     if not isinstance(value, (str, bytes)):
         note_deprecated(environment, "from-yaml-object", kind=type_name(value))
         return value
+    check_yaml_size(value)
     try:
         data = yaml.load(str(value) if isinstance(value, str) else value, Loader=_Loader)  # noqa: S506  # a safe loader
     except yaml.YAMLError as error:
@@ -246,6 +249,7 @@ def from_yaml_all(value: Any) -> Any:
         return []
     if not isinstance(value, (str, bytes)):
         return value
+    check_yaml_size(value)
     try:
         documents = list(yaml.load_all(str(value) if isinstance(value, str) else value, Loader=_Loader))
     except yaml.YAMLError as error:

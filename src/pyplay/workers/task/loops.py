@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
 
+_MAX_LITERAL_LENGTH = 200_000  # Python's parser takes up to 500 bytes per character, and other hosts wait for it
 _STRING_AS_LIST_WARNING = (
     "{}: the template returns a string that looks like a list, and is treated as that list. Write a single "
     "expression that returns a list, without text around it"
@@ -187,9 +188,9 @@ def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
 
 
 def _parse_literal(text: str) -> list[Any] | dict[Any, Any] | None:
-    """Parse `text` as a Python or JSON list or mapping; return None if it is neither."""
+    """Parse `text` as a Python or JSON list or mapping; return None if it is neither, or is too long."""
     text = text.strip()
-    if text[:1] not in ("[", "{"):
+    if text[:1] not in ("[", "{") or len(text) > _MAX_LITERAL_LENGTH:
         return None
     from pyplay.workers.task.literals import literal  # noqa: PLC0415  # imports `ast`, which is rarely needed
 
