@@ -60,7 +60,7 @@ class Announcer:
         self._reporter.run_started(RunStart(time=time(), subject=self._run, playbooks=tuple(playbooks)))
 
     def play_started(self, play: PlayStart, play_id: int = 0) -> None:
-        """Announce that a play, or its next batch, begins."""
+        """Announce that a play begins, or that its next batch of hosts (see `serial`) begins."""
         self._play = self._task = Subject(self._run.run, play_id)
         self._reporter.play_started(replace(play, time=time(), subject=self._play))
 
@@ -170,6 +170,7 @@ class Announcer:
         self._reporter.caught_up()
 
     def _subject_of(self, task_id: int) -> Subject:
+        """Return the run, play and task that an event about `task_id` belongs to. The last one is cached."""
         if task_id != self._task.task:
             task = self._tasks.get(task_id)
             self._task = Subject(self._run.run, self._play.play, task_id, "" if task is None else task.address)

@@ -25,7 +25,11 @@ if TYPE_CHECKING:
 
 
 class Batch:
-    """The hosts of one batch of a play. `live` holds the active ones, in the play's order."""
+    """The hosts of one batch of a play.
+
+    `live` holds the hosts that are still running tasks, in the play's order. `iterator` tracks where each host is in
+    the play.
+    """
 
     def __init__(
         self,
@@ -52,7 +56,8 @@ class Batch:
         self._published_hosts: Sequence[str] | None = None
         # Hosts whose failure was not rescued. Some of them may still run an `always` section or handlers.
         self._unrescued: set[str] = set()
-        self._unlisted: set[str] = set()  # hosts that were unreachable, or whose include was missing
+        # Hosts to leave out of `ansible_play_hosts`, because they were unreachable or their include was missing.
+        self._unlisted: set[str] = set()
         self.forces_handlers = forces_handlers
         self._cleared: set[str] = set()  # failed hosts whose errors were cleared
 
@@ -66,7 +71,10 @@ class Batch:
         return matches(self.renderer.tags(task), options.tags, options.skip_tags)
 
     def is_no_log(self, task: Task, host: str) -> bool:
-        """Whether `no_log` is set for `task` on `host`, so that output created by the controller must be hidden."""
+        """Whether `no_log` is set for `task` on `host`.
+
+        If so, the controller must hide its own output about the task.
+        """
         return self.renderer.may_be_set(task, "no_log", host, default=self.context.settings.no_log)
 
     def define(self, blocks: Iterable[Block]) -> None:
@@ -113,6 +121,7 @@ class Batch:
         self._drop_failed(hosts)
 
     def _drop_failed(self, hosts: Iterable[str]) -> None:
+        """Move each of `hosts` whose play has ended in a failure from `live` to the run's failed hosts."""
         for host in hosts:
             if self.iterator.failed(host) and host not in self._cleared:
                 self.context.failed_hosts.failed.add(host)
@@ -125,7 +134,7 @@ class Batch:
         self.live.pop(host, None)
 
     def end(self, hosts: Mapping[str, HostState]) -> None:
-        """Record that `hosts` have no tasks left."""
+        """Record that `hosts` have no tasks left. `hosts` maps each host to its final state."""
         self.iterator.commit_all(hosts)
         for host in hosts:
             self.live.pop(host, None)
@@ -192,7 +201,11 @@ class Batch:
         self.context.recorder.write("", "play", values)
 
     def _remaining_play_hosts(self, remaining: list[str], gone: set[str]) -> list[str]:
-        """Return the play's remaining hosts across all batches, given the hosts `remaining` in this batch."""
+        """Return the play's remaining hosts across all batches.
+
+        `remaining` lists the hosts that are left in this batch. `gone` holds all hosts that failed, ended or are
+        unreachable.
+        """
         if not self.play_hosts or self.play_hosts == self.hosts:
             return remaining
         staying, in_batch = set(remaining), set(self.hosts)

@@ -21,7 +21,10 @@ _PERCENT = late_pattern(r"\s*(\d+(?:\.\d+)?)\s*%\s*")
 
 
 def order_hosts(hosts: Sequence[str], order: Any) -> list[str]:
-    """Return `hosts` (in inventory order) in the play's `order`. Raises PlaybookError for an unknown order."""
+    """Return `hosts` sorted as the play's `order` keyword demands. `hosts` must be in inventory order.
+
+    Raises PlaybookError for an unknown order.
+    """
     if order in (None, "inventory"):
         return list(hosts)
     if order == "reverse_inventory":

@@ -1,8 +1,13 @@
-"""Apply inventory changes during a run, and write them to the store's log so that the workers see them, too.
+"""Apply the inventory changes that tasks make during a run, and pass them on to the workers.
 
-For `add_host` and `group_by`, a worker only returns a request in the task's result; the controller makes the change
-here. Each log entry of the layer `inventory` holds one change: `add_host` (name, groups, vars), `add_group` (host,
-group, parents) or `refresh` (a whole new inventory).
+For `add_host` and `group_by`, a worker only returns a request in the task's result. The controller makes the change
+here, and writes it to the log of variable changes that all workers read (see `record`).
+
+Each log entry of the layer `inventory` holds one of these changes:
+
+- `add_host`, with the keys `name`, `groups` and `vars`
+- `add_group`, with the keys `host`, `group` and `parents`
+- `refresh`, with a whole new inventory
 """
 
 from __future__ import annotations
@@ -55,7 +60,11 @@ class InventoryChanges:
         return replace(item, result=values)
 
     def take(self, result: TaskResult, hosts: Sequence[str]) -> TaskResult:
-        """Apply the changes that a task requests for `hosts`, and return its updated result."""
+        """Apply the changes that a task requests, and return its updated result.
+
+        `hosts` are the hosts that the result applies to. There is more than one only under `run_once`. Requests that
+        `take_item` has already applied are not applied again.
+        """
         if not self._item_outcomes and not result.add_hosts and not result.add_groups:
             return result
         item_outcomes = iter(self._item_outcomes.pop(result.host, ()))
@@ -74,9 +83,9 @@ class InventoryChanges:
         return _with_outcomes(result, [outcome or False for outcome in outcomes]) if outcomes else result
 
     def add_host(self, call: Mapping[str, Any]) -> bool:
-        """Add the host of one add_host call: `host_name`, `groups`, `host_vars` as the module returns them.
+        """Add the host that an `add_host` task requests, and return whether the inventory changed.
 
-        Returns whether that changed anything.
+        `call` has the keys `host_name`, `groups` and `host_vars`.
         """
         name = str(call["host_name"])
         change: dict[str, Any] = {
@@ -93,9 +102,10 @@ class InventoryChanges:
         return changed
 
     def add_group(self, host: str, call: Mapping[str, Any]) -> bool:
-        """Put `host` into the group of one group_by call: `add_group` and `parent_groups` as the module returns them.
+        """Add `host` to the group that a `group_by` task requests, and return whether the inventory changed.
 
-        Returns whether that changed anything. Raises InventoryError if the group would become its own ancestor.
+        `call` has the keys `add_group` and `parent_groups`. Raises InventoryError if the group would become its own
+        ancestor.
         """
         parents = [str(group) for group in call.get("parent_groups") or ()]
         change: dict[str, Any] = {"host": host, "group": str(call["add_group"]), "parents": parents}
@@ -145,7 +155,10 @@ def _with_outcomes(result: TaskResult, outcomes: Sequence[ChangeOutcome]) -> Tas
 
 
 def _store_outcome(part: dict[str, Any], outcome: ChangeOutcome) -> None:
-    """Write `outcome` into the result that requested the change; `changed_when` takes precedence."""
+    """Write `outcome` into `part`, the task or item result that requested the change.
+
+    If `changed_when` has already decided `changed`, that value is kept.
+    """
     if isinstance(outcome, str):
         for key in (*_KEYS, "parent_groups"):
             part.pop(key, None)

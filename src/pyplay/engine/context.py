@@ -37,8 +37,8 @@ class Variables(Protocol):
     def templar(self, host: str | None, play: Play, task: Task | None = None, *, connected: bool = True) -> Templar:
         """Return a templar with the variables of `host`, `play` and `task`.
 
-        Without a host, only extra vars and the play's vars are visible. If `connected` is false, connection variables
-        have no default values.
+        If `host` is None, only extra vars and the play's vars are visible. If `connected` is false, connection
+        variables have no default values.
         """
         ...
 
@@ -52,7 +52,10 @@ class Loader(Protocol):
         ...
 
     def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
-        """Return a synthetic task of `play` with its own id, the play's keywords and `fields`."""
+        """Create a task that is not written in the playbook, such as fact gathering.
+
+        The task gets a new id and inherits the keywords of `play`. `fields` sets further attributes of the task.
+        """
         ...
 
     def find_tasks(self, path: str, parent: Task, *, handler: bool = False) -> str | None:
@@ -75,7 +78,9 @@ class Loader(Protocol):
     ) -> list[Block]:
         """Load the file `path` for the include task `parent`, and return its blocks.
 
-        `params` are the variables of the loop item, and `key` is the item's part of the loaded tasks' addresses.
+        `params` are the variables of the loop item. `key` identifies the loop item in the addresses of the loaded tasks
+        (see `playbook.addresses`).
+
         Raises PlaybookError.
         """
         ...
@@ -110,12 +115,12 @@ class Observer:
         """Called after each play, with all hosts of the run that have failed or are unreachable."""
 
     def defers_play(self, play: Play, error: AuthorError) -> bool:
-        """Whether the run continues with the next play, although this one raised `error`."""
+        """Whether the run continues with the next play, although `play` raised `error`."""
         del play, error
         return False
 
     def defers_task(self, iterator: PlayIterator, task: Task, host: str, error: AuthorError) -> bool:
-        """Whether `host` continues although evaluating a keyword of `task` on the controller raised `error`."""
+        """Whether `host` continues despite `error`, which the controller met while rendering a keyword of `task`."""
         del iterator, task, host, error
         return False
 
@@ -130,12 +135,12 @@ class Observer:
         """Called when `hosts` reach a meta task or an implicit handler flush. `handlers` are the play's handlers."""
 
     def needs_planned_order(self, task: Task) -> bool:
-        """Whether a plan is valid only if the tasks around `task` run one at a time."""
+        """Whether the graph strategy must run the tasks around `task` one at a time, so that they match the plan."""
         del task
         return False
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Return the rounds to send to workers instead of `rounds`."""
+        """Return the rounds to send to the workers instead of `rounds`. A round is one task for a set of hosts."""
         del iterator, task
         return rounds
 
@@ -152,12 +157,15 @@ class RunContext:
 
     Attributes:
         pool: Runs the tasks.
+        recorder: Records changes to variables, and passes them on to the workers.
+        changes: Applies changes to the inventory.
+        stepper: Asks the questions of --step.
         reload_inventory: Rereads all inventory sources.
         encrypt: Hashes the answer to a `vars_prompt`.
         read_file: Loads a YAML file, once per run. Raises PlaybookError.
         playbook_ended: Called with each finished playbook and the hosts that have failed or are unreachable.
         has_early_result: Takes a host and a task id, and returns whether the worker has already sent that result. Only
-            look-ahead uses it.
+            look-ahead (see `lookahead`) uses it.
         finishes: Returns whether a task's module is marked `finish`, which means that it must not be interrupted. Only
             the graph strategy uses it.
         targeted: Returns whether --target selects a task. None without that option.

@@ -34,7 +34,7 @@ class Flight:
         before_answer: Callable[[Task, str], None],
     ) -> None:
         self._context, self._on_result, self._on_lost = context, on_result, on_lost
-        self._rounds = rounds  # builds the rounds of a task for given hosts and a store position
+        self._rounds = rounds  # builds the messages that tell workers to run a task on given hosts
         self.in_flight: dict[str, Task] = {}
         self._host_order: OrderedDict[str, None] = OrderedDict()  # answers are processed in this host order
         self._buffered: dict[str, list[TaskResult | ItemResult | JobReport]] = {}  # answers that arrived out of order
@@ -43,7 +43,8 @@ class Flight:
     def run(self, task: Task, hosts: Sequence[str], limit: int, *, ordered: bool = False) -> None:
         """Run `task` on `hosts`, at most `limit` at a time, and wait for all of them.
 
-        `ordered` processes answers in the order of `hosts`, for tasks whose effects depend on that order.
+        If `ordered` is set, answers are processed in the order of `hosts`. That is needed for tasks whose effects
+        depend on the order.
         """
         waiting = deque(hosts)
         if self._host_order or ordered:
@@ -56,7 +57,11 @@ class Flight:
             self.receive()
 
     def send(self, task: Task, hosts: Sequence[str], position: int | None = None) -> None:
-        """Start `task` on `hosts`. They see the store's log up to `position`, by default up to its end."""
+        """Start `task` on `hosts`.
+
+        `position` is a position in the log of variable changes (see `record`). The task sees the changes up to there.
+        By default, it sees all changes so far.
+        """
         log_position = self._context.recorder.position if position is None else position
         self.in_flight.update(dict.fromkeys(hosts, task))
         self._context.reporter.task_sent(task.id, hosts)
@@ -108,6 +113,7 @@ class Flight:
                 return
 
     def _handle_lost_worker(self, lost: WorkerLost) -> None:
+        """Process all buffered answers, then fail the hosts of the dead worker. Host order is no longer kept."""
         buffered, self._host_order, self._buffered = (
             [self._buffered.get(host, ()) for host in self._host_order],
             OrderedDict(),

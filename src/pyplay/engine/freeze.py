@@ -20,7 +20,8 @@ def hashable_key(value: Any) -> Hashable:
         return "list", tuple(hashable_key(part) for part in parts)
     if isinstance(value, Placeholder):
         return "stand-in", id(value)
-    # Use text, whose hash is salted. A hostile host could send many integers whose hashes collide.
+    # Convert integers to text, because only the hash of text is randomized. Otherwise, a hostile host could send many
+    # integers whose hashes collide.
     if isinstance(value, int):
         return type(value).__name__, hex(value)
     try:

@@ -18,9 +18,9 @@ _OPTIONS = ("gather_subset", "gather_timeout", "fact_path")
 
 
 def gather_task(play: Play, settings: Settings, loader: Loader) -> Task:
-    """Return the task that gathers the facts of the play's hosts, with the play's keywords.
+    """Return the task that gathers the facts of the play's hosts. It inherits the play's keywords.
 
-    It runs regardless of --tags, unless the play has its own tags.
+    If the play has no tags, the task is tagged `always`, so that it runs regardless of --tags.
     """
     fields = inherited_fields(play) | {"name": NAME, "tags": tuple(play.tags) or ("always",)}
     return loader.make_task(play, "ansible.builtin.gather_facts", _arguments(play, settings), **fields)
@@ -44,7 +44,10 @@ def _arguments(play: Play, settings: Settings) -> dict[str, Any]:
 
 
 def wants_facts(play: Play, gathering: str, flag: Callable[[Any], bool]) -> bool:
-    """Whether the play gathers facts. `gathering` is the setting of that name; `flag` renders a boolean keyword."""
+    """Whether the play gathers facts.
+
+    `gathering` is the value of the `gathering` setting. `flag` is a function that renders a boolean keyword.
+    """
     if play.gather_facts is None:
         return gathering != "explicit"
     return flag(play.gather_facts)

@@ -28,8 +28,10 @@ class Handlers:
     """The handlers of one play, in the order in which a flush runs them.
 
     A notification matches a handler's name or one of its `listen` topics. For a role's handlers, it may also have the
-    form `role : name`, with the role's short or full name. As in Ansible, if several handlers have the same name, the
-    one loaded last wins (so the play's handlers override those of its roles), but within one block the first wins.
+    form `role : name`, with the role's short or full name.
+
+    If several handlers have the same name, Ansible's rules apply. Within one block, the first handler wins. Across
+    blocks, the block that was loaded last wins, so a play's handlers override those of its roles.
 
     `render` renders handler names; topics are not rendered. `warn` is called at the first lookup, once for each handler
     whose name cannot be rendered.
@@ -53,10 +55,10 @@ class Handlers:
             self.add(block)
 
     def add(self, block: Block) -> None:
-        """Append a block of handlers, so that the handlers of roles included later run last.
+        """Append a block of handlers. The handlers of a role that is included later therefore run later.
 
-        If a role is used again, its handlers are loaded again. The first copy keeps its place and is the one that gets
-        notified, but the newest copy is the one that runs (see `newest`), because it has the newest variables.
+        If a role is used again, its handlers are loaded again. The first copy keeps its place and receives the
+        notifications. The newest copy is the one that runs (see `newest`), because it has the newest variables.
         """
         tasks = [self._first_copy(task) for task in walk([block])]
         present = set(map(id, self.block.tasks))
@@ -79,7 +81,10 @@ class Handlers:
         return first
 
     def newest(self, task: Task) -> Task:
-        """Return the most recently loaded copy of the handler `task`, or `task` itself."""
+        """Return the most recently loaded copy of the handler `task`.
+
+        That is `task` itself if it was loaded only once.
+        """
         return self._newest.get(task.id, task)
 
     def _names_of(self, task: Task) -> list[str]:
@@ -97,7 +102,7 @@ class Handlers:
             return None
 
     def find(self, notification: str) -> tuple[Task, ...]:
-        """Return the handler named `notification` and all that listen to it. The result may be empty."""
+        """Return the handler named `notification` and all handlers that listen to that topic. There may be none."""
         while self._unusable:
             diagnostic = self._unusable.pop(0)
             if self._warn is not None:
@@ -139,7 +144,7 @@ def _unusable_warning(raw: Any, error: AuthorError, origin: Origin | None) -> Di
 
 
 def _qualified_names(name: str, task: Task) -> list[str]:
-    """Return the spellings that notify `name`: bare, and prefixed with the role's short or full name."""
+    """Return the notifications that match `name`: the name itself, and `role : name` with both names of the role."""
     if task.role is None:
         return [name]
     return [name, f"{task.role.name} : {name}", f"{task.role.fqcn} : {name}"]

@@ -47,7 +47,10 @@ _PER_HOST_ERRORS = frozenset(("missing-file", "missing-role", "missing-role-file
 """Include errors that fail only the requesting hosts, not the run. Source: observed with ansible-core."""
 
 MAX_ITEMS, MAX_INCLUDES = 5_000, 100_000
-"""The most includes of one host: in a loop over results or facts, and in a whole play. Other hosts wait for them."""
+"""Limits on the includes of one host, which exist because the other hosts have to wait for them.
+
+`MAX_ITEMS` applies to one loop over results or facts, and `MAX_INCLUDES` to a whole play.
+"""
 
 
 class MissingIncludeError(PlaybookError):
@@ -60,7 +63,7 @@ class _IncludeGroup:
 
     call: IncludeCall
     label: Any  # the label of the loop item; None under no_log
-    key: str  # the loop item's part of the included tasks' addresses
+    key: str  # identifies the loop item in the addresses of the included tasks
     hosts: list[str] = field(default_factory=list[str])
     block: Block | None = None
     path: str = ""
@@ -78,10 +81,10 @@ class Includes:
         self._counts: Counter[str] = Counter()
 
     def expand(self, task: Task, calls: Mapping[str, Sequence[IncludeCall]], *, keep: bool = False) -> None:
-        """Load the targets of `calls` and queue them for their hosts, ordered by host and then by loop item.
+        """Load the files or roles that `calls` name, and queue their tasks for the calling hosts.
 
-        A missing file fails the hosts that requested it; an invalid one raises PlaybookError. `keep` caches the loaded
-        blocks for hosts that reach the task later.
+        They are ordered by host and then by loop item. A missing file fails the hosts that requested it. An invalid
+        file raises PlaybookError. If `keep` is set, the loaded blocks are cached for hosts that reach the task later.
         """
         admitted = {host: made for host, made in calls.items() if self._admit(task, host, len(made))}
         groups = self._group_calls(task, admitted)
@@ -99,8 +102,8 @@ class Includes:
             combined.tasks.append(group.block)
             for host in group.hosts:
                 routes.setdefault(host, []).append(len(combined.tasks) - 1)
-        live = {host: tuple(route) for host, route in routes.items() if host in self._batch.live}
-        self._batch.iterator.insert(combined, live)
+        live_routes = {host: tuple(route) for host, route in routes.items() if host in self._batch.live}
+        self._batch.iterator.insert(combined, live_routes)
 
     def _admit(self, task: Task, host: str, count: int) -> bool:
         """Count the includes that `host` asks for. If there are too many, fail the host and return False."""
@@ -119,6 +122,7 @@ class Includes:
         return False
 
     def _group_calls(self, task: Task, calls: Mapping[str, Sequence[IncludeCall]]) -> dict[Hashable, _IncludeGroup]:
+        """Group equal calls of different hosts, so that each file or role is loaded only once."""
         groups: dict[Hashable, _IncludeGroup] = {}
         keys: Counter[str] = Counter()
         for host, host_calls in calls.items():
@@ -138,7 +142,10 @@ class Includes:
         return groups
 
     def _new_group(self, task: Task, host: str, call: IncludeCall, label: Any, keys: Counter[str]) -> _IncludeGroup:
-        """Return a new group for `call`, which `host` made first. `keys` counts the loop keys used by the task."""
+        """Return a new group for `call`. `host` is the first host that made the call.
+
+        `keys` counts how often the task has used each loop key. A repeated key gets a suffix, such as `#2`.
+        """
         label = None if self._batch.is_no_log(task, host) else label
         if not call.item_vars:
             return _IncludeGroup(call, label, "")
@@ -175,7 +182,10 @@ class Includes:
             self._batch.unlist(host)
 
     def _fails_only_hosts(self, error: AuthorError, task: Task, hosts: Sequence[str]) -> bool:
-        """Whether `error` fails only `hosts` instead of the run. One host's data must not stop the other hosts."""
+        """Whether `error` fails only `hosts` instead of the whole run.
+
+        That is the case if the error may have been caused by these hosts' data, which must not stop the other hosts.
+        """
         if isinstance(error, MissingIncludeError):
             return True
         if self._batch.context.failed_hosts.out_of_run.union(hosts).issuperset(self._batch.hosts):
@@ -228,7 +238,8 @@ class Includes:
             self._batch.context.add_vars_plugins(folder)
         roles = self._batch.play.roles
         if role.public or all(other.public or other.name != role.name for other in roles):
-            roles.append(role)  # all later tasks of the play see its name, and its variables if it is public
+            # Later tasks of the play see the role's name. If the role is public, they also see its variables.
+            roles.append(role)
         else:
             self._add_role_handlers(role)
         group.path = name
@@ -248,7 +259,7 @@ class Includes:
 
 
 def include_origin(task: Task) -> Origin:
-    """Return the origin of the include's target name."""
+    """Return where the include's file or role name is written in the playbook."""
     for key in ("file", "name", "_raw_params"):
         origin = origin_of(task.args.get(key)) or task.arg_origins.get(key)
         if origin is not None:

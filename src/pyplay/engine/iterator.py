@@ -30,9 +30,12 @@ _MAX_LOCKSTEP_CACHE_SIZE = (
 
 @dataclass(frozen=True, slots=True)
 class Lockstep:
-    """The task at the cursor and the hosts that run it, each with the state to commit on dispatch.
+    """The task at the cursor, and the hosts that run it.
 
-    `ended` holds the hosts with no tasks left, with their final states. `task` is None if all hosts have finished.
+    Attributes:
+        task: The task, or None if all hosts have finished.
+        hosts: Maps each host that runs the task to the state to commit when the task is dispatched.
+        ended: Maps each host that has no tasks left to its final state.
     """
 
     task: Task | None
@@ -57,7 +60,7 @@ class PlayIterator:
         return self._states[host]
 
     def peek(self, host: str) -> tuple[HostState, Task | None]:
-        """Return the next task of `host` and the state to commit on dispatch."""
+        """Return the state to commit when the next task of `host` is dispatched, and that task."""
         return self.step(self._states[host])
 
     def step(self, state: HostState) -> tuple[HostState, Task | None]:
@@ -78,10 +81,10 @@ class PlayIterator:
         self._states.update(states)
 
     def next_round(self, hosts: Collection[str]) -> Lockstep:
-        """Advance the cursor, and return its task and which of `hosts` run it. Host states do not change.
+        """Advance the cursor, and return its task together with those `hosts` that run it. Host states do not change.
 
-        The cursor moves forward to the nearest task that is some host's next task. If there is none, it wraps around,
-        which picks up hosts that `clear_host_errors` restored to an earlier position.
+        The cursor moves forward to the nearest task that is some host's next task. If no host has a task ahead of the
+        cursor, the cursor wraps around. This picks up hosts that `clear_host_errors` restored to an earlier position.
         """
         if len(self._steps) > _MAX_LOCKSTEP_CACHE_SIZE:
             self._steps.clear()
@@ -123,7 +126,10 @@ class PlayIterator:
         return task
 
     def _change(self, hosts: Iterable[str], key: Hashable, change: Callable[[HostState], HostState]) -> None:
-        """Apply `change`, cached under `key`, to each host. Hosts that shared a state share the new one."""
+        """Replace the state of each host with `change(state)`. Hosts that shared a state also share the new state.
+
+        `key` identifies the change in the cache.
+        """
         changes = self._changes
         if len(changes) > _MAX_CACHE_SIZE:
             changes.clear()
@@ -147,11 +153,11 @@ class PlayIterator:
         self._change(hosts, "fail", states.fail)
 
     def finish(self, hosts: Iterable[str]) -> None:
-        """End the play for `hosts`; a pending failure makes a host fail."""
+        """End the play for `hosts`. A host whose failure has not been rescued yet ends as failed."""
         self._change(hosts, "finish", states.finish)
 
     def clear_failures(self, hosts: Iterable[str]) -> None:
-        """Forget the failures that are pending for `hosts` (clear_host_errors)."""
+        """Forget the failures of `hosts` that have not been rescued yet (clear_host_errors)."""
         self._change(hosts, "forgive", states.clear_failures)
 
     def abort(self, hosts: Iterable[str]) -> None:
@@ -159,7 +165,10 @@ class PlayIterator:
         self._change(hosts, "abort", states.abort)
 
     def insert(self, block: Block, routes: Mapping[str, tuple[int, ...]]) -> None:
-        """Make each host run items of `block` before its next task. `routes` gives the items' indexes by host."""
+        """Make hosts run items of `block` before their next task.
+
+        `routes` maps each host to the indexes of its items.
+        """
         for host, route in routes.items():
             self._change((host,), (block, route), lambda state, route=route: states.insert(state, block, route))
 

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class ListedTask:
-    """One task: its role-prefixed name, its sorted tags, and its address."""
+    """One task: its name (prefixed with its role), its sorted tags, and its address (see `playbook.addresses`)."""
 
     name: str
     tags: tuple[str, ...]
@@ -34,7 +34,7 @@ class ListedTask:
 class ListedPlay:
     """One play: its host `pattern`, the matching `hosts`, and the `tasks` selected by tags.
 
-    `tags` are the play's own and `task_tags` come from the selected tasks; both are sorted.
+    `tags` holds the play's own tags, and `task_tags` the tags of the selected tasks. Both are sorted.
     """
 
     number: int

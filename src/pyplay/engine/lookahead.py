@@ -1,13 +1,15 @@
 """The controller's half of look-ahead: predict a host's next tasks, so that its worker can send them early.
 
-Predictions are made only if hosts never wait for each other, so the user cannot observe a difference. They do not
-affect iteration: each task is still dispatched after the previous one ends, and wrong predictions are dropped. Only a
-failure can make a prediction wrong, because predicting stops at meta tasks, handler flushes, handlers and repeated
+Predictions are made only if hosts never wait for each other, so the user cannot observe a difference. Predictions do
+not affect iteration. Each task is still dispatched after the previous one ends, and wrong predictions are dropped. Only
+a failure can make a prediction wrong, because predicting stops at meta tasks, handler flushes, handlers and repeated
 roles.
 
-Tasks with more complex effects, such as includes, are marked *skip only*: the worker continues past such a task only if
-its `when` is false. The first `WINDOW` predicted tasks may be sent to the host. Later ones are included only if the
-worker may be able to compute their results without the host. `workers.lookahead` is the other half.
+Tasks with more complex effects, such as includes, are marked *skip only*. The worker continues past a skip-only task
+only if its `when` is false.
+
+The first `WINDOW` predicted tasks may be sent to the host. A task beyond those is predicted only if the worker may be
+able to compute its result without the host. `workers.lookahead` is the worker's half of look-ahead.
 """
 
 from __future__ import annotations
@@ -37,7 +39,7 @@ if TYPE_CHECKING:
 
 
 UpcomingIds = tuple[tuple[int, ...], tuple[int, ...]]
-"""The ids of the upcoming tasks, and the ids of the skip-only tasks: `ahead` and `skip_only` of a `RoundAhead`."""
+"""A pair (ids of the upcoming tasks, ids of the skip-only tasks), as in `RoundAhead.ahead` and `.skip_only`."""
 
 _NO_UPCOMING: UpcomingIds = ((), ())
 _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
@@ -47,15 +49,15 @@ _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 class _Prediction:
     """A host's upcoming tasks, each with its expected state, and the roles seen since the prediction began.
 
-    Predicting stops at a second use of one of these roles, because whether that use is skipped depends on which tasks
-    of the first use actually run.
+    Predicting stops when one of these roles is used again. Whether the second use is skipped depends on which tasks of
+    the first use actually run, and that is not known yet.
     """
 
     steps: deque[tuple[HostState, Task]] = field(default_factory=deque["tuple[HostState, Task]"])
     roles: dict[Any, Role] = field(default_factory=dict[Any, "Role"])
 
     def add_role(self, task: Task) -> bool:
-        """Record the role of `task`; return False if it repeats a role already seen and may be skipped."""
+        """Record the role of `task`. Return False if this is a second use of the role, which the run may skip."""
         role = task.role
         return role is None or self.roles.setdefault(role.identity, role) is role or role.allow_duplicates
 
@@ -63,7 +65,7 @@ class _Prediction:
 class UpcomingTasks:
     """Predicts the tasks of one batch's hosts.
 
-    `allowed` is true if the strategy never makes them wait for each other.
+    `allowed` is true if the strategy never makes the hosts wait for each other.
     """
 
     def __init__(self, batch: Batch, *, allowed: bool) -> None:
@@ -75,7 +77,7 @@ class UpcomingTasks:
         self._skip_only: dict[int, bool] = {}
 
     def rounds(self, task: Task, hosts: Sequence[str], position: int) -> list[Round]:
-        """Return the rounds that dispatch `task`: one per group of `hosts` with the same upcoming tasks."""
+        """Return the messages that dispatch `task`. Hosts that have the same upcoming tasks share one message."""
         if not self._enabled:
             return [Round(task.id, tuple(hosts), position)]
         groups: dict[UpcomingIds, list[str]] = {}
@@ -110,6 +112,7 @@ class UpcomingTasks:
         return following is task and expected.frames == state.frames
 
     def _extend(self, prediction: _Prediction, task: Task, state: HostState) -> None:
+        """Append upcoming tasks to `prediction`, until a task cannot be predicted or a limit is reached."""
         if state.in_handlers or not self._is_predictable(task):
             return
         step, steps = self._batch.iterator.step, prediction.steps

@@ -32,7 +32,7 @@ def _flush_handlers(batch: Batch, _task: Task, hosts: Sequence[str]) -> None:
 
 
 def _refresh_inventory(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    with outside.view().live():  # scripts and plugins run again, even in an apply
+    with outside.view().live():  # run inventory scripts and plugins again, even while a plan is applied
         batch.context.changes.refresh(batch.context.reload_inventory())
 
 
@@ -87,7 +87,7 @@ HOST_ACTIONS: dict[str, Callable[[Batch, Task, Sequence[str]], None]] = {
 """Actions that run on each host for which `when` is true."""
 
 UNCONDITIONAL = frozenset(("noop", "refresh_inventory", "reset_connection"))
-"""Actions that ignore `when`, as in ansible-core, which warns about it."""
+"""Actions that ignore `when`, as in ansible-core. A `when` on one of them causes a warning."""
 
 
 def run_meta(

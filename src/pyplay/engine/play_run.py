@@ -97,17 +97,18 @@ class PlayRun:
         failed_hosts = self.context.failed_hosts
         failed, unreachable = frozenset(failed_hosts.failed), frozenset(failed_hosts.unreachable)
         try:
-            goes_on = self._run()
+            should_continue = self._run()
         except AuthorError as error:
-            goes_on = self.context.observer.defers_play(self.play, error)
-            if not goes_on:
+            should_continue = self.context.observer.defers_play(self.play, error)
+            if not should_continue:
                 raise error.with_origin(self.play.origin) from error
         self.context.observer.play_ended(failed_hosts.failed, failed_hosts.unreachable)
         return PlayOutcome(
-            goes_on, frozenset(failed_hosts.failed - failed), frozenset(failed_hosts.unreachable - unreachable)
+            should_continue, frozenset(failed_hosts.failed - failed), frozenset(failed_hosts.unreachable - unreachable)
         )
 
     def _run(self) -> bool:
+        """Run the play, and return whether the run continues with the next play."""
         context = self.context
         self.play = play = _without_omitted(self.play, Renderer(context.variables, self.play))
         renderer = Renderer(context.variables, play)
@@ -165,9 +166,9 @@ class PlayRun:
     def _run_batch(self, batch: Batch, renderer: Renderer, check: Task | None) -> bool:
         """Run one batch, and return whether the run continues. `check` is the `validate_argspec` task, if any.
 
-        The run stops if max_fail_percentage was exceeded, or if every host of the batch failed and no task ended the
-        play. As in ansible-core, hosts that failed in earlier plays belong to the batch, but do not count as failing in
-        it.
+        The run stops if max_fail_percentage was exceeded. It also stops if every host of the batch failed, unless a
+        task ended the play. As in ansible-core, hosts that failed in earlier plays belong to the batch, but do not
+        count as failing in it.
         """
         active_count = len(without(batch.hosts, self.context.failed_hosts.out_of_run))
         if self.start_at.seek(batch):
@@ -179,7 +180,7 @@ class PlayRun:
         return not batch.aborted and (batch.ended or failed < batch.size)
 
     def hosts(self, renderer: Renderer, *, warn_of_unknown: bool = True) -> list[str]:
-        """Return the names of the hosts that the play's pattern matches, in its order. Raises InventoryError."""
+        """Return the names of the hosts that the play's pattern matches, in pattern order. Raises InventoryError."""
         pattern = renderer.keyword(self.play.hosts, "hosts")
         text = ",".join(map(str, flattened(pattern)))
         context = self.context

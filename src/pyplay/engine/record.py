@@ -58,7 +58,7 @@ class Recorder:
         self.position = 0
 
     def write(self, host: str, layer: str, values: Mapping[str, Any]) -> None:
-        """Record `values` of `host` in `layer` (see `variables.log.LAYERS`)."""
+        """Record `values` for `host`. `layer` is the kind of variables, such as facts (see `variables.log.LAYERS`)."""
         delta = Delta(host, layer, values)
         self._store.apply(delta)
         self.position = self._log.append(delta)

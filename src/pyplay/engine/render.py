@@ -26,13 +26,13 @@ _EXPRESSION = re.compile(r"(\{\{.*?\}\})", re.DOTALL)
 
 
 class Renderer:
-    """Renders the raw values of one play. Without a host, only extra vars and play vars are visible."""
+    """Renders the raw values of one play. If a method is given no host, only extra vars and play vars are visible."""
 
     def __init__(self, variables: Variables, play: Play) -> None:
         self._variables, self._play = variables, play
 
     def value(self, raw: Any, host: str | None = None, task: Task | None = None) -> Any:
-        """Return `raw` rendered; plain scalars skip the templar. Raises TemplateError."""
+        """Return `raw` with its templates rendered. Raises TemplateError."""
         if raw is None or isinstance(raw, (bool, int, float)) or (isinstance(raw, str) and not is_template(raw)):
             return raw
         return self._variables.templar(host, self._play, task).resolve(raw)
@@ -115,7 +115,7 @@ class Renderer:
         return [tag for name in flattened(value) for part in str(name).split(",") if (tag := part.strip())]
 
     def label(self, task: Task, host: str, item_vars: Mapping[str, Any]) -> Any:
-        """Return the loop item's rendered label, or else the item itself; None outside loops."""
+        """Return the loop item's rendered label. If there is no label, return the item. Outside a loop, return None."""
         item = item_vars.get(str(item_vars.get("ansible_loop_var", "item")))
         raw = task.loop_control.label if task.loop_control is not None else None
         if raw is None:
@@ -126,9 +126,10 @@ class Renderer:
             return item
 
     def name(self, task: Task, host: str | None) -> str:
-        """Return the task's banner name, prefixed with its role and rendered as far as possible.
+        """Return the name for the task's banner, prefixed with its role and rendered as far as possible.
 
-        An expression that fails is replaced by its error. Source: observed with ansible-core 2.21.
+        If an expression cannot be rendered, its error message is shown in its place. Source: observed with ansible-core
+        2.21.
         """
         text = task.name
         if text is not None and task.kind is not TaskKind.META and is_template(text):

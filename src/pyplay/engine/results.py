@@ -22,11 +22,13 @@ if TYPE_CHECKING:
 
 
 class Results:
-    """Processes the results of one batch as they arrive.
+    """Processes the results of one batch of hosts as they arrive.
 
-    Handler notifications and the reloading of vars_files wait until the strategy calls `apply_deferred`. `includes`
-    holds the include requests that have not been expanded yet. `fatal` holds the hosts whose failure must fail all
-    other hosts, too (any_errors_fatal, run_once).
+    Handler notifications and the reloading of vars_files wait until the strategy calls `apply_deferred`.
+
+    Attributes:
+        includes: By host, the include requests that have not been expanded yet.
+        fatal: The hosts whose failure must fail all other hosts, too (any_errors_fatal, run_once).
     """
 
     def __init__(self, batch: Batch) -> None:
@@ -35,7 +37,7 @@ class Results:
         self.fatal: set[str] = set()
         self._resolved: dict[str, TaskResult] = {}  # the last include of each host, in case its target is missing
         self._notified: dict[tuple[Task, ...], list[str]] = {}
-        self._hosts_with_new_values: dict[str, None] = {}  # they may select different vars_files
+        self._hosts_with_new_values: dict[str, None] = {}  # their new variables may select different vars_files
 
     def take(
         self,
@@ -84,7 +86,10 @@ class Results:
         return requests
 
     def fail(self, task: Task, host: str, error: AuthorError, *, count_as_failed: bool = False) -> None:
-        """Fail `task` on `host` with a controller-side error; `no_log` hides it like any result."""
+        """Fail `task` on `host` with an error that occurred in the controller.
+
+        `no_log` hides it like any other result.
+        """
         if self._context.observer.defers_task(self._batch.iterator, task, host, error):
             return
         result = replace(author_failure(task, host, error), private=self._batch.is_no_log(task, host))
@@ -113,7 +118,7 @@ class Results:
             stats.ok(host, changed=result.changed)
 
     def _handle_failure(self, task: Task, result: TaskResult, hosts: Sequence[str], *, count_as_failed: bool) -> None:
-        """Handle a failure, exposing its details to the rescue sections of all `hosts` that share the task."""
+        """Handle a failure. If it is rescued, set `ansible_failed_task` and `ansible_failed_result` for all `hosts`."""
         host = result.host
         if result.halts:
             self._batch.halt(host)
@@ -155,9 +160,9 @@ class Results:
             self._context.stats.add_custom(result.host, call)
 
     def _fail_on_unknown_handler(self, task: Task, result: TaskResult) -> TaskResult:
-        """Return `result`, or a failure if data from its host produced the name of a handler that does not exist.
+        """Return a failure if the host's data made the task notify an unknown handler. Otherwise return `result`.
 
-        An unknown handler normally ends the whole run, which one host's data must not be able to cause.
+        An unknown handler normally ends the whole run. One host's data must not be able to cause that.
         """
         batch = self._batch
         for name in result.notify:
@@ -188,7 +193,7 @@ class Results:
             self._context.reporter.warn(diagnostic)
 
     def apply_deferred(self) -> None:
-        """Deliver the round's notifications, and reload vars_files for hosts with new values."""
+        """Deliver the collected handler notifications, and reload vars_files for the hosts whose variables changed."""
         for handlers, hosts in self._notified.items():
             self._batch.iterator.notify(hosts, handlers)
         self._notified.clear()

@@ -34,8 +34,7 @@ class PlaybookRun:
     def run(self, playbooks: Sequence[LoadedPlaybook]) -> int:
         """Run the plays of `playbooks` through `context.pool`, which is always closed afterwards.
 
-        As in ansible-core, no further playbook runs after one with failed hosts.
-
+        As in ansible-core, if a playbook ends with failed hosts, the remaining playbooks do not run.
         Returns the exit code: 0, 2 (failed hosts), 4 (unreachable hosts) or 99 (interrupted; the recap is shown).
         Raises AuthorError for errors that end the whole run, such as an unknown handler or an invalid include.
         """
@@ -74,7 +73,7 @@ class PlaybookRun:
             )
 
     def _run_play(self, play: Play, start_at: StartAt, number: int, last_use: Mapping[str, int]) -> bool:
-        """Run one play and release the hosts that no later play uses; return whether the run continues."""
+        """Run one play, and return whether the run continues. Disconnect from the hosts that no later play uses."""
         outcome = PlayRun(self._context, play, start_at).run()
         self._context.reporter.play_ended(outcome)
         if not outcome.goes_on:
@@ -85,7 +84,7 @@ class PlaybookRun:
         return True
 
     def _last_use(self, plays: Sequence[Play]) -> dict[str, int]:
-        """Map each host to the number of its last play, if the patterns can be evaluated in advance."""
+        """Map each host to the number of its last play. The result is empty if a pattern cannot be evaluated yet."""
         if len(plays) == 1:
             return {}  # the end of the run releases all hosts anyway
         last_play: dict[str, int] = {}
@@ -100,7 +99,7 @@ class PlaybookRun:
 
 
 def _no_start_task_warning(name: str, task_names: Sequence[str]) -> Diagnostic:
-    """Return the warning that --start-at-task matched none of the `task_names` tasks, so nothing ran."""
+    """Return the warning that the --start-at-task pattern `name` matched none of `task_names`, so nothing ran."""
     match = nearest(name, sorted(set(task_names)))
     hint = "run --list-tasks to see the names; tasks from include_tasks and include_role are not known in advance"
     return Diagnostic(

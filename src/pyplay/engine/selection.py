@@ -14,8 +14,8 @@ if TYPE_CHECKING:
 def select(blocks: Iterable[Block], is_selected: Callable[[Task], bool]) -> list[Block]:
     """Return copies of `blocks` that contain only the selected tasks and the implicit handler flushes.
 
-    A block is dropped if all its sections become empty. The block that ends a role is always kept, because a host
-    completes the role by passing it, but the implicit marker task inside it is removed.
+    A block is dropped if all its sections become empty. The block that ends a role is always kept, because passing it
+    is what marks the role as complete on a host. The implicit marker task inside that block is removed.
     """
     return [block for item in blocks if (block := _select_block(item, is_selected)) is not None]
 

@@ -1,8 +1,8 @@
 """A host's position in a play as a frozen value, and its pure transition functions.
 
-A state is a stack of frames, outermost first: each says which section of which block is being walked and which item
-comes next. An entered block, an included file and a flush of handlers each push a frame, and the host later resumes the
-frame below. An empty stack is COMPLETE.
+A state is a stack of frames, outermost first. A frame records a block, the section of it that the host is in, and the
+item (task or nested block) that comes next. Entering a block, including a file and flushing handlers each push a frame.
+When that frame ends, the host resumes the frame below. An empty stack is COMPLETE.
 
     TASKS ──end──────────────▶ ALWAYS ──end──▶ leave the block (a pending failure propagates outwards)
       │ failure, has rescue       ▲
@@ -44,10 +44,13 @@ class Phase(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class Frame:
-    """A position in one section of a block; `index` counts the items entered so far.
+    """A position in one section of a block.
 
-    `route` lists the items to visit if the host visits only some (when hosts chose different files in one include);
-    None visits all. `failed` marks a pending failure, which propagates outwards when this section ends.
+    Attributes:
+        index: The number of items entered so far.
+        failed: Whether a failure is pending. It propagates outwards when this section ends.
+        route: The indexes of the items to visit, or None to visit all. A route is needed when hosts chose different
+            files in one include, because all those files become items of one block.
     """
 
     block: Block
@@ -67,7 +70,10 @@ class Frame:
 
     @property
     def place(self) -> int:
-        """The number of the last entered item among all items, counted from 1; 0 before the first."""
+        """The 1-based number of the last entered item, or 0 before the first.
+
+        Items outside `route` are counted, too.
+        """
         if self.route is None or not self.index:
             return self.index
         return self.route[self.index - 1] + 1
@@ -129,7 +135,7 @@ def begin(blocks: Iterable[Block]) -> HostState:
 
 
 def step(state: HostState) -> tuple[HostState, Task | None]:
-    """Return the state after dispatching the next task, and that task; (COMPLETE, None) at the end."""
+    """Return the state after dispatching the next task, and that task. At the end of the play, the task is None."""
     frames, done = list(state.frames), state.done
     while frames:
         top = frames[-1]
@@ -187,7 +193,7 @@ def _completed_roles(frame: Frame, used: Collection[Any], done: frozenset[Any]) 
 
 
 def _unwind(frames: Sequence[Frame]) -> Sequence[Frame]:
-    """Return the frames after a failure: unwound to the nearest rescue or always, or empty if there is none."""
+    """Return the frames after a failure. They end at the nearest rescue or always; without one, they are empty."""
     for depth in range(len(frames) - 1, -1, -1):
         frame = frames[depth]
         if frame.phase is Phase.TASKS and frame.block.rescue:
@@ -198,7 +204,10 @@ def _unwind(frames: Sequence[Frame]) -> Sequence[Frame]:
 
 
 def fail(state: HostState) -> HostState:
-    """Return the state of a host whose task has failed: at the nearest rescue or always, or COMPLETE and failed."""
+    """Return the state of a host whose task has failed.
+
+    The host moves to the nearest rescue or always section. If there is none, its state is COMPLETE and failed.
+    """
     frames = tuple(_unwind(state.frames))
     return replace(state, frames=frames, failed=not frames)
 
@@ -213,7 +222,7 @@ def finish(state: HostState) -> HostState:
 
 
 def _has_unrescued_failure(frames: Iterable[Frame]) -> bool:
-    """Whether a failure is pending that no rescue among `frames`, outermost first, would handle."""
+    """Whether any of `frames` has a pending failure that no enclosing rescue would handle."""
     guarded = unrescued = False
     for frame in frames:
         unrescued = unrescued or (frame.failed and not guarded)
@@ -234,7 +243,7 @@ def clear_failures(state: HostState) -> HostState:
 
 
 def insert(state: HostState, block: Block, route: tuple[int, ...] | None = None) -> HostState:
-    """Return the state in which `block` (or its items in `route`) runs next."""
+    """Return the state in which `block` runs next. If `route` is given, only the items at those indexes run."""
     return replace(state, frames=(*state.frames, Frame(block, route=route)))
 
 

@@ -77,7 +77,7 @@ class Stats:
         self._counts_of(host).skipped += 1
 
     def add_custom(self, host: str, call: dict[str, Any]) -> None:
-        """Apply one set_stats call of `host`, with the module's `data`, `per_host` and `aggregate`."""
+        """Apply one `set_stats` task of `host`. `call` has the keys `data`, `per_host` and `aggregate`."""
         target = self.custom.setdefault(host if call.get("per_host") else "_run", {})
         data: dict[str, Any] = call.get("data") or {}
         for name, value in data.items():

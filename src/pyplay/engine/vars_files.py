@@ -58,6 +58,7 @@ class VarsFiles:
         return failed
 
     def _needs_unknown_value(self, error: AuthorError) -> bool:
+        """Whether `error` occurred during planning, because a file name needs a value that is not known yet."""
         from pyplay.templating.unknowns.value import find_causing_unknown  # noqa: PLC0415  # only needed after an error
 
         return find_causing_unknown(error) is not None
@@ -73,7 +74,7 @@ class VarsFiles:
         self._context.recorder.write(host, "vars_files", values)
 
     def _path(self, choices: Sequence[Any], host: str) -> str | None:
-        """Return the first existing file of `choices`, or None if none can be determined yet."""
+        """Return the first existing file among `choices`. Return None if none exists or no name can be rendered yet."""
         has_undefined = False
         searched: list[str] = []
         for raw in choices:

@@ -1,6 +1,6 @@
-"""Expand a play's dynamic includes without running the play, where their file or role names are known.
+"""Expand a play's dynamic includes without running the play, if their file or role names are already known.
 
-`--target` and the audit of `pyplay graph` use this to analyse the included tasks, too.
+`--target` and the audit of `pyplay graph` use this module, so that they can analyse the included tasks, too.
 """
 
 from __future__ import annotations
@@ -54,6 +54,7 @@ class ExpandedPlay:
         ]
 
     def _expand(self, task: Task, *outer_includes: Task) -> list[Unit]:
+        """Return `task`, followed by the tasks that it includes. An include that includes itself is not expanded."""
         self._profiles.changing.update(names_set_by(task))
         if not is_include(task):
             return [task]
@@ -66,6 +67,7 @@ class ExpandedPlay:
         return [task, *rewrite_tasks(blocks, lambda inner: self._expand(inner, task, *outer_includes))]
 
     def _load(self, task: Task) -> list[Block] | None:
+        """Load every file or role that the include `task` may name on any host. Return None if one is unknown."""
         profiles = self._profiles
         options = [name for name in ("name", RAW, *_ROLE_FILES) if name in task.args]
         choices = [texts_on_any_host(profiles.variables, profiles.changing, task.args[name], task) for name in options]

@@ -1,4 +1,4 @@
-"""Locks that keep the graph strategy from running two tasks at once that change the same resource.
+"""Locks that keep the graph strategy from changing one resource with two tasks at the same time.
 
 The graph's edges only order the tasks of one host. A lock is keyed by machine and resource, so it also covers different
 hosts that share a machine, for example through `delegate_to`.
@@ -24,10 +24,11 @@ if TYPE_CHECKING:
 
 
 class Locks:
-    """Computes the locks for the tasks of one stage (see `stages`).
+    """Computes the locks for the tasks of one stage, which is a part of a play that runs as one graph (see `stages`).
 
-    `changing` holds the variables that the stage's tasks set. `finishes` returns whether a task's module is marked
-    `finish` (must not be interrupted); such a task may also need the lock on the package database.
+    `changing` holds the names of the variables that the stage's tasks set. `finishes` returns whether a task's module
+    is marked `finish`, which means that it must not be interrupted. A task with such a module may also need the lock on
+    the package database.
     """
 
     def __init__(self, variables: PlayVariables, changing: set[str], finishes: Callable[[Task], bool]) -> None:
@@ -49,6 +50,7 @@ class Locks:
         )
 
     def _machines(self, task: Task, host: str) -> set[str | None]:
+        """Return the machines on which `task` may run for `host`, taking `delegate_to` into account."""
         names = Preview(self._variables, host, self._changing).texts(task.delegate_to, task) if task.delegate_to else ()
         return {self._machine(name, task) for name in names or (host,)}
 

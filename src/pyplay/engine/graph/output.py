@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 class OrderedOutput:
-    """Reports the first unfinished task live, and buffers the output of later ones."""
+    """Reports the first unfinished task as it runs, and buffers the output of later tasks."""
 
     def __init__(self, tasks: Sequence[Task], host_count: int) -> None:
         self._queue = deque(tasks)

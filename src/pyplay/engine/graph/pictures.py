@@ -1,6 +1,7 @@
 """Build the graphs that `pyplay graph` shows.
 
-There is one `Picture` per play. If the hosts of a play have different graphs, there is one per distinct graph.
+A `Picture` is one graph with its title and hosts. There is one per play. If the hosts of a play have different graphs,
+there is one per distinct graph.
 """
 
 from __future__ import annotations
@@ -36,21 +37,23 @@ if TYPE_CHECKING:
 def pictures(
     survey: PlaySurvey, plan: Plan | None = None, only: str | None = None, *, auditing: Loader | None = None
 ) -> list[Picture]:
-    """Return the graphs of all plays, plus the graphs of the orphaned resources that `plan` would remove.
+    """Return the graphs of all plays, plus the graphs of the resources that `plan` would remove as orphans.
 
-    `only` restricts the result to one host. If `auditing` is given, it is used to load the plays' includes, and the
-    graphs are audited.
+    An orphan is a resource that no task manages any more. If `only` is given, the result covers just that host. If the
+    loader `auditing` is given, it loads the plays' includes, and the graphs are audited (see `graph.audit`).
     """
-    links: defaultdict[str, Links] = defaultdict(list)  # by host, the links collected from the plays so far
+    links: defaultdict[str, Links] = defaultdict(list)  # by host, the file links that the plays so far create
     all_pictures: list[Picture] = []
     for play in survey.plays:
         expanded = None if auditing is None else ExpandedPlay(survey, play, auditing)
         all_pictures += _play_pictures(survey, play, plan, only, expanded=expanded, links=links)
-    owners: defaultdict[Sequence[Orphan], list[str]] = defaultdict(list)
+    hosts_by_orphans: defaultdict[Sequence[Orphan], list[str]] = defaultdict(list)
     for scope, orphans in orphans_of(plan).items() if plan else ():
         if only in (None, scope):
-            owners[tuple(orphans)].append(scope)
-    return all_pictures + [Picture("Orphans", hosts, build(Draft((), orphans=each))) for each, hosts in owners.items()]
+            hosts_by_orphans[tuple(orphans)].append(scope)
+    return all_pictures + [
+        Picture("Orphans", hosts, build(Draft((), orphans=each))) for each, hosts in hosts_by_orphans.items()
+    ]
 
 
 def _play_pictures(
@@ -62,6 +65,7 @@ def _play_pictures(
     expanded: ExpandedPlay | None,
     links: dict[str, Links],
 ) -> list[Picture]:
+    """Return one picture for each distinct graph among the hosts of `play`. Also add the play's links to `links`."""
     flushes = _HandlerInserter(survey.handlers(play))
 
     def with_included(task: Task) -> list[Unit]:
@@ -91,7 +95,10 @@ def _play_pictures(
 def _variants(
     analysis: Analysis, plan: Plan | None, only: str | None
 ) -> Iterator[tuple[HostGroup, HostPlan, list[str]]]:
-    """Yield each set of hosts that have equal variables and the same planned steps, with its group and plan."""
+    """Split the hosts into sets that have equal variables and the same planned steps.
+
+    Yields a tuple (host group, plan of the hosts, host names) for each set.
+    """
     for group in analysis.groups():
         variants: dict[Hashable, tuple[HostGroup, HostPlan, list[str]]] = {}
         for host in (host for host in group.hosts if only in (None, host)):
@@ -102,7 +109,7 @@ def _variants(
 
 
 class _HandlerInserter:
-    """Adds the handlers to a play's graph: after each flush, it inserts those that may have been notified."""
+    """Adds handlers to a play's graph. After each flush, it inserts the handlers that may have been notified."""
 
     def __init__(self, handlers: Handlers) -> None:
         self._handlers = handlers
@@ -117,7 +124,7 @@ class _HandlerInserter:
         return handlers if handlers and task.implicit else [task, *handlers]
 
     def _handler_node(self, handler: Task) -> Task:
-        node = replace(handler, kind=TaskKind.HANDLER)  # a copy: it may run at several flushes
+        node = replace(handler, kind=TaskKind.HANDLER)  # copied, because the handler may run at several flushes
         for task, name in self._notifiers.pop(handler):
             self.notifications.append(Dependency(node, task, Reason.NOTIFY, origin_of(name) or task.origin))
         self._notify(node)
@@ -131,5 +138,5 @@ class _HandlerInserter:
 
 def _strip_flushes(units: list[Unit]) -> list[Unit]:
     """Return `units` without the implicit flushes at the start and end, which add nothing to the graph."""
-    written = [number for number, unit in enumerate(units) if not (isinstance(unit, Task) and unit.implicit)]
-    return units[written[0] : written[-1] + 1] if written else []
+    explicit_indexes = [number for number, unit in enumerate(units) if not (isinstance(unit, Task) and unit.implicit)]
+    return units[explicit_indexes[0] : explicit_indexes[-1] + 1] if explicit_indexes else []

@@ -45,7 +45,10 @@ class SkippedTasks:
         self._reversed_tasks = sorted(self._hosts, key=self._names.position, reverse=True)
 
     def before(self, task: Task | None) -> Iterator[tuple[Task, dict[str, str]]]:
-        """Remove and yield the tasks before `task` (all if it is None), each with its hosts."""
+        """Remove and yield the tasks that come before `task`, each with the hosts that skip it.
+
+        If `task` is None, all tasks are yielded, followed by the skipped handlers.
+        """
         while self._reversed_tasks and (task is None or self._names.is_before(self._reversed_tasks[-1], task)):
             earlier = self._reversed_tasks.pop()
             if hosts := self.take(earlier):
@@ -56,7 +59,7 @@ class SkippedTasks:
             )
 
     def take(self, task: Task) -> dict[str, str]:
-        """Remove and return the hosts that skip `task`."""
+        """Remove and return the hosts that skip `task`. Each host is mapped to the name of its failed task."""
         return self._hosts.pop(task, {}) or self._handlers.pop(task, {})
 
 

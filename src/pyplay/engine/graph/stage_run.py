@@ -1,7 +1,8 @@
-"""Run one stage of the graph strategy (see `stages`) on all its hosts.
+"""Run one stage of the graph strategy on all its hosts.
 
-Each host has a `HostWalk` that tracks which nodes of the stage's graph are ready. A ready node becomes a `Job`, which
-is sent to a worker as soon as `Slots` has room for it and its locks are free.
+A stage is a part of a play that runs as one graph (see `stages`). Each host has a `HostWalk` that tracks which nodes of
+the graph are ready. A ready node becomes a `Job`. The job is sent to a worker as soon as its locks are free and the
+concurrency limits in `Slots` allow it.
 """
 
 from __future__ import annotations
@@ -91,6 +92,7 @@ class StageRun:
         self._results.apply_deferred()
 
     def _queue(self, host: _Host, nodes: list[ReadyNode]) -> None:
+        """Create a job for each of the ready `nodes`, or skip the node if it must not run."""
         while nodes:
             node, cause = nodes.pop()
             task = self._tasks[node]
@@ -99,7 +101,7 @@ class StageRun:
                 continue
             try:
                 self._barriers.add(task, self._job(host, node))
-            except AuthorError as error:  # from rendering its throttle
+            except AuthorError as error:  # the task's `throttle` could not be rendered
                 result = replace(author_failure(task, host.name, error), private=self._batch.is_no_log(task, host.name))
                 nodes += self._end(host, node, result)
 
@@ -112,6 +114,7 @@ class StageRun:
         return Job(rank, node, host.number, tuple(claims))
 
     def _skip(self, host: _Host, task: Task, cause: int) -> None:
+        """Skip `task` on `host`. `cause` is the node whose failure prevents it, or UNUSED if the task is not needed."""
         if cause != UNUSED and host.name in self._batch.live:
             self._announce(task, host.name)
             upstream = self._names[self._tasks[cause]]
@@ -123,6 +126,7 @@ class StageRun:
         self._barriers.end(task)
 
     def _start(self) -> None:
+        """Send every job that may start now. Jobs of the same task are sent together."""
         rounds: defaultdict[Task, list[str]] = defaultdict(list)
         for job in self._slots.start():
             host, task = self._hosts[job.host], self._tasks[job.node]
@@ -187,7 +191,7 @@ class StageRun:
         """Process a node's result, and return the nodes that have become ready."""
         task = self._tasks[node]
         self._announce(task, host.name)
-        # count the host once, even if several of its tasks were running
+        # Count an unreachable host only once, even if several of its tasks were running.
         if result.unreachable and host.name in self.lost:
             self._context.observer.result_received(self._batch.iterator, task, result)
         else:

@@ -1,7 +1,8 @@
 """Split a play into stages for the graph strategy.
 
-A *fence* is a task at which all hosts must synchronize, such as an include, a meta task or a `run_once` task. A *stage*
-is the sequence of *units* (tasks, or whole blocks with `rescue` or `always`) between two fences, and runs as one graph.
+- A *fence* is a task at which all hosts must synchronize, such as an include, a meta task or a `run_once` task.
+- A *unit* is a task, or a whole block that has a `rescue` or `always` section.
+- A *stage* is the sequence of units between two fences. It runs as one graph.
 
 Between stages, each host has an ordinary `HostState`. Fences, and the blocks that contain them, therefore run exactly
 as under the linear strategy.
@@ -25,9 +26,10 @@ if TYPE_CHECKING:
 def next_stage(
     states: Iterable[HostState], profiles: Profiles, awaited: Collection[Task | None], cuts: Collection[Unit]
 ) -> list[Unit]:
-    """Return the units that all `states` run next, or an empty list if the next task is a fence.
+    """Return the units that the hosts in all `states` run next, or an empty list if the next task is a fence.
 
-    The stage also ends before any task in `awaited` (other hosts are waiting at those) and before any unit in `cuts`.
+    The stage also ends before any task in `awaited`, because other hosts are waiting at that task. It ends before any
+    unit in `cuts`, too.
     """
     distinct = {
         (unique.frames, unique.done, unique.used): unique for unique in {id(state): state for state in states}.values()
@@ -55,7 +57,7 @@ def units_after_new_facts(units: Iterable[Unit]) -> list[Unit]:
 
 
 def advance_past(state: HostState, units: Iterable[Unit]) -> HostState:
-    """Return `state` advanced past `units`, which must be the next units that it would run."""
+    """Return `state` advanced past `units`. They must be the next units for a host in that state."""
     for unit in units:
         state = step(state)[0]
         if isinstance(unit, Block):
@@ -64,6 +66,7 @@ def advance_past(state: HostState, units: Iterable[Unit]) -> HostState:
 
 
 def _upcoming_units(state: HostState, profiles: Profiles) -> Iterator[Unit]:
+    """Yield the units that follow `state`, up to the next fence or the end of the enclosing section or include."""
     roles: dict[Any, Role] = {}
     first_enclosure: list[object] | None = None
     while True:
@@ -95,9 +98,10 @@ def _leave_block(state: HostState, block: Block) -> HostState:
 
 
 def _enclosure(state: HostState) -> list[object]:
-    """Return the enclosing block sections and includes at `state`. All units of a stage must have the same ones.
+    """Return the block sections and includes that enclose `state`. They must be the same for all units of a stage.
 
-    During planning, a `rescue` section is appended to its block's tasks as a nested block, which also counts here.
+    During planning, a `rescue` section is appended to its block's tasks as a nested block. That nested block counts as
+    an enclosing section, too.
     """
     rescues = {id(frame.block.rescue) for frame in state.frames}
     return [

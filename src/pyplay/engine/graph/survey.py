@@ -73,7 +73,10 @@ class PlaySurvey:
             return []
 
     def blocks(self, play: Play, included: Sequence[Block] | None = None) -> list[Block]:
-        """Return the blocks of `play` (or the blocks `included`, if given), filtered by --tags and --skip-tags."""
+        """Return the blocks of `play`, filtered by --tags and --skip-tags.
+
+        If `included` is given, those blocks are filtered instead.
+        """
         return select(compile_play(play) if included is None else included, partial(self._is_selected, play))
 
     def handlers(self, play: Play) -> Handlers:

@@ -24,7 +24,10 @@ if TYPE_CHECKING:
 
 
 class Targets:
-    """Finds targets and their dependencies. Includes are expanded with `loader`, which the run must not use."""
+    """Finds the tasks that `--target` names, and the tasks that they depend on.
+
+    `loader` expands the includes. It must not be the loader that the run uses.
+    """
 
     def __init__(self, survey: PlaySurvey, loader: Loader) -> None:
         self._survey, self._loader = survey, loader
@@ -94,6 +97,7 @@ class Targets:
             yield task
 
     def _add(self, play: Play) -> None:
+        """Record the tasks of `play` and the dependencies between them."""
         expanded = ExpandedPlay(self._survey, play, self._loader)
         items, names = expanded.items, expanded.names
         self._unexpanded.update(expanded.unexpanded)
@@ -113,8 +117,8 @@ class Targets:
     def _add_variables(self, play: Play, tasks: Sequence[Task], profiles: Profiles) -> None:
         """Make each of `tasks` depend on the tasks that set the variables it reads.
 
-        Only setters in earlier plays are added, because the analysis covers this play. For the variables that a task's
-        handlers read, the setters in this play are added, too.
+        For a task's own variables, only tasks of earlier plays are added, because the analysis already covers this
+        play. For the variables that the task's handlers read, tasks of this play are added, too.
         """
         for task in tasks:
             self._needs[task].update(other for name in profiles[task].reads for other in self._setters.get(name, ()))

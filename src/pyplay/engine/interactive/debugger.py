@@ -35,10 +35,11 @@ class DebuggerChoice(Enum):
 
 
 def should_debug(task: Task, result: TaskResult, *, default: str, ignored_too: bool) -> bool:
-    """Whether `result` starts the debugger, according to the task's `debugger` keyword or else `default`.
+    """Whether `result` starts the debugger.
 
-    Both are one of always, never, on_failed, on_unreachable and on_skipped. If `ignored_too` is set, a failure that
-    `ignore_errors` covers starts the debugger as well.
+    The task's `debugger` keyword decides. If the task has none, `default` is used. The valid values are always, never,
+    on_failed, on_unreachable and on_skipped. If `ignored_too` is set, a failure that `ignore_errors` covers starts the
+    debugger as well.
     """
     when = str(result.debugger or task.debugger or default)
     failed = result.failed and (not result.ignored or ignored_too)

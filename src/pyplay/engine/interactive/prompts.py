@@ -16,10 +16,10 @@ if TYPE_CHECKING:
 def ask(
     prompt: Mapping[str, Any], terminal: Terminal, renderer: Renderer, encrypt: Callable[[str, Mapping[str, Any]], str]
 ) -> Any:
-    """Ask one prompt and return its value; without a terminal, or for an empty answer, its default.
+    """Ask one prompt and return the answer. Without a terminal, or if the answer is empty, return the default.
 
-    `encrypt` hashes an answer using the prompt's `encrypt`, `salt` and `salt_size`. The answer may hold templates
-    unless the prompt is `unsafe`.
+    The function `encrypt` hashes an answer, using the prompt's options `encrypt`, `salt` and `salt_size`. The answer
+    may hold templates unless the prompt is `unsafe`.
     """
     options = {key: renderer.value(value) for key, value in prompt.items()}
     value = _answer(options, terminal)

@@ -15,7 +15,7 @@ class QuitRun(PyplayError):  # noqa: N818  # a user request, not an error
 
 
 class Stepper:
-    """Asks whether to run each task while `active`; "continue" stops the prompts, and "quit" ends the run."""
+    """Asks whether to run each task, if `active` is set. The answer "continue" ends the prompts, and "quit" the run."""
 
     def __init__(self, terminal: Terminal, *, active: bool = False) -> None:
         self._terminal, self._active = terminal, active

@@ -1,7 +1,7 @@
-"""Observe an apply in the controller, and count what it does on each host.
+"""Observe an apply (the run that carries out a plan) in the controller, and count what it does on each host.
 
 An apply is an ordinary run with `Applier` as its observer. Afterwards, `cli` reads the applier to print the summary and
-to decide which replaced resources may be removed.
+to decide which replaced resources may be removed. A *step* is the plan's entry for one task or loop item on one host.
 """
 
 from __future__ import annotations
@@ -33,8 +33,8 @@ class ReplacementProgress:
     Attributes:
         history: What the tasks changed on each host.
         started: The replacements that have started, by host, task address (see `stable_address`) and loop item.
-        failed_hosts: The hosts that became unreachable or had a failed task, even a rescued one. A failure covered by
-            `ignore_errors` does not count if the task manages no resource, as with a command.
+        failed_hosts: The hosts that became unreachable or had a failed task, even a rescued one. There is one
+            exception: a task that manages no resource, such as a command, may fail under `ignore_errors`.
     """
 
     def __init__(self) -> None:
@@ -103,7 +103,8 @@ class Applier(Observer):
     def needs_planned_order(self, task: Task) -> bool:
         """Whether the plan expects `task` to fail or to remove an old resource.
 
-        The dependency graph accounts for neither, so the graph strategy must run such a stage one task at a time.
+        The dependency graph does not account for failures or removals. The graph strategy must therefore run the tasks
+        around `task` one at a time.
         """
         address = stable_address(task.address)
         return address in self._removing_addresses or (

@@ -1,7 +1,7 @@
 """Track, during planning, the tasks that the real run may not reach. A `Doubt` is the reason for that.
 
-The plan still visits these tasks, but workers mark them as undecided instead of predicting their changes. This applies
-to:
+Planning still visits these tasks. However, workers do not predict their changes, and mark them as *undecided* instead.
+This applies to:
 
 - the tasks of an include that is itself undecided,
 - the tasks of a `rescue` section,
@@ -37,7 +37,7 @@ class Doubts:
         self._rescues: set[Block] = set()
 
     def at(self, host: str, state: HostState) -> Doubt | None:
-        """Return why `host` may not reach the task at `state`, or None if it certainly does."""
+        """Return why `host` may not reach the task at `state`, or None if the host is certain to reach it."""
         if any(frame.block in self._rescues for frame in state.frames):
             return _EARLIER_FAILURE
         if host in self._includes:
@@ -81,6 +81,7 @@ class Doubts:
         return state if frames == state.frames else replace(state, frames=frames)
 
     def _with_rescue(self, frame: Frame) -> Frame:
+        """Return `frame` with a copy of its block, in which the `rescue` section is appended to the tasks."""
         block = frame.block
         if frame.phase is not Phase.TASKS or not block.rescue:
             return frame

@@ -1,5 +1,7 @@
 """Write the resources that tasks report to the ledger while the run is in progress. This runs in the controller.
 
+The ledger is the database of applied resources. A *claim* in the ledger says that one task manages a resource.
+
 Workers attach their reports to task results (see `workers.planning.ledger.ledger_view`). The reports are collected here
 and written in batches, at the latest before the next task is sent.
 """
@@ -36,7 +38,7 @@ _MAX_WRITE_DELAY = 0.5  # seconds
 
 
 class MachineTracker:
-    """Collects the machines that a run contacts. A plan needs no more than that; `LedgerRecorder` also writes.
+    """Collects the machines that a run contacts, without writing to the ledger. Planning uses this class directly.
 
     `ledger_view` is the `LedgerView` that is sent to the workers.
     """

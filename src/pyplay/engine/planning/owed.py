@@ -1,8 +1,10 @@
 """Carry pending handlers over from one apply to the next.
 
-A handler is *owed* if it was notified but did not run, because its host stopped first. The ledger stores such handlers.
-The next apply runs each at the first flush after the task that had notified it, or at the end of the play if the host
-does not reach that task.
+A handler is *owed* if it was notified but did not run, because its host stopped first. The ledger (the database of
+applied resources) stores the owed handlers for each *stack*, which is the ledger's name for one playbook.
+
+The next apply runs an owed handler at the first flush after the task that had notified it. If the host does not reach
+that task, the handler runs at the end of the play.
 """
 
 from __future__ import annotations
@@ -26,11 +28,14 @@ if TYPE_CHECKING:
     from pyplay.workers.contract.messages import Round, TaskResult
 
 OWED = "owed"
-"""The kind of the ledger documents that map a host's pending handlers to their notifying tasks, both as digests."""
+"""The kind of the ledger's JSON documents that hold owed handlers. There is one document per stack and host.
+
+It maps the digest of each handler's name to the digest of the notifying task's address.
+"""
 
 
 def read_owed(ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:
-    """Return the pending handlers of the hosts of `stack`."""
+    """Return the owed handlers of `stack`, by host."""
     prefix = _digest(stack)
     return {document.name.removeprefix(prefix): document.body for document in ledger.documents(OWED, prefix)}
 
@@ -57,9 +62,10 @@ def _name_of(handler: Task) -> str:
 
 
 class OwedHandlers:
-    """Wraps `observer`, and notifies the handlers that are `owed` from an earlier apply.
+    """An observer that wraps `observer`, and notifies the handlers left over from an earlier apply.
 
-    If a `ledger` is given, handlers that are notified during this run are stored in it until they have run.
+    `owed` holds those handlers by host. If `ledger` is given, the handlers that are notified during this run are stored
+    there until they have run.
     """
 
     def __init__(
@@ -121,7 +127,10 @@ class OwedHandlers:
         return self._observer.rounds(iterator, task, rounds)
 
     def write(self, finished: Iterable[str] = ()) -> None:
-        """Save the pending handlers. Those of the `finished` hosts, which completed the whole playbook, are dropped."""
+        """Save the owed handlers.
+
+        `finished` names the hosts that completed the playbook; their handlers are dropped.
+        """
         self._unsaved_hosts.update(host for host in finished if self._owed.pop(host, None))
         if self._ledger is not None:
             write_owed(self._ledger, self._stack, {str.__str__(host): self._owed[host] for host in self._unsaved_hosts})

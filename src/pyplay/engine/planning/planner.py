@@ -46,7 +46,7 @@ class Planner(Observer):
             self._builder.add_undecided_play(play.address, self._unknown_inventory)
 
     def defers_play(self, play: Play, error: AuthorError) -> bool:
-        """Leave a play undecided if it needs an unknown value."""
+        """Leave a play undecided if it needs a value that is not known until the plan is applied."""
         unknown = find_causing_unknown(error)
         if unknown is not None:
             self._builder.add_undecided_play(play.address, unknown.reason, for_all=True)
@@ -65,7 +65,7 @@ class Planner(Observer):
         return doubt is not None
 
     def filter_meta_hosts(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
-        """Return the `hosts` that certainly reach a meta task; for the others it is undecided."""
+        """Return the `hosts` that are certain to reach a meta task. On the other hosts, the task is left undecided."""
         doubts = {host: self._doubts.at(host, iterator.state(host)) for host in hosts}
         for host, doubt in doubts.items():
             if doubt is not None:
@@ -73,6 +73,7 @@ class Planner(Observer):
         return [host for host, doubt in doubts.items() if doubt is None]
 
     def _defer(self, iterator: PlayIterator, task: Task, host: str, doubt: Doubt) -> None:
+        """Add an undecided step for `task`. If the task could end the play, mark the rest of the play as uncertain."""
         meta = str(task.args.get("_raw_params")).strip() if task.kind is TaskKind.META else ""
         if meta == "flush_handlers":
             iterator.flush((host,))
@@ -82,7 +83,10 @@ class Planner(Observer):
         self._builder.add(host, _step(task, verdict, doubt.reason, harmless=bool(meta)))
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Regroup the hosts into one `PlanRound` per combination of doubt and enclosing rescue."""
+        """Regroup the hosts into `PlanRound`s.
+
+        Hosts share a round if they have the same doubt, and if a failure would be rescued on all of them or on none.
+        """
         groups: defaultdict[tuple[Doubt | None, bool], list[str]] = defaultdict(list)
         for host in (host for work in rounds for host in work.hosts):
             state = iterator.state(host)
@@ -90,7 +94,7 @@ class Planner(Observer):
         return [PlanRound(task.id, tuple(hosts), rounds[0].position, *key) for key, hosts in groups.items()]
 
     def result_received(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Add a result's steps to the plan. If they are uncertain, mark the tasks that depend on them as uncertain."""
+        """Add a result's steps to the plan. If a step is uncertain, mark the dependent tasks as uncertain, too."""
         host, state = result.host, iterator.state(result.host)
         self._doubts.clear_handler(host, state)
         for step in result.steps:
@@ -131,7 +135,7 @@ def _doubt_of(result: TaskResult) -> Doubt | None:
 
 
 def _step(task: Task, verdict: Verdict, reason: str, *, harmless: bool = False) -> Step:
-    """Return a step for a task that was handled in the controller, so that no worker returned a step for it."""
+    """Return a step for a task that was handled in the controller, and that therefore has no step from a worker."""
     return Step(
         address=task.address,
         item=WHOLE_TASK,

@@ -1,8 +1,10 @@
 """Track, during an apply, the tasks that the plan could not predict.
 
-An example is the content of an include whose file name was unknown during planning; the plan marks such a step as
-*open-ended*. These tasks run *unguarded*, which means that they are not compared with the plan. So do the handlers that
-they notify and the tasks that read the variables they set. All other tasks on the host are still checked.
+An example is the content of an include whose file name was unknown during planning. The plan marks the step of that
+include as *open-ended*.
+
+These tasks run *unguarded*, which means that they are not compared with the plan. The handlers that they notify also
+run unguarded, as do the tasks that read the variables they set. All other tasks on the host are still checked.
 """
 
 from __future__ import annotations

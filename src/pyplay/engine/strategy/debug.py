@@ -6,6 +6,6 @@ from pyplay.engine.strategy.linear import Linear
 
 
 class Debug(Linear):
-    """Enters the debugger on failure, unless the task overrides that."""
+    """Enters the debugger on failure, unless the task's `debugger` keyword says otherwise."""
 
     debugger = "on_failed"

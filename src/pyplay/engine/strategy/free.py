@@ -37,7 +37,7 @@ class Free(BaseStrategy):
         self._departure_count = 0
 
     def hosts_are_independent(self) -> bool:
-        """Whether each host keeps its slot from task to task."""
+        """Whether each host keeps its slot from task to task, and therefore never waits for another host."""
         return self.pinned or len(self.batch.hosts) <= self.forks
 
     def run(self) -> None:
@@ -71,7 +71,7 @@ class Free(BaseStrategy):
             self.flight.send(task, hosts)
 
     def _next_task(self, host: str) -> Task | None:
-        """Return the next task to dispatch to `host`, first running any that the controller handles itself."""
+        """Return the next task to dispatch to `host`. Meta tasks on the way are run here, in the controller."""
         iterator = self.batch.iterator
         while host in self.batch.live:
             state, task = iterator.peek(host)
@@ -104,7 +104,7 @@ class Free(BaseStrategy):
             self._ready.extend(other for other in self.batch.live if other not in scheduled)
 
     def _is_throttled(self, task: Task, host: str) -> bool:
-        """Whether a throttle makes `host` wait for `task`."""
+        """Whether `throttle` keeps `host` from starting `task` now. If so, the host is queued to continue later."""
         if task.throttle is None:
             return False
         try:
@@ -163,6 +163,6 @@ class Free(BaseStrategy):
 
 
 class HostPinned(Free):
-    """Prefers hosts that have already started."""
+    """The host_pinned strategy: a host keeps its slot until it has finished the play."""
 
     pinned = True

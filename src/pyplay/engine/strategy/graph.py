@@ -40,13 +40,13 @@ class Graph(Linear):
         self._names = TaskNames(compile_play(batch.play))
         self._skipped_tasks = SkippedTasks(self._names)
         self._sequential_tasks: set[Task] = set()  # the tasks of stages that run one task at a time
-        # `_reorder` ends its reordered copy of a stage with a marker task. A host that reaches the marker skips these
-        # units of the original stage.
+        # `_reorder` inserts a reordered copy of a stage, which ends with a marker task. This maps each marker to the
+        # units (tasks or blocks) of the original stage, which a host skips when it reaches the marker.
         self._end_markers: dict[Task, Sequence[Unit]] = {}
         self._cuts: set[Unit] = set()  # units that must start a new stage
 
     def hosts_are_independent(self) -> bool:
-        """Return False: nothing is sent ahead, because the next task is not known."""
+        """Return False. No task can be sent to a host early, because the next task is not known in advance."""
         return False
 
     def run(self) -> None:
@@ -74,6 +74,7 @@ class Graph(Linear):
                 self._reorder(analysis, hosts)
 
     def _analyse_next_stage(self, hosts: Sequence[str]) -> Analysis | None:
+        """Return the dependency analysis of the stage that `hosts` run next, or None if the next task is a fence."""
         iterator, profiles = self.batch.iterator, self._profiles(hosts)
         awaited = {iterator.peek(host)[1] for host in self.batch.live.keys() - hosts}
         units = next_stage(map(iterator.state, hosts), profiles, awaited, self._cuts)
@@ -104,6 +105,7 @@ class Graph(Linear):
         return any(task.debugger not in (None, "never") or context.observer.needs_planned_order(task) for task in tasks)
 
     def _run_stage(self, analysis: Analysis, hosts: Sequence[str]) -> None:
+        """Run a stage as one graph, and then move each host to its position after the stage."""
         batch, units = self.batch, analysis.items
         self._skip_units(hosts, units[:1])
         stage = StageRun(self, analysis, hosts)
@@ -128,6 +130,7 @@ class Graph(Linear):
         iterator.insert(Block(tasks=[Block(tasks=[*analysis.ordered, marker])]), dict.fromkeys(hosts, (0,)))
 
     def _skip_units(self, hosts: Sequence[str], units: Sequence[Unit]) -> None:
+        """Move `hosts` past `units` without running them."""
         iterator, after = self.batch.iterator, dict["HostState", "HostState"]()
         for host in hosts:
             state = iterator.state(host)
@@ -140,7 +143,7 @@ class Graph(Linear):
             Analysis(blocks, self._profiles(hosts), self._names, wanted=self.batch.is_selected)
 
     def on_result(self, task: Task, result: TaskResult) -> None:
-        """Process the result of a task that ran on its own. If it failed, all later tasks are skipped."""
+        """Process the result of a task that ran outside a stage. If it failed, the host skips all later tasks."""
         host, iterator = result.host, self.batch.iterator
         before = iterator.state(host)
         super().on_result(task, result)

@@ -45,7 +45,7 @@ class Linear(BaseStrategy):
             self._barrier()
 
     def advance(self, task: Task, states: Mapping[str, HostState]) -> None:
-        """Run `task` on the hosts that have reached it; `states` are their states after dispatch."""
+        """Run `task` on the hosts that have reached it. `states` maps each host to its state after dispatch."""
         newest = self.batch.handlers.newest(task)
         self._run_round(newest, self.commit(task, states))
         self.expand_includes(newest)
@@ -79,7 +79,7 @@ class Linear(BaseStrategy):
         return (host,)
 
     def on_result(self, task: Task, result: TaskResult) -> None:
-        """Process a host's result. Under run_once it applies to all hosts, even if it is a failure."""
+        """Process a host's result. Under run_once, the result applies to all hosts, even if it is a failure."""
         choice = self.debug_result(task, result)
         if choice is DebuggerChoice.REDO:
             return

@@ -48,11 +48,13 @@ def find_strategy(
     warn: Callable[[Diagnostic], None],
     find_plugin: Callable[[str], str | None] | None = None,
 ) -> Callable[[Batch], Strategy]:
-    """Return the strategy `name`. Raises PlaybookError if there is no such strategy.
+    """Return the strategy called `name`. Raises PlaybookError if there is no such strategy.
 
-    `mitogen_linear` and the like select the matching built-in strategy, with a warning. Strategy plugins are not run
-    either. If `find_plugin` returns a file for `name`, the built-in strategy that the file imports is used instead
-    (linear by default), again with a warning.
+    Third-party strategies are not run. They are replaced with a built-in strategy, and a warning is shown:
+
+    - `mitogen_linear` and similar names select the matching built-in strategy.
+    - If `find_plugin` returns a file for `name`, the built-in strategy that the file imports is used. The default is
+      linear.
     """
     short = short_name(name)
     if short.rpartition(".")[2].startswith(_MITOGEN_PREFIX):

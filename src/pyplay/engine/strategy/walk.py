@@ -1,7 +1,7 @@
 """The base class of all strategies, with the operations that they share.
 
-These are: moving hosts to a task, announcing it, running meta tasks, processing results and expanding includes. A
-subclass decides which hosts run which task next.
+It moves hosts to a task, announces the task, runs meta tasks, processes results and expands includes. A subclass
+decides which hosts run which task next.
 """
 
 from __future__ import annotations
@@ -42,15 +42,21 @@ class BaseStrategy:
         self.flight = Flight(batch.context, self._rounds, self.on_result, self.on_lost, self.before_answer)
 
     def _rounds(self, task: Task, hosts: Sequence[str], position: int) -> Sequence[Round]:
-        """Return the rounds that run `task` on `hosts`. Look-ahead and plans may split or annotate them."""
+        """Return the messages that make workers run `task` on `hosts`.
+
+        Look-ahead and plans may split or extend them.
+        """
         return self.context.observer.rounds(self.batch.iterator, task, self._upcoming.rounds(task, hosts, position))
 
     def hosts_are_independent(self) -> bool:
-        """Whether no host ever waits for another host between two tasks. Only then may tasks be sent ahead."""
+        """Whether no host ever waits for another host between two tasks.
+
+        Only then may tasks be sent to a host early (see `engine.lookahead`).
+        """
         return False
 
     def before_answer(self, task: Task, host: str) -> None:
-        """Prepare to display an answer from `host`. In lock-step, `task` has already been announced."""
+        """Called before a result from `host` is displayed. By default, `task` has already been announced by then."""
 
     def on_included(self, include: Task, blocks: Sequence[Block], hosts: Sequence[str]) -> None:
         """Inspect the `blocks` that `include` loaded for `hosts`, before they run."""
@@ -99,7 +105,7 @@ class BaseStrategy:
         return not stepper.active or stepper.confirm(self.batch.renderer.name(task, host))
 
     def announce(self, task: Task, host: str, name: str | None = None) -> None:
-        """Tell the reporter that `task` begins. Without a `name`, it is rendered with the values of `host`."""
+        """Tell the reporter that `task` begins. If `name` is not given, it is rendered with the variables of `host`."""
         self.context.reporter.task_started(
             task.id,
             name=name or self.batch.renderer.name(task, host),
