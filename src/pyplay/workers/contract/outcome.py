@@ -12,8 +12,6 @@ if TYPE_CHECKING:
 
 NO_TRACEBACK = "(traceback unavailable)"
 
-_SHARED_BY_LOOP = ("ansible_loop_var", "ansible_index_var", "ansible_loop")
-
 
 def skipped(false_condition: Any) -> dict[str, Any]:
     """Return the result of a task (or item) whose `when` did not hold."""
