@@ -53,77 +53,84 @@ class VariableRead:
 
 
 READS = (
-    VariableRead("ansible_connection", "workers.connection_options: the connection type", SetBy.USERS),
+    VariableRead("ansible_connection", "workers.hosts.connection_options: the connection type", SetBy.USERS),
     VariableRead(
         "ansible_host ansible_ssh_host ansible_port ansible_ssh_port ansible_user ansible_ssh_user "
         "ansible_password ansible_ssh_pass ansible_ssh_password",
-        "workers.connection_options: the login",
+        "workers.hosts.connection_options: the login",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
         "ansible_timeout ansible_connection_timeout ansible_ssh_timeout ansible_ssh_retries",
-        "workers.connection_options: timeouts",
+        "workers.hosts.connection_options: timeouts",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
         "ansible_host_key_checking ansible_ssh_host_key_checking",
-        "workers.connection_options: host key checking",
+        "workers.hosts.connection_options: host key checking",
         SetBy.USERS,
     ),
     VariableRead(
         "ansible_private_key_file ansible_ssh_private_key_file ansible_ssh_pkcs11_provider",
-        "workers.connection_options: files on the controller",
+        "workers.hosts.connection_options: files on the controller",
         SetBy.USERS,
     ),
     VariableRead(
         "ansible_private_key ansible_ssh_private_key ansible_private_key_passphrase ansible_ssh_private_key_passphrase",
-        "workers.connection_options: the content of a key",
+        "workers.hosts.connection_options: the content of a key",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
         "ansible_ssh_executable ansible_ssh_args ansible_ssh_common_args ansible_ssh_extra_args",
-        "workers.connection_options: the ssh program and its arguments",
+        "workers.hosts.connection_options: the ssh program and its arguments",
         SetBy.USERS,
     ),
     VariableRead(
         "ansible_shell_executable ansible_executable",
-        "workers.connection_options, workers.engine_options: the shell",
+        "workers.hosts.connection_options, workers.hosts.engine_options: the shell",
         SetBy.USERS,
     ),
-    VariableRead("ansible_shell_type", "workers.connection_options: how the login shell quotes", SetBy.USERS),
+    VariableRead("ansible_shell_type", "workers.hosts.connection_options: how the login shell quotes", SetBy.USERS),
     VariableRead(
         "ansible_python_interpreter ansible_*_interpreter",
-        "workers.connection_options, workers.remote: the interpreter; data may name only a program on the host",
+        "workers.hosts.connection_options, workers.task.remote: the interpreter; "
+        "data may name only a program on the host",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
-        "ansible_interpreter_python_fallback", "workers.connection_options: where Python is searched", SetBy.USERS
+        "ansible_interpreter_python_fallback", "workers.hosts.connection_options: where Python is searched", SetBy.USERS
     ),
     VariableRead(
         "ansible_become ansible_become_user ansible_become_pass ansible_become_password",
-        "workers.become_options: the target user",
+        "workers.hosts.become_options: the target user",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
         "ansible_become_method ansible_become_exe ansible_become_flags",
-        "workers.become_options: the become program",
+        "workers.hosts.become_options: the become program",
         SetBy.USERS,
     ),
-    VariableRead("lxd_become_method incus_become_method", "workers.engine_options: the engine's program", SetBy.USERS),
+    VariableRead(
+        "lxd_become_method incus_become_method", "workers.hosts.engine_options: the engine's program", SetBy.USERS
+    ),
     VariableRead("ansible_facts_modules", "actions.gather_facts: built-in and custom modules", SetBy.USERS),
     VariableRead("ansible_package_use", "actions.package: the module to run", SetBy.USERS),
     VariableRead("ansible_pkg_mgr ansible_service_mgr", "actions.detect: one of MANAGERS", SetBy.HOSTS),
     VariableRead(
-        "ansible_facts", "actions.detect, workers.remote, workers.facts, workers.stretch: the host's facts", SetBy.HOSTS
+        "ansible_facts",
+        "actions.detect, workers.task.remote, workers.task.facts, workers.lookahead.tasks: the host's facts",
+        SetBy.HOSTS,
     ),
     VariableRead(
-        "ansible_async_dir", "workers.background, actions.async_status: a directory on the host", SetBy.PLAYBOOKS
+        "ansible_async_dir", "workers.task.background, actions.async_status: a directory on the host", SetBy.PLAYBOOKS
     ),
-    VariableRead("ansible_inject_invocation", "workers.item_run: whether arguments are kept in results", SetBy.USERS),
+    VariableRead(
+        "ansible_inject_invocation", "workers.task.item_run: whether arguments are kept in results", SetBy.USERS
+    ),
     VariableRead("ansible_managed", "templating.file_variables: the ansible_managed text", SetBy.PLAYBOOKS),
     VariableRead(
         "ansible_loop_var ansible_index_var ansible_loop ansible_delegated_vars item",
-        "workers.loops, workers.item_run: loop metadata",
+        "workers.task.loops, workers.task.item_run: loop metadata",
         SetBy.PLAYBOOKS,
     ),
     VariableRead(
