@@ -1,1 +1,1 @@
-"""The interface between the engine and its executor: rounds, results and the executor protocol."""
+"""The interface between the engine and the workers: the messages that they exchange, and the `Executor` protocol."""

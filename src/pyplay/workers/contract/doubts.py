@@ -1,7 +1,8 @@
 """The extra information that the engine sends to workers about the uncertain parts of a plan.
 
-A `PlanRound` replaces the ordinary `Round` while a plan is made. An `OpenRound` replaces it during an apply, for hosts
-whose plan is *open-ended*: it has a step that may add tasks or variables that the plan could not predict.
+A `Round` is the engine's request to run one task on some hosts. While a plan is made, a `PlanRound` is sent instead.
+During an apply, an `OpenRound` is sent for hosts whose plan is *open-ended*. Such a plan has a step that may add tasks
+or variables that could not be predicted.
 """
 
 from __future__ import annotations
@@ -10,7 +11,10 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract.messages import Round
 
 MAY_NOT_CHANGE = "_ansible_may_not_change"
-"""A key that only partly unknown results have. Its value is false if the task is certain to change something."""
+"""A key in the predicted result of a task, present only if the result is partly unknown.
+
+Its value is false if the task is certain to change something.
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,7 +34,7 @@ class Doubt:
 
 @dataclass(frozen=True, slots=True)
 class PlanRound(Round):
-    """A round of a plan. `guarded` means that a rescue would catch the task's failure."""
+    """A round that is sent while a plan is made. `guarded` means that a rescue would catch the task's failure."""
 
     doubt: Doubt | None = None
     guarded: bool = False
@@ -41,10 +45,10 @@ ANY_VARIABLE = "*"
 
 @dataclass(frozen=True, slots=True)
 class OpenRound(Round):
-    """A round of an apply on a host whose plan is open-ended.
+    """A round that is sent during an apply, for a host whose plan is open-ended.
 
-    `unseen` means that the plan could not see the task. `variables` names the variables that may differ from the plan;
-    `ANY_VARIABLE` stands for all of them.
+    `unseen` means that the task is not part of the plan. `variables` names the variables that may differ from the plan.
+    `ANY_VARIABLE` in that set stands for all variables.
     """
 
     unseen: bool = False

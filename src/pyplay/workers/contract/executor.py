@@ -33,8 +33,8 @@ class Notice:
 class WorkerLost:
     """A worker died and was replaced. `hosts` holds the (host, task id) pairs that will get no result.
 
-    `reason` tells the user how the process ended. The worker's connections, Runners and running modules are gone. The
-    next round for its hosts goes to the replacement.
+    `reason` tells the user how the process ended. The worker's connections and running modules are gone. The next
+    task for its hosts goes to the new worker.
     """
 
     hosts: tuple[tuple[str, int], ...]
@@ -50,7 +50,10 @@ class Executor(Protocol):
     """
 
     def define(self, tasks: Sequence[Task]) -> None:
-        """Register tasks created after `start` (dynamic includes, implicit tasks), before their first round."""
+        """Register tasks that were created during the run, such as included tasks.
+
+        Call this before dispatching them.
+        """
         ...
 
     def dispatch(self, work: Round) -> None:
@@ -65,7 +68,7 @@ class Executor(Protocol):
     def receive(
         self, timeout: float | None = None
     ) -> Iterable[ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress]:
-        """Wait for an answer and return all available ones, or none after `timeout` seconds (None: no limit)."""
+        """Wait for an answer, and return all available answers. If `timeout` seconds pass first, return nothing."""
         ...
 
     def release(self, hosts: Iterable[str]) -> None:
@@ -73,11 +76,11 @@ class Executor(Protocol):
         ...
 
     def reset_connection(self, host: str) -> None:
-        """Drop the host's connections and Runners in every worker; the next task reopens them."""
+        """Close the host's connections in every worker. The next task reopens them."""
         ...
 
     def cancel(self) -> None:
-        """Cancel all running tasks. They are still answered, as failures, unless `close` is called."""
+        """Cancel all running tasks. Each still gets a failed result, unless `close` is called first."""
         ...
 
     def close(self) -> None:

@@ -1,4 +1,4 @@
-"""Hints for fixing a failed task. They are shown below the result and are not registered."""
+"""Hints for fixing a failed task. They are shown below the result, and `register` does not store them."""
 
 from __future__ import annotations
 
@@ -25,7 +25,10 @@ _MESSAGE_KEYS = ("msg", "stderr", "module_stderr")
 
 
 def hint_of(diagnostics: tuple[Diagnostic, ...]) -> dict[str, str]:
-    """Return `{HINT: help}` for the first of `diagnostics` whose code is in REPORTED_ONCE, or an empty dict."""
+    """Return `{HINT: help text}` for the first diagnostic whose code is in REPORTED_ONCE.
+
+    Return {} if there is none.
+    """
     helps = [d.help for d in diagnostics if d.code in REPORTED_ONCE and d.help]
     return {HINT: helps[0]} if helps else {}
 

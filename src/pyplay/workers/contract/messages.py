@@ -75,10 +75,12 @@ class JobReport:
 
 @dataclass(slots=True, kw_only=True)
 class IncludeCall:
-    """An include requested by one host: one per loop item whose `when` held.
+    """An include that one host requests. A loop produces one call for each item whose `when` is true.
 
-    `args` are the templated arguments of include_tasks / include_role, `item_vars` the loop's variables for this item.
-    `apply` is the rendered `apply`, if it differs from the written one.
+    Attributes:
+        args: The rendered arguments of include_tasks or include_role.
+        item_vars: The loop variables of this item.
+        apply: The rendered `apply` option, if it differs from the one in the playbook.
     """
 
     args: dict[str, Any]
@@ -96,7 +98,7 @@ class TaskResult:
         failed: Whether the task failed, after `failed_when`.
         changed: Whether the task changed something, after `changed_when`.
         ignored: Whether `ignore_errors` or `ignore_unreachable` covers the failure. For add_host and group_by it is set
-            even without a failure, because only the controller can detect that they fail.
+            even without a failure, because the failure of those tasks is detected later, in the controller.
         private: Whether `no_log` is set, so that reporters must not show the result.
         store: New variables, as {layer: {host: {name: value}}}. The layers are `facts`, `set_facts` and `include_vars`.
             With `delegate_facts`, the host is the delegate.
@@ -131,8 +133,9 @@ class TaskResult:
     action: str = ""  # the full name of the module that ran; if empty, use the task's action
     upstream: str = ""  # the name of the task whose failure skipped this one, under the graph strategy
     halts: bool = False  # the failure ends the host's run: no rescue, always or handler follows
-    steps: tuple[Step, ...] = ()  # what was planned or applied; a plain run has none
-    notes: LedgerNotes | None = None  # what the controller must record in the ledger
+    steps: tuple[Step, ...] = ()  # the plan's entries for this task; empty unless a plan is made or applied
+    # what the controller must record in the ledger (the database of applied resources)
+    notes: LedgerNotes | None = None
 
     def without_requests(self) -> TaskResult:
         """Return a copy without the values that only the engine acts on."""

@@ -36,7 +36,7 @@ class Terminal(Protocol):
         ...
 
     def ask(self, text: str, *, echo: bool) -> str | None:
-        """Show `text` and return the line typed, None at the end of the input. Raises KeyboardInterrupt for Ctrl+C."""
+        """Show `text` and return the line typed, or None at end of input. Raises KeyboardInterrupt for Ctrl+C."""
         ...
 
     def pause(self, text: str, *, echo: bool, seconds: float | None) -> str | None:
@@ -89,9 +89,9 @@ class ControllerTerminal:
         return line.rstrip("\r\n") if line else None
 
     def pause(self, text: str, *, echo: bool, seconds: float | None) -> str | None:
-        """Show `text` and return the line typed; None if that took longer than `seconds`, or without a terminal.
+        """Show `text` and return the line typed. Return None after `seconds`, or if there is no terminal.
 
-        Ctrl+C, then C continues at once; Ctrl+C, then A raises Aborted.
+        Ctrl+C followed by C continues at once. Ctrl+C followed by A raises Aborted.
         """
         if self.interactive:
             deadline = None if seconds is None else time.monotonic() + seconds
@@ -112,7 +112,7 @@ class ControllerTerminal:
     def _read_line(
         self, text: str, *, echo: bool, deadline: float | None = None, interrupted: Callable[[], bool] = _end_the_run
     ) -> str | None:
-        """Read a line from the terminal. Return None if the deadline `deadline` (monotonic) passes or the input ends.
+        """Read a line from the terminal. Return None if the input ends or the monotonic `deadline` passes.
 
         On Ctrl+C, `interrupted` is called. If it returns True, the text typed so far is returned.
         """

@@ -31,9 +31,10 @@ def resolve_keyword(templar: Templar, raw: Any, keyword: str) -> Any:
 
 
 def truth(value: Any, keyword: str, origin: Origin | None = None) -> bool:
-    """Read a boolean keyword's rendered value; null and empty text are false.
+    """Convert the rendered value of a boolean keyword. None and the empty string are false.
 
-    Raises PlaybookError naming `keyword` if it is not a boolean; `origin` is used if `value` has no origin.
+    Raises PlaybookError if the value is not a boolean. The error names `keyword`, and points at `origin` if `value` has
+    no origin of its own.
     """
     boolean = False if value is None or value == "" else read_boolean(value)
     if boolean is None:
@@ -85,9 +86,9 @@ def variable(templar: Templar, name: str) -> Any:
 
 
 def add_notices(result: dict[str, Any], notices: list[Diagnostic]) -> None:
-    """Add the `notices` from rendering to the result's warnings and deprecations, in place.
+    """Add `notices`, the diagnostics from rendering templates, to the result's warnings and deprecations, in place.
 
-    A deprecation has a message, a `code`, an `origin` and a replacement (`help`).
+    Each deprecation has the keys `msg`, `code`, `origin` and `help`. `help` names the replacement.
     """
     if not notices:
         return

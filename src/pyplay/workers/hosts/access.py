@@ -95,7 +95,7 @@ class HostAccess:
 async def start_runner(connection: Connection, destination: Destination, *, share: bool = True) -> RunnerClient:
     """Start a Runner over `connection`, with the user and interpreter of `destination`.
 
-    `share` lets small built-in modules share one process on the host (see `RunnerClient.start`).
+    If `share` is set, small built-in modules share one process on the host (see `RunnerClient.start`).
     Raises BecomeError, RunnerError, HostUnreachable.
     """
     from pyplay.shipping.client import RunnerClient  # noqa: PLC0415  # imported on first use

@@ -1,4 +1,4 @@
-"""Resolve the user that a task runs as from variables, keywords, options and settings."""
+"""Resolve a task's become options from variables, keywords, command-line options and settings."""
 
 from __future__ import annotations
 
@@ -86,6 +86,9 @@ def _timeout(sources: OptionSources, kind: str) -> float | None:
 
 
 def _method_setting(sources: OptionSources, method: str, name: str) -> Any:
-    """Return the method's own setting `name` (sudo and su only), or else the general become setting."""
+    """Return the setting `name` for this become method, such as `sudo_user`. Fall back to `become_user` and the like.
+
+    Only sudo and su have settings of their own.
+    """
     specific = getattr(sources.settings, f"{method}_{name}", None) if method in ("sudo", "su") else None
     return specific or getattr(sources.settings, f"become_{name}")

@@ -1,9 +1,16 @@
 """Resolve connection options from variables, keywords, command-line options and settings.
 
-Precedence, highest first (Ansible documentation, "Controlling how Ansible behaves: precedence rules"): variables
-(`ansible_user` …), playbook keywords (`remote_user` …), command line (`-u` …), settings. If several variables set the
-same option, the more specific one wins (`ansible_ssh_user` over `ansible_user`). All of them may be templates, and are
-reread for each task, so `set_fact` or a task's `vars` change them for later tasks.
+These are the sources, from highest to lowest precedence:
+
+1. variables, such as `ansible_user`
+2. playbook keywords, such as `remote_user`
+3. the command line, such as `-u`
+4. settings
+
+If several variables set the same option, the more specific one wins (`ansible_ssh_user` over `ansible_user`). Values
+may be templates. They are read again for each task, so `set_fact` and a task's `vars` can change them.
+
+Source: the Ansible documentation, "Controlling how Ansible behaves: precedence rules".
 """
 
 from __future__ import annotations
@@ -57,10 +64,13 @@ _AUTO = frozenset({"auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Destination:
-    """Where and as whom a task runs. Equal destinations share a Runner.
+    """Where and as whom a task runs.
 
-    `interpreter` is a path or name; None selects the first of `candidates` that runs on the host. `silent` suppresses
-    the message about the discovered interpreter.
+    Tasks with equal destinations share a Runner, the process on the host that runs modules.
+
+    Attributes:
+        interpreter: The path or name of Python. If it is None, the first of `candidates` that runs on the host is used.
+        silent: Whether to suppress the message about the discovered interpreter.
     """
 
     connection: ConnectionOptions
@@ -125,7 +135,7 @@ class OptionReader:
     def _is_login_user(self, connection: ConnectionOptions, become: BecomeOptions) -> bool:
         """Whether become can be skipped because its user is the login user.
 
-        Source: Ansible's setting BECOME_ALLOW_SAME_USER, which turns this off.
+        As in Ansible, become is never skipped if the setting BECOME_ALLOW_SAME_USER is on.
         """
         if self._settings.become_allow_same_user:
             return False
@@ -138,7 +148,7 @@ class OptionReader:
         self.is_uncacheable = self._is_paramiko or kind is None
         shell = str(self.sources.variable("ansible_shell_executable") or self._settings.executable or DEFAULT_SHELL)
         if kind == "local":
-            directory = self.sources.templar.basedir or None  # as core: the playbook's directory
+            directory = self.sources.templar.basedir or None  # the playbook's directory, as in ansible-core
             return ConnectionOptions(
                 kind="local", host="localhost", address="localhost", shell_executable=shell, directory=directory
             )

@@ -1,8 +1,11 @@
 """The open connections and Runners of one worker, shared by all of its tasks.
 
-A *Runner* is the Python program that runs modules on a host. There is one per `Destination` (connection, become and
-interpreter), and one connection per set of connection options. Both stay open between tasks, are reopened silently if
-they die, and are closed when none of their hosts has a play left.
+A *Runner* is the Python program that runs modules on a host. There is one Runner per `Destination` (connection, become
+and interpreter), and one connection per set of connection options. Both stay open between tasks, and are reopened
+silently if they die.
+
+The *owners* of a connection are the inventory hosts whose tasks have used it. With `delegate_to`, there can be several.
+A connection is closed when none of its owners has a play left.
 
 Concurrent logins are limited (see `login_limiter`), and a login that timed out under load is retried once. A failed
 become is cached instead of being retried for each task, because repeating a wrong password may lock the account.
@@ -105,10 +108,11 @@ class Connections:
         return True
 
     async def close_blocking(self, own: Destination, is_blocking_user: Callable[[str], bool]) -> None:
-        """Close the idle Runners and logins that would block a call on the destination `own` (see `departures`).
+        """Close the idle Runners and logins that would make a module call fail (see `departures`).
 
-        This affects those on the same host for whose user `is_blocking_user` returns true, but never `own` itself. The
-        host's cached "no such user" become errors are dropped, too, because the call may create the user.
+        `own` is the call's destination, which stays open. Any other Runner or login on the same host is closed if
+        `is_blocking_user` returns true for its user. The host's cached "no such user" become errors are dropped, too,
+        because the call may create the user.
         """
         on_host = [key for key in self._runners if _is_same_host(key.connection, own.connection)]
         logins = {key.connection for key in on_host if is_blocking_user(key.connection.user or "")} - {own.connection}
@@ -136,10 +140,10 @@ class Connections:
         await self._close_connections([options for options, owners in self._owners.items() if not owners])
 
     async def reset(self, host: str) -> None:
-        """Close every connection to `host` and its Runners, even if other hosts use them as a delegate.
+        """Close every connection to `host` and its Runners, even if other hosts use `host` as a delegate.
 
         The local connection stays open, because all local hosts share it and may have calls running. Its Runners are
-        only marked, so that the next call starts a new one.
+        only marked for replacement, so that the next call starts a new Runner.
         """
         self._interpreter_tasks.pop(host, None)
         selected = {options for options, owners in self._owners.items() if _leads_to(options, host, owners)}
@@ -158,14 +162,15 @@ class Connections:
         await self._close_connections([options])
 
     async def close(self) -> None:
-        """Close everything: Runners first, so that nothing of them remains on the hosts."""
+        """Close everything. Runners are closed first, so that they leave nothing behind on the hosts."""
         await self._close_connections(list(self._owners))
         await self._transport.close()
 
     async def _close_connections(self, selected: list[ConnectionOptions]) -> None:
-        """Close these connections and their Runners, and forget their become errors.
+        """Close the `selected` connections and their Runners, and forget their become errors.
 
-        If a connection is already closing, wait for that instead. Closing it a second time could hit its replacement.
+        If a connection is already closing, only wait for it. A second close could hit a new connection with the same
+        options.
         """
         to_close = {options for options in selected if options not in self._closing}
         already_closing = [self._closing[options] for options in selected if options in self._closing]
@@ -202,16 +207,17 @@ class Connections:
     async def _start_runner(
         self, destination: Destination, owner: str, dead: asyncio.Task[RunnerClient] | None
     ) -> RunnerClient:
-        """Start a Runner once the login limiter allows it."""
+        """Start a Runner once the login limiter allows it. `dead` is the previous Runner, which is closed first."""
         if dead is not None:
             await asyncio.gather(_close_runner(dead), return_exceptions=True)
         await self._drop_if_suspect(destination.connection)
         return await self._run_limited(lambda: self._connect_and_start(destination, owner))
 
     async def _drop_if_suspect(self, options: ConnectionOptions) -> None:
-        """Close a connection whose Runner stopped responding, unless it has another live Runner.
+        """Close a connection whose Runner stopped responding, unless another Runner on it is still alive.
 
-        Detecting the dead connection could take minutes, and every new channel would wait that long.
+        The connection is probably dead. Finding that out could take minutes, and every new channel would wait that
+        long.
         """
         if options not in self._suspect:
             return

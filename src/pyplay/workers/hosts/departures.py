@@ -1,7 +1,7 @@
 """Decide which Runners must exit before a module call, because they would make the call fail.
 
-Unlike Ansible, pyplay keeps a process (the Runner) on the host between tasks. While it runs, its user cannot be removed
-or given a new uid or home, and the file system of its working directory cannot be unmounted.
+Unlike Ansible, pyplay keeps a process (the Runner) on the host between tasks. While a Runner is running, its user
+cannot be removed or given a new uid or home. The file system of its working directory cannot be unmounted either.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ _UNMOUNT_STATES = frozenset(("absent", "absent_from_fstab", "ephemeral", "remoun
 
 
 def blocking_users(module: str, args: Mapping[str, Any]) -> Callable[[str], bool] | None:
-    """Return a predicate for the users whose Runners would block this call, or None if none would."""
+    """Return a predicate that selects the users whose Runners would block this call. Return None if no Runner would."""
     if module == "user":
         return {str(args.get("name") or args.get("user"))}.__contains__
     if module == "mount" and args.get("state") in _UNMOUNT_STATES:
@@ -33,7 +33,10 @@ def blocking_users(module: str, args: Mapping[str, Any]) -> Callable[[str], bool
 
 
 def _by_command(line: str) -> Callable[[str], bool] | None:
-    """Return a predicate for the users named in a user management command, or for all users if it unmounts."""
+    """Return the predicate of `blocking_users` for the shell command `line`.
+
+    A command that unmounts selects all users. A command that manages users selects those that it names.
+    """
     if _UNMOUNT_COMMANDS.search(line):
         return _any_user
     return set(_WORD.findall(line)).__contains__ if _USER_COMMANDS.search(line) else None

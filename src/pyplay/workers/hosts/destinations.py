@@ -26,7 +26,7 @@ _MAX_CACHE_SIZE = 20_000
 
 
 class Destinations:
-    """The destinations that one worker has read, all with the same options and settings."""
+    """The destinations that one worker has resolved. They all share the run's options and settings."""
 
     def __init__(self) -> None:
         self._cache: dict[Hashable, Destination] = {}
@@ -56,4 +56,5 @@ def _key(sources: OptionSources, *, delegated: bool) -> Hashable:
 
 
 def _is_plain(value: Any) -> bool:
+    """Whether `value` is a scalar without templates, and can therefore be part of a cache key."""
     return value.__class__ in ATOMS or (value.__class__ in (Trusted, Computed) and not is_template(value))

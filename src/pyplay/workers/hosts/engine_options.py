@@ -30,7 +30,7 @@ _NON_ENGINE_KINDS = ("ssh", "openssh", "local")
 
 
 def may_be_plugin(kind: str) -> bool:
-    """Whether a plugin may provide the connection `kind`. Engines and unsupported network connections are excluded."""
+    """Whether a plugin may provide the connection `kind`. That is false for engines and unsupported network types."""
     return kind not in ENGINES and not (network_hint(kind) and unsupported_kind_hint(kind))
 
 

@@ -1,4 +1,4 @@
-"""Engine settings (docker, kubectl …) from the environment and ansible.cfg, read on first use and cached."""
+"""The settings of container engines (docker, kubectl …), read from the environment and ansible.cfg on first use."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
 """Limit a worker's concurrent logins: start with a few, allow more as they succeed, and fewer if they are slow.
 
-A login here includes starting the Runner on the host. If all logins ran at once, none would finish early, and hosts
-that share one machine would time out together. If they ran one at a time, distant hosts would wait for each other's
-round trips.
+A login here includes starting the Runner, the process on the host that runs modules. If all logins ran at once, none
+would finish early, and hosts that share one machine would time out together. If logins ran one at a time, distant hosts
+would wait for each other's round trips.
 
 The limit is therefore a *window* that adapts, as in TCP slow start. Each quick login widens it by two, and a very slow
 one halves it. A login that takes longer than a nearby host would need is *late*. Its host is assumed to be distant or
@@ -34,10 +34,10 @@ COUNTED_SECONDS = 0.1
 """Seconds after which a login no longer counts against the window. A nearby, idle host is ready by then."""
 
 MAX_UNCOUNTED = 18
-"""How many late logins may be left out of the count. The cause of their delay may be our own load, not the network."""
+"""How many late logins may be left out of the count. This is limited because our own load may be what delays them."""
 
 QUICK_SECONDS, SLOW_SECONDS = 2.0, 10.0
-"""A login faster than the first limit widens the window, and one slower than the second shrinks it.
+"""A login faster than `QUICK_SECONDS` widens the window, and one slower than `SLOW_SECONDS` shrinks it.
 
 For comparison, a Runner has 30 seconds to answer.
 """
@@ -45,19 +45,26 @@ For comparison, a Runner has 30 seconds to answer.
 
 @dataclass(slots=True)
 class LoginWindow:
-    """The window: `hosts` concurrent logins, plus up to `uncounted` late ones."""
+    """The current limit.
+
+    `hosts` is the number of concurrent logins allowed, and `uncounted` that of extra late ones.
+    """
 
     hosts: int = MIN_WINDOW
     uncounted: int = MAX_UNCOUNTED
 
     def has_room(self, in_progress: int, late: int) -> bool:
-        """Whether another login may start while `in_progress` logins are in progress, `late` of which are late."""
+        """Whether another login may start.
+
+        `in_progress` counts the current logins, and `late` the late ones among them.
+        """
         return in_progress < MAX_WINDOW and in_progress - min(late, self.uncounted) < self.hosts
 
     def adjust(self, seconds: float, concurrent: int, *, answered: bool) -> None:
-        """Adjust the window after a login that took `seconds` and started as one of `concurrent` logins.
+        """Adjust the window after a login that took `seconds`.
 
-        `answered` means that the host responded, however slowly. A host that never responds is no evidence of load.
+        `concurrent` is the number of logins that were in progress when this login started. `answered` means that the
+        host responded, however slowly. A host that never responds is no evidence of load.
         """
         if seconds < QUICK_SECONDS:
             self.hosts = min(MAX_WINDOW, self.hosts + GROWTH)
@@ -109,8 +116,8 @@ class LoginLimiter:
             self._late.discard(turn)
             self._window.adjust(loop.time() - began, turn.concurrent, answered=answered or turn.silent)
             if turn.silent and is_uncontended:
-                # The host timed out without load, so it is frozen, not busy. Allow late logins again, or else more such
-                # hosts would time out only two at a time.
+                # The host timed out without load, so it is frozen, not busy. Stop counting late logins again.
+                # Otherwise, other frozen hosts would have to time out two at a time.
                 self._window.uncounted = MAX_UNCOUNTED
             self._end()
 

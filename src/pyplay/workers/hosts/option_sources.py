@@ -104,9 +104,10 @@ class RoutePlugins(Protocol):
 def check_program(name: str, raw: object, value: Any, kind: str, host: str) -> None:
     """Raise OptionsError if an interpreter variable holds an unsafe value that came from a host.
 
-    `raw` and `value` are the variable `name` before and after rendering. A value from a fact or result must be a plain
-    program name without arguments. It must not select a program on the controller either, unless `host` is localhost,
-    in which case the value came from the controller itself.
+    `name` is the variable. `raw` is its value before rendering, and `value` after. `kind` is the type of connection.
+
+    A value from a fact or result must be a plain program name without arguments. It must not select a program on the
+    controller either. The exception is localhost, whose facts and results come from the controller itself.
     """
     if not is_data(raw):
         return
@@ -141,5 +142,5 @@ def texts(value: Any) -> tuple[str, ...]:
 
 
 def secret(value: Any, default: str | None) -> str | None:
-    """Return a password, which may be empty; `default` if there is none."""
+    """Return `value` as a password, or `default` if `value` is None. An empty password is kept."""
     return default if value is None else str(value)

@@ -13,8 +13,8 @@ if TYPE_CHECKING:
 def passphrase_asker(prompter: Prompter) -> Callable[[str, int], Awaitable[str | None]] | None:
     """Return the callback that prompts for a passphrase, or None if the run is not interactive.
 
-    It takes the key file and the attempt number. Each question is asked once per run, and all workers and logins share
-    the answer.
+    The callback takes the key file and the attempt number. Each question is asked once per run, and all workers and
+    logins share the answer.
     """
     if not prompter.interactive:
         return None

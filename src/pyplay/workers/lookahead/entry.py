@@ -1,8 +1,12 @@
-"""The worker's entry point to look-ahead. Without it, tasks produce the same results, only more slowly.
+"""The worker's entry point to look-ahead. Without look-ahead, tasks produce the same results, only more slowly.
 
-Look-ahead does two things. It sends the calls of upcoming tasks and loop items to the host early (`tasks`, `items`). It
-also returns the results of upcoming tasks that need no host, such as skipped tasks or `set_fact`, before the engine
-asks for them.
+Look-ahead does two things:
+
+- It sends the module calls of upcoming tasks and loop items to the host early (see `tasks` and `items`).
+- It computes *early results* for upcoming tasks that need no host, such as skipped tasks or `set_fact`. These are
+  returned before the engine asks for them.
+
+A *round* is the engine's request to run one task on some hosts.
 """
 
 from __future__ import annotations
@@ -28,8 +32,8 @@ if TYPE_CHECKING:
 class LookAhead:
     """The look-ahead state of one worker.
 
-    For a round that does not go through `run`, the worker passes `gate` to the task, so that its loop items can still
-    be sent ahead.
+    If a round does not go through `run`, the worker passes the hook `gate` (see `task.gate`) to the task. The task's
+    loop items can then still be sent ahead.
     """
 
     def __init__(self, context: TaskContext, tasks: Mapping[int, Task], mode: RunMode) -> None:
@@ -39,7 +43,7 @@ class LookAhead:
         self._is_synchronous_cache: dict[Task, bool] = {}
 
     def handles(self, work: Round, host: str) -> bool:
-        """Whether the round must go through `run`: it lists upcoming tasks, or its task may already be running."""
+        """Whether the round must go through `run`: either it lists upcoming tasks, or its task may have started."""
         return host in self._by_host or (isinstance(work, RoundAhead) and bool(work.ahead))
 
     async def run(self, work: Round, host: str) -> Sequence[TaskResult | EarlyResults]:
@@ -54,9 +58,9 @@ class LookAhead:
         return (result, EarlyResults(tuple(later))) if later else (result,)
 
     def try_run_now(self, work: Round, host: str) -> TaskResult | None:
-        """Return the task's result synchronously if it is skipped or needs no host, as with `debug`; otherwise None.
+        """Run the task synchronously if it is skipped or needs no host, and return its result. Otherwise return None.
 
-        This is a fast path that saves creating an asyncio task.
+        This is a fast path for tasks such as `debug`, which saves creating an asyncio task.
         """
         task = self._tasks[work.task_id]
         if not may_have_early_result(task) or self.handles(work, host):

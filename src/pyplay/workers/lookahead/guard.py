@@ -1,7 +1,8 @@
-"""Stop a task or loop item that is evaluated early from reading values that earlier ones may still change.
+"""Stop a task or loop item that is evaluated early from reading values that earlier tasks or items may still change.
 
 A context variable marks the code that is running *ahead*, that is, before the previous task or item has finished. A
-forbidden read in such code raises `NotAhead`. The task or item is then discarded, and evaluated again in its turn.
+forbidden read in such code raises `NotAhead`. The task or item is then discarded. It is evaluated again *in its turn*,
+which is after the previous one has finished.
 """
 
 from __future__ import annotations
@@ -41,9 +42,9 @@ def refuse_ahead() -> None:
 
 
 def refuse_outside(what: str) -> None:
-    """Raise NotAhead if the external state `what` may change before the current task or item has its turn.
+    """Raise NotAhead if the current task or item is running ahead, and must not read the external state `what`.
 
-    A task that runs ahead may read neither the disk (`marks.DISK`) nor the clock. A loop item may read the disk.
+    `what` is `marks.DISK` or `marks.CLOCK`. A task that runs ahead may read neither. A loop item may read the disk.
     """
     ahead = _AHEAD.get()
     if ahead == _TASK or (ahead and what == CLOCK):
@@ -53,15 +54,16 @@ def refuse_outside(what: str) -> None:
 def file_stamp(path: str, began: int) -> list[object]:
     """Return the path, ctime, size and inode of a local file that an early call uses, to detect later changes.
 
-    Raises NotAhead if the file is missing, or if it has changed since `began` (in nanoseconds) and so may change again.
+    `began` is the time at which look-ahead began, in nanoseconds. Raises NotAhead if the file is missing. Also raises
+    NotAhead if the file has changed since `began`, because it may change again.
     """
     try:
-        status = os.stat(path)  # noqa: PTH116  # a plain string
+        stat_result = os.stat(path)  # noqa: PTH116  # a plain string
     except OSError:
         raise NotAhead from None
-    if status.st_ctime_ns >= began - TIMESTAMP_LAG_NS:
+    if stat_result.st_ctime_ns >= began - TIMESTAMP_LAG_NS:
         raise NotAhead
-    return [path, status.st_ctime_ns, status.st_size, status.st_ino]
+    return [path, stat_result.st_ctime_ns, stat_result.st_size, stat_result.st_ino]
 
 
 def is_ahead() -> bool:
@@ -109,7 +111,7 @@ def with_guarded_names(base: Templar, names: Container[str]) -> Templar:
 
 
 class _WatchedScope:
-    """A scope in which some names must not be read ahead."""
+    """A scope that raises NotAhead if one of `names` is read by code that is running ahead."""
 
     __slots__ = ("_base", "_names")
 
@@ -123,7 +125,7 @@ class _WatchedScope:
         return self._base.get(name)
 
     def names(self) -> Iterable[str]:
-        """Return all names. This counts as reading the guarded ones."""
+        """Return all names. This counts as reading the guarded names."""
         refuse_ahead()
         return self._base.names()
 

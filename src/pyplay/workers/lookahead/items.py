@@ -1,11 +1,16 @@
-"""Send loop items ahead: an item's call goes to the host before the previous item's result is back.
+"""Send loop items ahead: an item's module call goes to the host before the previous item's result is back.
 
-This saves one round trip per item. The calls form a *lane*, which the host runs in order (see `lanes`). Results are
-also processed in order, so the user cannot observe a difference.
+This saves one round trip per item. The calls form a *lane*, which the host runs in order. A *turn* is one item's place
+in the lane (see `lanes`). Results are also processed in order, so the user cannot observe a difference.
 
-An item is sent ahead only if it cannot depend on an earlier result. `rules` checks the task statically. In addition,
-evaluating the item raises `NotAhead` as soon as it reads the registered variable, calls a lookup, or has a different
-destination. That item and all later ones then run one by one.
+An item is sent ahead only if it cannot depend on an earlier result. The module `rules` checks the task statically. In
+addition, evaluating the item raises `NotAhead` as soon as the item does one of these things:
+
+- It reads the registered variable.
+- It calls a lookup.
+- It needs a different connection, user or interpreter.
+
+That item and all later items then run one by one.
 """
 
 from __future__ import annotations
@@ -50,7 +55,7 @@ class _SentItem:
 
 
 class LoopGate(TaskGate):
-    """The gate (see `task.gate`) for a task that runs in its turn. It sends the task's loop items ahead.
+    """The hook (see `task.gate`) that sends a task's loop items ahead. The task itself is not sent ahead.
 
     `lanes` generates the lane numbers for the whole worker.
     """
@@ -134,7 +139,10 @@ async def _fill_window(
 
 
 def _start(run: TaskRun, turn: ItemTurn, item_vars: dict[str, Any], *, first: bool) -> _SentItem:
-    """Start an item that cannot see the results that earlier items register."""
+    """Start an item early.
+
+    The variable that the task registers is hidden from the item, because it is not final yet.
+    """
     hidden = () if run.task.register is None else (str(run.task.register),)
     overlay = {name: value for name, value in run.loop_state.overlay.items() if name not in hidden}
     loop_state = LoopState(overlay, lost=run.loop_state.lost)
@@ -147,7 +155,8 @@ def _start(run: TaskRun, turn: ItemTurn, item_vars: dict[str, Any], *, first: bo
         turn.begin()
         outcome = await item.run()
         if is_ahead() and (outcome.result.get("failed") or outcome.result.get("unreachable")):
-            raise NotAhead  # it failed before its call was sent, and might succeed once the earlier results are in
+            # The item failed before its call was sent. It might succeed once the earlier results are in.
+            raise NotAhead
         return outcome
 
     running = asyncio.get_running_loop().create_task(run_ahead())

@@ -1,8 +1,13 @@
 """Lanes: module calls that are sent without waiting for each other, and that the host runs in order.
 
-A *turn* is the place of one task or loop item in a lane. It acts as the gate (see `task.gate`) of that task or item: it
-checks that the call may join the lane, sends it, and signals that the next call may follow. A task is *due* once the
-engine has dispatched it. This module has the lanes for loop items; `tasks` has those for whole tasks.
+A *turn* is the place of one task or loop item in a lane. The turn is also the hook (see `task.gate`) through which that
+task or item makes its module call. It checks that the call may join the lane, sends the call, and signals that the next
+call may follow.
+
+A task is *due* once the engine has dispatched it. A *stamp* is the ctime, size and inode of a local file, which show
+whether the file has changed. The *Runner* is the process on the host that runs the calls.
+
+This module has the lanes for loop items. The module `tasks` has the lanes for whole tasks.
 """
 
 from __future__ import annotations
@@ -76,7 +81,7 @@ class CallTurn(Gate, ABC):
         """Wait until the engine has dispatched the task."""
 
     def withhold_secrets(self, call: ModuleCall) -> None:
-        """Raise NotAhead if `call` holds a secret, and an earlier task may still fail."""
+        """Raise NotAhead if `call` holds a secret while an earlier task may still fail."""
 
     def before_call(self, module: BuiltModule, destination: Destination, args: Mapping[str, Any]) -> None:
         """Raise NotAhead unless the call may join the earlier calls of its lane."""
@@ -101,6 +106,7 @@ class CallTurn(Gate, ABC):
         return answer
 
     async def _send(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
+        """Send `call` and return its answer. Raises NotAhead if the call is early and the Runner has been replaced."""
         place = runner_session.LanePlace(self.lane, self.group, self.follows)
         refusals = 0
         while self.may_send_to(session := await runner.session()):
@@ -120,7 +126,8 @@ class CallTurn(Gate, ABC):
 class ItemTurns(Protocol):
     """Hands out the turns for the items of one loop.
 
-    `Lane` implements this for a loop with a lane of its own, and `TaskTurn` for a loop in a lane of tasks.
+    `Lane` implements this for a loop that has a lane of its own. `TaskTurn` implements it for a loop in a lane of
+    tasks.
     """
 
     @property
@@ -171,7 +178,11 @@ class Lane:
         """Return at once: the task has been dispatched."""
 
     def admit(self, module: BuiltModule, destination: Destination) -> None:
-        """Raise NotAhead unless an early call runs the task's built-in module on the lane's remote destination."""
+        """Raise NotAhead if an early call may not join the lane.
+
+        The call must run the task's built-in module. It must also have the same destination as the lane's first call,
+        and that destination must not be local.
+        """
         if self._destination is None:
             self._destination = destination
         if not is_ahead():
@@ -181,7 +192,10 @@ class Lane:
             raise NotAhead
 
     def may_send_to(self, session: RunnerSession, *, ahead: bool) -> bool:
-        """Whether a call may be sent to `session`. If `ahead`, that must be the Runner that got the earlier calls."""
+        """Whether a call may be sent to `session`.
+
+        An early call (`ahead`) must use the same Runner as earlier calls.
+        """
         if not ahead:
             self._session = session
         return self._session is session
@@ -240,7 +254,7 @@ class _LaneItem(ItemTurn):
 
     @property
     def lane(self) -> int:
-        """The lane number, or 0 for the first item, whose calls may run concurrently while the others wait."""
+        """The lane number. It is 0 for the first item, which runs alone, so its calls need not be ordered."""
         return 0 if self.follows is None else self._lane.number
 
     @property

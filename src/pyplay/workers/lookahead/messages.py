@@ -8,10 +8,14 @@ from pyplay.workers.contract.messages import Round, TaskResult
 
 @dataclass(frozen=True, slots=True)
 class RoundAhead(Round):
-    """A round that also lists, in `ahead`, the ids of the tasks that its hosts will run next if each succeeds.
+    """A `Round` that also lists the tasks that its hosts will run next.
 
-    The tasks in `skip_only` are never sent early, and the worker continues past one only if its `when` is false.
-    `skip_only` may include `task_id` itself. Treating this message as a plain `Round` is correct, only slower.
+    Treating this message as a plain `Round` is correct, only slower.
+
+    Attributes:
+        ahead: The ids of the tasks that come next, provided that each task succeeds.
+        skip_only: The ids of the tasks that must not be sent early. The worker continues past such a task only if its
+            `when` is false. This may include `task_id` itself.
     """
 
     ahead: tuple[int, ...] = ()
@@ -20,9 +24,9 @@ class RoundAhead(Round):
 
 @dataclass(frozen=True, slots=True)
 class EarlyResults:
-    """Worker to controller, in the same frame as a result: the results of the round's upcoming tasks.
+    """The results of a round's upcoming tasks, which a worker sends together with the round's own result.
 
-    They answer rounds that the engine has not dispatched yet, so those rounds need not be sent to the worker.
+    The engine has not dispatched those tasks yet. When it does, they need not be sent to the worker.
     """
 
     results: tuple[TaskResult, ...]

@@ -1,6 +1,6 @@
-"""Static rules for which tasks and loop items may be evaluated before the previous one has finished.
+"""Static rules for which tasks and loop items may be evaluated *ahead*, before the previous one has finished.
 
-They depend only on the task's action and keywords, so both the controller and the workers use them. A task *only
+The rules depend only on the task's action and keywords, so both the controller and the workers use them. A task *only
 computes* if its action needs no host, as with `set_fact` or `debug`.
 """
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 WINDOW = 16
-"""The maximum number of items or tasks in flight: enough for a 20 ms round trip, without buffering much content."""
+"""The maximum number of items or tasks in flight. It hides a 20 ms round trip without buffering much content."""
 
 MAX_UPCOMING_TASKS = 64
 """The maximum number of upcoming tasks that a worker is told about, in order to compute their results early."""
@@ -45,7 +45,7 @@ def only_computes(task: Task) -> bool:
 
 
 def may_have_early_result(task: Task) -> bool:
-    """Whether the result of `task` may be known ahead of its turn: its conditions skip it, or it only computes."""
+    """Whether the result of `task` may be known in advance, because the task has a `when` or only computes."""
     return bool(task.when) or only_computes(task)
 
 
@@ -55,7 +55,7 @@ def may_run_synchronously(task: Task, settings: Settings) -> bool:
 
 
 def may_send_task_ahead(task: Task, settings: Settings) -> bool:
-    """Whether `task` may be sent ahead of its turn, and later tasks may be sent before it ends."""
+    """Whether `task` may be sent before the previous task ends, and later tasks may be sent before `task` ends."""
     traits = traits_of(task.resolved_action)
     fits = bool(traits.ahead) or (traits.computes and not has_loop(task))
     return fits and not settings.task_timeout and _allows(task, "task_ahead")
@@ -81,7 +81,7 @@ def holds_secret(task: Task, call: ModuleCall, templar: Templar) -> bool:
 
 
 def _allows(task: Task, shortcut: Shortcut) -> bool:
-    """Whether every keyword that `task` sets allows `shortcut`."""
+    """Whether every keyword that `task` sets allows the kind of look-ahead that `shortcut` names."""
     for row, value in zip(_RESTRICTING_KEYWORDS, _restricting_values(task), strict=True):
         if value is not None and value != () and shortcut not in row.allows and not row.harmless(value):
             return False

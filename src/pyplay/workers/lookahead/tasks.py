@@ -1,17 +1,20 @@
-"""Send tasks ahead: the calls of a host's next tasks are sent before the current task's result is back.
+"""Send tasks ahead: the module calls of a host's next tasks are sent before the current task's result is back.
 
-The calls form a *lane*, which the Runner on the host runs in order (see `lanes`). The lane's first task, its *head*, is
-one that the engine has already dispatched. A task that is sent ahead has the same effects and result as it would have
-had otherwise, for these reasons:
+The calls form a *lane*, which the Runner (pyplay's process on the host) runs in order. A *turn* is one task's place in
+the lane (see `lanes`). The lane's first task, its *head*, has already been dispatched by the engine.
+
+Sending a task ahead does not change its effects or its result, for these reasons:
 
 - The engine lists only tasks that it will dispatch next if the earlier ones succeed (`engine.lookahead`).
-- Early evaluation reads nothing that may change. `NotAhead` is raised as soon as a task reads a name that an earlier
-  task registers, `hostvars`, all variables, a lookup, or a local file that changed since the lane began.
-- The Runner starts a call only after the earlier calls of its lane succeed. Otherwise it rejects it (`CallHeld`).
+- Early evaluation reads nothing that may change. `NotAhead` is raised as soon as a task reads a variable that an
+  earlier task registers. The same holds for `hostvars`, the list of all variables, lookups, and local files that
+  changed since the lane began.
+- The Runner starts a call only after the earlier calls of its lane succeed. Otherwise it rejects the call (`CallHeld`).
 - The host's answer is processed only after the engine has dispatched the task, so `changed_when` and the like see the
   usual values.
 
-A task that could not be sent ahead, or failed before its call was sent, is discarded and runs again in its turn.
+If a task could not be sent ahead, or failed before its call was sent, it is discarded. It runs again when the engine
+dispatches it.
 """
 
 from __future__ import annotations
@@ -68,11 +71,11 @@ COMPUTE_SECONDS = 0.1
 
 
 class TaskLane:
-    """The tasks of one host that are sent together. The first, the head, runs in its turn and opens the lane."""
+    """The tasks of one host that are sent together. The first task, the head, runs normally and opens the lane."""
 
     def __init__(self, number: int) -> None:
         self.number = number
-        self.open = True  # whether more may be sent
+        self.open = True  # whether more calls may be sent
         self.is_local = False  # whether the host is this machine, where sending ahead saves nothing
         self.destination: Destination | None = None
         self.session: RunnerSession | None = None  # the Runner that the head used
@@ -80,7 +83,10 @@ class TaskLane:
         self.names = set(_VOLATILE_VARIABLES)  # the variables that the next task must not read early
 
     def open_to(self, destination: Destination, *, fits: bool) -> None:
-        """Record the head's destination. Other calls follow only if the head `fits` a lane and is not local."""
+        """Record the head's destination. The lane closes if the destination is local, or if `fits` is false.
+
+        `fits` means that the head's call is of a kind that other calls may follow.
+        """
         self.destination, self.is_local = destination, destination.connection.kind in LOCAL_KINDS
         self.open = self.open and fits and not self.is_local
 
@@ -108,7 +114,11 @@ class TaskLane:
             self.names.add(str(task.register))
 
     def guard_set_variables(self, result: TaskResult) -> bool:
-        """Guard the variables that `result` sets against early reads; return False if they cannot be tracked."""
+        """Guard the variables that `result` sets against early reads.
+
+        Return False if guarding names is not enough, because `result` sets facts, included variables or `ansible_*`
+        variables.
+        """
         if result.store.keys() - {"set_facts"}:
             return False
         names = {name for values in result.store.get("set_facts", {}).values() for name in values}
@@ -117,7 +127,10 @@ class TaskLane:
 
 
 class TaskTurn(CallTurn, TaskGate):
-    """One task's turn in a lane. `ahead` is false for the lane's head. Also implements `ItemTurns` for its loop."""
+    """One task's turn in a lane. `ahead` is false for the lane's head.
+
+    This class also implements `ItemTurns` for the task's loop.
+    """
 
     def __init__(
         self, task_lane: TaskLane, task: Task, *, ahead: bool, on_sent: Callable[[TaskTurn], None] | None = None
@@ -161,7 +174,7 @@ class TaskTurn(CallTurn, TaskGate):
         return not self._ahead
 
     def items(self, run: TaskRun, loop: Loop) -> Outcomes:
-        """Run the items of its loop in its lane."""
+        """Run the items of the task's loop in this lane."""
         return items_ahead(run, loop, self)
 
     def item_turn(self) -> ItemTurn:
@@ -173,9 +186,10 @@ class TaskTurn(CallTurn, TaskGate):
         self.item_was_sent = True
 
     def items_sent(self, *, all_sent: bool) -> None:
-        """Allow the next task once all items are sent; close the lane if an item has to wait.
+        """If all items were sent, allow the next task to be sent. Otherwise an item has to wait, so close the lane.
 
-        Raises NotAhead if no item was sent, so that the task can send its items later as a head.
+        Raises NotAhead if the task is early and sent no item at all. The task then runs again as the head of a new
+        lane.
         """
         if all_sent:
             self.sent()
@@ -194,7 +208,7 @@ class TaskTurn(CallTurn, TaskGate):
         self.admit_call(module, destination, opens_lane=not self._ahead, again=self.was_sent)
 
     def admit_call(self, module: BuiltModule, destination: Destination, *, opens_lane: bool, again: bool) -> None:
-        """Open the lane if the call `opens_lane` it; otherwise raise NotAhead if the call does not fit the lane.
+        """If `opens_lane` is set, open the lane with this call. Otherwise raise NotAhead if the call does not fit.
 
         `again` means that the call's task or item has sent a call before.
         """
@@ -206,7 +220,7 @@ class TaskTurn(CallTurn, TaskGate):
             raise NotAhead
 
     def withhold_secrets(self, call: ModuleCall) -> None:
-        """Raise NotAhead if `call` holds a secret, and an earlier task may still fail."""
+        """Raise NotAhead if `call` holds a secret while an earlier task may still fail."""
         if self._ahead and self._templar and holds_secret(self._task, call, self._templar) and self.is_waiting:
             raise NotAhead
 
@@ -282,7 +296,7 @@ class TaskItemTurn(ItemTurn):
         self._turn.admit_call(module, destination, opens_lane=opens_lane, again=self.was_sent)
 
     def withhold_secrets(self, call: ModuleCall) -> None:
-        """Raise NotAhead if `call` holds a secret, and an earlier task may still fail."""
+        """Raise NotAhead if `call` holds a secret while an earlier task may still fail."""
         self._turn.withhold_secrets(call)
 
     @property
@@ -346,8 +360,9 @@ class TaskLookAhead:
     async def run(self, task: Task, ahead: Sequence[Task], skip_only: Collection[int] = ()) -> list[TaskResult]:
         """Return the result of the dispatched `task`, followed by any results already known for later tasks.
 
-        `ahead` lists the tasks that come next, assuming that all succeed and that those in `skip_only` (by id) are
-        skipped. The controller keeps the returned early results, and does not send those tasks to the worker.
+        `ahead` lists the tasks that come next. The list assumes that all tasks succeed, and that those whose ids are in
+        `skip_only` are skipped. The controller keeps the returned early results, and does not send those tasks to the
+        worker.
         """
         self._skip_only = skip_only
         began = time.monotonic()
@@ -362,7 +377,8 @@ class TaskLookAhead:
             self._started.popleft()
             results.append(early_result)
         if not self._started and (result.skipped or task.id not in skip_only):
-            # Only these count against the budget. Other tasks mostly wait for their host, which delays nobody.
+            # Only tasks that need no host count against the budget. Other tasks mostly wait for their host, which
+            # delays nobody.
             if result.skipped or only_computes(task):
                 self._seconds_spent += time.monotonic() - began
             results += self._compute_early_results(task, results, ahead)
@@ -398,6 +414,7 @@ class TaskLookAhead:
             return None
 
     async def _run_as_head(self, task: Task, ahead: Sequence[Task]) -> TaskResult:
+        """Run `task` as the head of a new lane. The tasks in `ahead` start as soon as its call has been sent."""
         self.end()
         if not ahead or self._lane.is_local or task.id in self._skip_only:
             return await self._mode.task_run(self._context, task, self._host, self._loops).run()
@@ -405,12 +422,12 @@ class TaskLookAhead:
         turn = TaskTurn(self._lane, task, ahead=False, on_sent=lambda head: self._launch(head, ahead))
         try:
             return await self._mode.task_run(self._context, task, self._host, turn).run()
-        except NotAhead:  # a part of it may have run, so it cannot be run again
+        except NotAhead:  # part of the task may have run, so it cannot be run again
             result = outcome.failure("Task failed: the host did not start a queued call when it was due")
             return TaskResult(host=self._host, task_id=task.id, result=result, failed=True)
 
     def _launch(self, last: TaskTurn, ahead: Sequence[Task]) -> None:
-        """Start the tasks of `ahead` that are not running yet, after `last`."""
+        """Start the tasks in `ahead` that are not running yet. The first waits until the turn `last` has been sent."""
         started_count = len(self._started)
         fits = all(sent_task.task is task for sent_task, task in zip(self._started, ahead, strict=False))
         self._not_started = deque(ahead[started_count:WINDOW] if fits else ())
@@ -418,6 +435,7 @@ class TaskLookAhead:
             self._launcher = asyncio.get_running_loop().create_task(self._launch_all(self._lane, last))
 
     async def _launch_all(self, lane: TaskLane, last: TaskTurn) -> None:
+        """Start the queued tasks one by one, each after the previous task's call has been sent."""
         set_ahead(ahead=True)
         while True:
             await last.wait_sent()

@@ -1,9 +1,11 @@
 """The mode in which workers apply a plan: each task or loop item is checked against its planned step.
 
-The worker finds the item's step and compares the arguments. It then sends each planned call along with the real one,
-and the host compares the plan with its current state before it changes anything. A mismatch is a *contradiction*, which
-stops the host. A step is *settled* if no earlier step could affect its prediction; other steps are checked less
-strictly.
+A *step* is the plan's entry for one task or loop item on one host. The worker finds the item's step and compares the
+arguments. It then sends each planned module call along with the real call. The host compares the plan with its current
+state before it changes anything. A mismatch is a *contradiction*, which stops the host.
+
+A step is *settled* if no earlier step could affect its prediction. Other steps are checked less strictly. The *ledger*
+is the database in which an apply records the resources that it manages.
 """
 
 from __future__ import annotations
@@ -71,7 +73,7 @@ class ApplyMode(RunMode):
         return Approvals(self._plan)
 
     def begin(self, work: Round) -> None:
-        """Remember an `OpenRound`, which says how far its task may deviate from the plan."""
+        """If `work` is an `OpenRound`, remember it. It says how far its task may deviate from the plan."""
         if isinstance(work, OpenRound):
             self._open_rounds.update({(host, work.task_id): work for host in work.hosts})
 
@@ -109,9 +111,10 @@ class _TriggerMode(RunMode):
 
 
 class _OpenTask(RecordedTask):
-    """A task on a host whose plan is open-ended, that is, could not predict all tasks or variables.
+    """A task on a host whose plan is *open-ended*, which means that it could not predict all tasks or variables.
 
-    If the task turns out to be exempt from the plan's checks, an open-ended step in its result tells the engine so.
+    The task may turn out to be exempt from the plan's checks (see `exemption`). In that case, an open-ended step is
+    added to its result to inform the engine.
     """
 
     def __init__(self, *args: Any, exemption: PlanExemption) -> None:
@@ -173,7 +176,7 @@ class AppliedItem(RecordedItem):
         return self._outcome
 
     def _step(self, verdict: Verdict, **fields: Any) -> Step:
-        # the ledger has it already, so send a minimal step
+        # The ledger has already recorded this step, so a minimal step is enough.
         if self._confirmed and verdict is Verdict.NONE and not self._calls:
             return Step(address=self._task.address, scope=self._machine_name)
         return super()._step(verdict, **fields)
@@ -212,16 +215,16 @@ class AppliedItem(RecordedItem):
         return answer
 
     async def _remove_replaced(self, step: Step) -> Step:
-        """Remove what `step` replaces, and return the step to check the item against.
+        """Remove the resources that `step` replaces, and return the step to check the item against.
 
-        Raises _HaltError, ActionRefused.
+        This implementation removes nothing. The override for lifecycle rules raises _HaltError or ActionRefused.
         """
         return step
 
     async def _verify_unchanged(self, call: ActionCall) -> dict[str, Any]:
-        """Verify in check mode that an action without planned module calls, such as synchronize, changes nothing.
+        """Run the action in check mode, and raise _HaltError if it would change something.
 
-        Raises _HaltError if it would change something.
+        This is used for actions that have no planned module calls to compare, such as synchronize.
         """
         remote = cast("ExaminedRemote", call.remote).plain
         answer = await action_of(call.task.resolved_action)(replace(call, check_mode=True, remote=remote))
@@ -250,28 +253,32 @@ class AppliedItem(RecordedItem):
                 [f"the option {name} differs from the plan" for name in differences(steps[0].arguments, actual)]
             )
         step = matching[0]
-        if step.handler and len(matching) > 1:  # it runs at several flushes, and this one cannot be identified
+        if step.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None
         self._settled = step.settled or self._apply_options.strict
         return step
 
-    async def _write_intents(self, remote: Any, name: str, args: Mapping[str, Any], how: Mapping[str, Any]) -> None:
-        """Before an unplanned call, announce its expected changes in the ledger (see `ledger.late_intents`)."""
-        ledger_view, pretends = self._ledger_view, self._is_check_mode or how.get("check_mode")
+    async def _write_intents(
+        self, remote: Any, name: str, args: Mapping[str, Any], call_options: Mapping[str, Any]
+    ) -> None:
+        """Before an unplanned call, record its expected changes in the ledger (see `ledger.late_intents`)."""
+        ledger_view, is_check_mode = self._ledger_view, self._is_check_mode or call_options.get("check_mode")
         if (
             ledger_view is None
-            or pretends
+            or is_check_mode
             or not may_manage(self._task.resolved_action)
             or self._has_receipt(name, args)
         ):
             return
-        if probe := await late_intents.probe(self._context, remote, name, args, how):
+        if probe := await late_intents.probe(self._context, remote, name, args, call_options):
             late_intents.announce(
-                ledger_view, str.__str__(self._host), self._predicted_step(ledger_view, name, args, probe, how)
+                ledger_view, str.__str__(self._host), self._predicted_step(ledger_view, name, args, probe, call_options)
             )
 
-    async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
-        if self._halt is not None:  # another call has found a contradiction; a tree's files are copied concurrently
+    async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **call_options: Any) -> Finding:
+        # Another call has found a contradiction. Calls can overlap, because the files of a tree are copied
+        # concurrently.
+        if self._halt is not None:
             raise self._halt
         if self._exemption.granted:  # reading a template file may grant the exemption after the step was found
             self._planned_calls.clear()
@@ -280,7 +287,7 @@ class AppliedItem(RecordedItem):
             approved or self._last_planned_call
         )  # an async job reports a contradiction in a later status call
         if approved is None:
-            await self._write_intents(remote, name, args, how)
+            await self._write_intents(remote, name, args, call_options)
         brief = approved is not None and self._is_expected_unchanged(approved, args)
         terms = Terms(
             job=self._job,
@@ -289,16 +296,17 @@ class AppliedItem(RecordedItem):
             allow_newer=self._apply_options.allow_newer,
             brief=brief,
         )
-        finding = await examine(remote, name, args, terms, **how)
+        finding = await examine(remote, name, args, terms, **call_options)
         if finding.contradicted:
             self._halt = _contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
         return finding
 
     def _is_expected_unchanged(self, planned: Call, args: Mapping[str, Any]) -> bool:
-        """Whether this is the only call of a settled step that changes nothing, with exactly the planned arguments.
+        """Whether the host may just confirm the plan for this call, instead of listing its resources.
 
-        The host may then just confirm the plan instead of listing its resources.
+        That requires a settled step that changes nothing and has only this call. The call must have exactly the planned
+        arguments.
         """
         step, task = self._planned_step, self._task
         if step is None or step.verdict is not Verdict.NONE or not step.settled or len(step.calls) != 1:
@@ -307,7 +315,9 @@ class AppliedItem(RecordedItem):
             return False
         return args == planned.args and not any(each.unknown for each in planned.resources)
 
-    def _record_call(self, name: str, args: Mapping[str, Any], finding: Finding, how: Mapping[str, Any]) -> None:
+    def _record_call(
+        self, name: str, args: Mapping[str, Any], finding: Finding, call_options: Mapping[str, Any]
+    ) -> None:
         """Record a call, unless it went as planned and the ledger already has its step."""
         step, ledger_view = self._planned_step, self._ledger_view
         if step and ledger_view and finding.is_as_approved:
@@ -316,7 +326,7 @@ class AppliedItem(RecordedItem):
             self._confirmed = same and ledger_view.is_recorded(str.__str__(self._host), step)
             if self._confirmed:
                 return
-        super()._record_call(name, args, finding, how)
+        super()._record_call(name, args, finding, call_options)
 
     def _describe_contradiction(self, planned: Call | None, finding: Finding) -> list[str]:
         if planned is None:

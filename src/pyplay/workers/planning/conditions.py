@@ -1,4 +1,4 @@
-"""Evaluate conditions during planning, when each may be true, false or unknown until apply."""
+"""Evaluate conditions during planning. A condition may be true, false, or `Unknown` until the plan is applied."""
 
 from __future__ import annotations
 
@@ -15,10 +15,10 @@ if TYPE_CHECKING:
 
 
 def evaluate_conditions(templar: Templar, conditions: Sequence[Any], keyword: str) -> FalseCondition | Unknown | None:
-    """Return the first false condition. If there is none, return the first `Unknown`, or None if all are true.
+    """Return the first false condition. If none is false, return the first `Unknown`. If all are true, return None.
 
-    Raises AuthorError for an invalid condition, unless an unknown condition precedes it. In the real run, that unknown
-    condition may be false, so that the invalid one is never evaluated.
+    Raises AuthorError for an invalid condition, unless an unknown condition precedes it. In the real run, the unknown
+    condition may be false, and the invalid condition would then never be evaluated.
     """
     unknown: Unknown | None = None
     for condition in conditions:

@@ -1,7 +1,7 @@
 """Add the effects of a planned task to the forecasts.
 
-A machine's *forecast* holds the predicted effects of the steps planned so far. Later steps consult it, because the
-machine itself does not show those effects yet.
+A machine's *forecast* holds the predicted effects of the steps (tasks or loop items) planned so far. Later steps
+consult the forecast, because the machine itself does not show those effects yet.
 """
 
 from __future__ import annotations
@@ -25,7 +25,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Effects:
-    """Writes the effects of `task` on `machine` to `journal`. `basedir` is the directory of its playbook."""
+    """Records the effects that `task` has on `machine`.
+
+    `journal` shares the effects with the other workers. `basedir` is the directory of the task's playbook.
+    """
 
     journal: Journal
     task: Task
@@ -33,7 +36,7 @@ class Effects:
     basedir: str
 
     def mark(self, machine: str, *marks: str) -> None:
-        """Add `marks`, constants from `plan.forecast` such as OPAQUE, to the forecast of `machine`."""
+        """Add flags to the forecast of `machine`. `marks` are constants from `plan.forecast`, such as OPAQUE."""
         self.journal.add(machine, Effect(task=self.task.label, marks=marks))
 
     def add_planned(self, step: Step, args: Mapping[str, Any]) -> None:
@@ -54,7 +57,7 @@ class Effects:
             self.add_possible(args)
 
     def add_possible(self, args: Mapping[str, Any]) -> None:
-        """Add the task's worst-case effect for `args`."""
+        """Add the worst-case effect that the task may have when it runs with the arguments `args`."""
         builtin = traits_of(self.task.resolved_action).name
         if builtin == "fetch":
             dest = args.get("dest")

@@ -1,8 +1,11 @@
 """Call a module so that it also reports its resources, and makes only the changes that a plan approved.
 
-A *resource* is something that the module manages, such as a file or package. `examine` adds the reporting code from
-`remote.module_utils.examining` to the module, and sends `Terms` as instructions for that code. It validates the host's
-report and returns it as a `Finding`. Plans, applies and the ledger all call modules this way.
+A *resource* is something that the module manages, such as a file or package. A *survey* is the host-side code that
+reads the state of one kind of resource. A *probe* is a call in check mode that is made for a plan.
+
+`examine` adds the reporting code from `remote.module_utils.examining` to the module, and sends `Terms` as instructions
+for that code. It then validates the host's report and returns it as a `Finding`. Plans, applies and runs with a ledger
+all call modules this way.
 """
 
 from __future__ import annotations
@@ -32,9 +35,11 @@ Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Re
 JOB_STATUS = "async_status"
 _EXAMINERS = "pyplay.remote.module_utils.examining."
 _SURVEYS = "pyplay.remote.module_utils.resources."
-_FOR_CHANGES = _EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"  # `examination` loads them late
-_AS_APPROVED, _NOT_RUN = "as approved", "not run"  # as on the host
-_RESOURCES, _CONTRADICTED, _UNSURE, _MACHINE = "_resources", "_contradicted", "_unsure", "_machine"  # as on the host
+# The parts that `examination` imports only when the call is about to change something.
+_FOR_CHANGES = _EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"
+_AS_APPROVED, _NOT_RUN = "as approved", "not run"  # must match the host-side code
+# The result keys of the report. They must match the host-side code.
+_RESOURCES, _CONTRADICTED, _UNSURE, _MACHINE = "_resources", "_contradicted", "_unsure", "_machine"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -45,8 +50,8 @@ class Terms:
         predicted: During planning, the predicted attributes of the paths that the arguments refer to, or None for a
             path that will have been removed. The host identifies resources as if these predictions were already true.
         approved: During an apply, the planned call. The host compares it with its state before it changes anything.
-        settled: If true, the kind of change, `before` and `after` must all match `approved`. If false, only the known
-            values of `after` must.
+        settled: If true, the kind of change and the states before and after it must all match `approved`. If false,
+            only the known values of the state after the change must match.
         allow_newer: Whether values that change by themselves, such as a latest version, may differ from `approved`.
         job: For a call of `async_status`, the `Finding.check` of the call that started the job.
         brief: Whether the host may just confirm that it found the approved resources, instead of listing them.
@@ -91,21 +96,23 @@ class Finding:
     is_as_approved: bool = False
 
 
-async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **how: Any) -> Finding:
+async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **call_options: Any) -> Finding:
     """Call the module `name` with `terms`. Keyword arguments and exceptions are those of `Remote.module`."""
-    if how.pop("identify", False):
+    if call_options.pop("identify", False):
         terms = replace(terms, identify=True)
-    examiner = how["examiner"] = _Examiner(args, terms)
-    result = await remote.module(name, args, **how)
+    examiner = call_options["examiner"] = _Examiner(args, terms)
+    result = await remote.module(name, args, **call_options)
     return examiner.finding(result)
 
 
 class RecordedCalls:
     """The `Examiner` for calls of built-in modules that the ledger already records.
 
-    The host reports their resources only if the call changes something. A module whose check mode is exact is first
-    *rehearsed*, that is, run in check mode. If the worker `may_repeat` the call, such a module is sent without the code
-    that finds resources. If the rehearsal then shows a change, the worker repeats the call in full (see `must_repeat`).
+    The host reports the resources of such a call only if the call changes something. If the module's check mode is
+    exact, the call is first *rehearsed*, that is, run in check mode.
+
+    If `may_repeat` is set, a rehearsed module is sent without the code that finds resources. If the rehearsal then
+    shows a change, the worker repeats the call with that code (see `must_repeat`).
     """
 
     def __init__(self, *, identify: bool, may_repeat: bool) -> None:
@@ -142,7 +149,10 @@ class RecordedCalls:
 
 
 def _marks(sent: Any) -> dict[str, str]:
-    """Return digests of the machine id and host key that a host sent. machine-id(5) advises against storing the id."""
+    """Return digests of the machine id and host key that a host sent.
+
+    Only digests are kept, because machine-id(5) advises against storing the id itself.
+    """
     pairs = zip(("id", "host_key"), sent if is_list(sent) else (), strict=False)
     return {name: sha256(f"pyplay {name} {mark!a}".encode()).hexdigest()[:20] if mark else "" for name, mark in pairs}
 
@@ -174,9 +184,11 @@ class _Examiner:
         self._secret_options = module.secret_options
 
     def _for_wrapper(self, module: BuiltModule, builder: ModuleBuilder) -> dict[str, Any]:
+        """Return the instructions for the host-side wrapper that reports the resources of a third-party module."""
         declaration = builder.declarations.get(module.name)
         if declaration is None and "resource" in self._table:
-            from pyplay.resources.declarations import declaration_of  # noqa: PLC0415  # it loads YAML
+            # imported late, because it loads YAML
+            from pyplay.resources.declarations import declaration_of  # noqa: PLC0415
 
             declaration = declaration_of(module.name, self._table["resource"])
         desired = self._desired = None if declaration is None else declaration.desired_resources(self._args)
@@ -218,6 +230,7 @@ class _Examiner:
         )
 
     def _validate(self, resources: tuple[Resource, ...], result: Mapping[str, Any]) -> tuple[Resource, ...]:
+        """Return `resources` after checking that the module may report them. Raises BadEntryError if it may not."""
         if self._builtin == JOB_STATUS:
             job = self._terms.job
             return job(resources, result) if job else tuple(resource for resource in resources if not resource.endpoint)

@@ -1,7 +1,8 @@
 """Decide whether a task of an apply is exempt from being checked against the plan.
 
-It is exempt if the plan could not see the task, or if the task reads a variable that such a task has set.
-`engine.planning.unplanned` tracks both, and sends them to the worker in an `OpenRound`.
+A task is exempt if it is not part of the plan, for example because it comes from an include that could not be resolved.
+A task is also exempt if it reads a variable that an exempt task has set. `engine.planning.unplanned` tracks those tasks
+and variables, and sends them to the worker in an `OpenRound`.
 """
 
 from __future__ import annotations
@@ -18,7 +19,11 @@ if TYPE_CHECKING:
 
 
 class PlanExemption:
-    """Exempts a task from the plan's checks: at once if it is `unseen`, or when it reads one of `variables`."""
+    """Decides whether one task is exempt from the plan's checks.
+
+    If `unseen` is set, the task is not part of the plan and is exempt at once. Otherwise it becomes exempt when it
+    reads one of `variables`.
+    """
 
     def __init__(self, variables: Collection[str] = (), *, unseen: bool = False) -> None:
         self._variables = variables

@@ -1,7 +1,8 @@
 """Decide which gathered facts a plan can rely on.
 
-A plan gathers facts from the host as it is now. If an earlier step is predicted to change a fact, such as the host
-name, later tasks must see that fact as unknown.
+A plan gathers facts from the host as it is now. An earlier task of the plan may be predicted to change a fact, such as
+the host name. Later tasks must then see that fact as unknown. The `Forecast` holds the predicted effects of the earlier
+tasks.
 """
 
 from __future__ import annotations
@@ -52,12 +53,12 @@ def predicted_facts(facts: Mapping[str, Any], forecast: Forecast, fact_path: str
 
 
 def altered_facts(current: Any, forecast: Forecast) -> list[str]:
-    """Return the names of those `current` facts that the steps in `forecast` may change."""
+    """Return the names of the facts in `current` that the steps in `forecast` may change."""
     facts = dict.fromkeys(f"ansible_{name.removeprefix('ansible_')}" for name in (current if is_map(current) else ()))
     return [name for name, value in predicted_facts(facts, forecast).items() if value is not None]
 
 
 def fact_names_in(answer: Mapping[str, Any]) -> list[str]:
-    """Return the facts that a module's `answer` sets, except the interpreter that any first call discovers."""
+    """Return the names of the facts in a module's `answer`, except that of the discovered interpreter."""
     facts = answer.get("ansible_facts")
     return [name for name in facts if not name.startswith("discovered_")] if is_map(facts) else []

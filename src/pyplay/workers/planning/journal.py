@@ -1,7 +1,7 @@
-"""The forecasts of all machines: the predicted effects of the steps that have been planned so far.
+"""The forecasts of all machines. A *forecast* holds the predicted effects of the tasks that were planned so far.
 
-With `delegate_to`, any worker may plan a step on any machine. Workers therefore share the effects by appending them to
-one file, the journal.
+With `delegate_to`, any worker may plan a task on any machine. Workers therefore share the effects by appending them to
+one file, the *journal*.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ class Journal:
     """
 
     def __init__(self, path: str) -> None:
-        self._descriptor = os.open(path, os.O_RDWR | os.O_APPEND)
+        self._fd = os.open(path, os.O_RDWR | os.O_APPEND)
         self._position = 0
         self._lock = threading.Lock()  # lookups read forecasts from other threads
         self._unread: defaultdict[bytes, list[bytes]] = defaultdict(list)
@@ -45,15 +45,19 @@ class Journal:
 
     def close(self) -> None:
         """Close the file."""
-        os.close(self._descriptor)
+        os.close(self._fd)
 
     def is_located(self, machine: str) -> bool:
         """Whether this process knows where `machine` is."""
         return machine in self._locations
 
     def locate(self, machine: str, location: str) -> None:
-        """Record where `machine` is, unless another worker already has. An empty `location` matches no other."""
-        digest = location and sha256(ascii(location).encode()).hexdigest()  # SSH options may hold a password
+        """Record the location of `machine`, unless another worker already has.
+
+        If `location` is empty, the machine shares its forecast with no other machine.
+        """
+        # hashed, because SSH options may hold a password
+        digest = location and sha256(ascii(location).encode()).hexdigest()
         self._append(_LOCATIONS, (machine, digest or machine))
         self.locations()
 
@@ -71,7 +75,7 @@ class Journal:
         self.refresh()
 
     def refresh(self) -> None:
-        """Read what all workers have added."""
+        """Read the entries that any worker has added since the last call."""
         with self._lock:
             self._read()
 
@@ -91,15 +95,15 @@ class Journal:
 
     def _append(self, key: bytes, value: object) -> None:
         entry = key + b"\n" + pickle.dumps(value)
-        os.write(self._descriptor, len(entry).to_bytes(_HEADER_SIZE) + entry)
+        os.write(self._fd, len(entry).to_bytes(_HEADER_SIZE) + entry)
 
     def _take(self, key: bytes) -> list[Any]:
         return [pickle.loads(entry) for entry in self._unread.pop(key, ())]  # noqa: S301  # written by our own workers
 
     def _read(self) -> None:
-        while len(header := os.pread(self._descriptor, _HEADER_SIZE, self._position)) == _HEADER_SIZE:
+        while len(header := os.pread(self._fd, _HEADER_SIZE, self._position)) == _HEADER_SIZE:
             size = int.from_bytes(header)
-            entry = os.pread(self._descriptor, size, self._position + _HEADER_SIZE)
+            entry = os.pread(self._fd, size, self._position + _HEADER_SIZE)
             if len(entry) < size:  # another worker is still writing it
                 return
             self._position += _HEADER_SIZE + size

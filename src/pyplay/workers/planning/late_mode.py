@@ -1,6 +1,7 @@
 """Create the `PlanMode` lazily, so that the controller need not import the workers' code.
 
-The controller passes `plan_mode` to the zygote, the process that forks the workers, which calls it.
+The controller sends the function `plan_mode` to the zygote, which is the process that forks the workers. The zygote
+calls the function.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Lookups during planning.
 
-A lookup's result is unknown until apply if one of its terms is unknown, or if an earlier task may write a file that it
-reads.
+A lookup's result is unknown until the plan is applied in two cases: one of its terms is unknown, or an earlier task may
+write a file that the lookup reads.
 """
 
 from __future__ import annotations

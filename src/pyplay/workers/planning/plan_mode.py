@@ -1,7 +1,9 @@
 """The mode in which workers make a plan.
 
 Tasks are *probed*: they run in check mode and report the resources that they would change. The values that they
-register may be `Unknown` until apply. This module handles whole tasks and loops, and `planned_item` handles each item.
+register may be `Unknown` until the plan is applied. Each task or loop item becomes a *step* of the plan.
+
+This module handles whole tasks and loops. The module `planned_item` handles each item.
 """
 
 from __future__ import annotations
@@ -63,7 +65,7 @@ class PlanMode(RunMode):
         return PlannedLookups(lookups, lambda: self._journal.forecast(CONTROLLER))
 
     def begin(self, work: Round) -> None:
-        """Store the round's information about its hosts, and read the other workers' predictions."""
+        """Remember the engine's doubts about the hosts in `work`, and read the other workers' predictions."""
         self._journal.refresh()
         if isinstance(work, PlanRound):
             self._rounds.update(dict.fromkeys(work.hosts, work))
@@ -82,7 +84,11 @@ class PlanMode(RunMode):
 
 
 def _needs_lifecycle(task: Task, host: str, ledger_view: LedgerView | None) -> bool:
-    """Whether `task` needs lifecycle handling, because it has rules or may have to replace a tainted resource."""
+    """Whether `task` needs lifecycle handling.
+
+    It does if it has lifecycle rules. It also does if it may have to replace a *tainted* resource, whose last change
+    failed.
+    """
     if ledger_view is None or not talks(task):
         return bool(task.lifecycle)
     may_change_other_scope = task.delegate_to or not traits_of(task.resolved_action).name
@@ -109,7 +115,7 @@ class _PlannedTask(RecordedTask):
         self._journal, self._doubt = journal, work.doubt
         self._items_known = True
         self._length_known = True
-        # by position, for items that wait until the earlier ones are planned
+        # By loop position, the events on which items wait until the earlier items are planned.
         self._turns: dict[int, asyncio.Event] = {}
         self._failure_vars: dict[str, Any] = {}
         if work.doubt is not None and work.doubt.contingent:
@@ -129,6 +135,7 @@ class _PlannedTask(RecordedTask):
             await self._turns.setdefault(position, asyncio.Event()).wait()
 
     async def _loop(self) -> Loop | None:
+        """Return the task's loop. If its items are unknown, plan one undecided step for the whole task instead."""
         try:
             return await super()._loop()
         except AuthorError as error:
@@ -159,7 +166,7 @@ class _PlannedTask(RecordedTask):
     async def _evaluate_conditions(
         self, conditions: Any, item_vars: Mapping[str, Any]
     ) -> FalseCondition | Unknown | None:
-        """Evaluate conditions; if they are unknown, the remaining items become uncertain."""
+        """Evaluate `conditions`. If the outcome is unknown, the remaining items become uncertain."""
         try:
             verdict = await self._context.evaluator.run(
                 evaluate_conditions, self._item_templar(item_vars), conditions, "when"
@@ -189,6 +196,10 @@ class _PlannedTask(RecordedTask):
         return replace(finished, projected=dict.fromkeys(self._templates, unknown.derived(defined=True)))
 
     async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
+        """Return the task's result.
+
+        If it is partly unknown, later tasks get the predicted result through `register`.
+        """
         if not any(PREDICTED_RESULT_KEY in ended.result for ended in self._outcomes):
             return await super()._finish(self._trim_result(result), label, **fields)
         finished = await super()._finish(result, label, **fields)
@@ -202,7 +213,7 @@ class _PlannedTask(RecordedTask):
         return replace(finished, register=None, projected=projected, result=plain)
 
     def _trim_result(self, result: dict[str, Any]) -> dict[str, Any]:
-        """Return the part of `result` that the controller uses. A plan shows steps, so the rest need not be sent."""
+        """Return the part of `result` that the controller uses. A plan shows steps instead of results."""
         if self._task.register or result.get("failed") or result.get("unreachable") or not talks(self._task):
             return result
         return {key: result[key] for key in _SUMMARY_KEYS if key in result}

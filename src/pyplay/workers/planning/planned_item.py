@@ -1,10 +1,13 @@
-"""Plan one task or loop item: turn it into a `Step`, and predict its result for later tasks.
+"""Plan one task or loop item: turn it into a `Step` of the plan, and predict its result for later tasks.
 
 The item is *probed*, that is, run in check mode (see `probed_item`). If it depends on a value that is not known until
-apply, it is left *undecided* instead. Calling `refuse()` on an `Unknown` raises an error that has this effect.
+the plan is applied, it is left *undecided* instead. To leave an item undecided, the code calls `Unknown.refuse()`,
+which raises an error. The *forecast* holds the predicted effects of the earlier steps.
 
-There are two results. The engine gets a plain one, in which "may change" counts as changed, so that handlers are
-planned. Later tasks see the *predicted* result, which may be unknown in whole or in part.
+An item has two results:
+
+- The engine gets a plain result. In it, "may change" counts as changed, so that handlers are planned.
+- Later tasks see the *predicted* result, which may be unknown in whole or in part.
 """
 
 from __future__ import annotations
@@ -74,7 +77,8 @@ class PlannedItem(ProbedItem):
     def __init__(self, *args: Any, doubt: Doubt | None, guarded: bool, **options: Any) -> None:
         super().__init__(*args, **options)
         self._doubt, self._guarded = doubt, guarded
-        self._reached = doubt is None  # if so, its `register` variable is certainly defined, even if it is skipped
+        # If the item is certain to be reached, its `register` variable is defined even if the item is skipped.
+        self._reached = doubt is None
         self._planned: Step | None = None
 
     def _steps(self) -> tuple[Step, ...]:
@@ -180,9 +184,9 @@ class PlannedItem(ProbedItem):
         return self._step(verdict, settled=False, reason=doubt.reason, decided_by=doubt.decided_by, **fields)
 
     def _safe_arguments(self) -> Mapping[str, Any]:
-        """Return the arguments of a task that may not run.
+        """Return the rendered arguments of a task that may not run.
 
-        Return {} if they fail or need a lookup with side effects.
+        Return {} if they cannot be rendered, or if they need a lookup that may have side effects.
         """
         if self._arguments is None and self._position != WHOLE_TASK:
             with suppress(AuthorError, BlockingLookup):
@@ -190,6 +194,7 @@ class PlannedItem(ProbedItem):
         return self._arguments or {}
 
     def _set_unknown(self, names: list[str], unknown: Unknown) -> None:
+        """Set each of the variables `names` to `unknown`, as if the task had returned them as facts."""
         if names:
             facts = dict.fromkeys(names, unknown)
             self._loop_state.store.take({"ansible_facts": facts}, self._task, self._host)
@@ -217,7 +222,8 @@ class PlannedItem(ProbedItem):
         )
         answer.pop(LACKS, None)
         answer = self._conclude(args, answer, judgement)
-        # Run it again during the apply, because a stored answer would not set an action plugin's variables.
+        # Drop the stored answer, so that the apply runs the task again. A stored answer would not set the variables of
+        # an action plugin.
         if call.store and self._planned is not None:
             self._planned = replace(self._planned, answer=None)
         return answer
@@ -288,6 +294,7 @@ class PlannedItem(ProbedItem):
         return {PREDICTED_RESULT_KEY: unknown}
 
     def _conclude_read(self, args: Mapping[str, Any], answer: dict[str, Any], cause: str) -> dict[str, Any]:
+        """Create the step of an item that only reads. `cause` names an earlier task that may change what it reads."""
         facts: dict[str, Any] = answer["ansible_facts"] if is_map(answer.get("ansible_facts")) else {}
         if traits_of(self._task.resolved_action).shown == "facts" and facts:
             answer["ansible_facts"] = predicted_facts(facts, self._forecast, str(args.get("fact_path") or ""))
@@ -305,7 +312,7 @@ class PlannedItem(ProbedItem):
         return answer
 
     def _still_waiting(self) -> dict[str, Any]:
-        """Return the result of a task whose `until` does not hold yet: a plan does not wait for it."""
+        """Return the result of a task whose `until` is not true yet. A plan does not wait or retry."""
         reason = f"what '{self._task.label}' waits for"
         if self._planned is not None and self._planned.verdict is Verdict.FAILURE:
             Unknown(reason).refuse()
@@ -349,10 +356,10 @@ class PlannedItem(ProbedItem):
 
 
 def doubt_about(error: AuthorError, forecast: Forecast) -> Doubt | None:
-    """Return why the real run may not hit `error`, or None if it certainly does.
+    """Return why the real run may not hit `error`, or None if it is certain to.
 
-    `forecast` describes the host's variables. An undefined variable may yet be set by a task that the plan could not
-    run.
+    `forecast` describes the host's variables. For example, an undefined variable may yet be set by a task that the plan
+    could not run.
     """
     unknown = find_causing_unknown(error)
     if unknown is not None:

@@ -36,7 +36,10 @@ class ResultShape:
     detached: bool
 
     def unknown(self, reason: str, decided_by: str = "", *, changed: bool | None, **known: Any) -> Unknown:
-        """Return a result in which only the values in `known` are known. `changed` is None if that is unknown, too."""
+        """Return a result in which only the values in `known` are known.
+
+        Pass `changed=None` if it is also unknown whether the task changes something.
+        """
         value = Unknown(reason, decided_by, defined=True)
         states = {"changed": value if changed is None else changed, "failed": value if self.survives else False}
         if self.detached:
@@ -47,9 +50,9 @@ class ResultShape:
     def after(self, step: Step, args: Mapping[str, Any], answer: Mapping[str, Any], *, could_run: bool) -> Unknown:
         """Return the predicted result of `step`.
 
-        `answer` is the module's result in check mode. Only its values that repeat `args`, such as `dest`, count as
-        known. `could_run` means that no change precedes the step, so `check_mode: false` would let the plan really run
-        it.
+        `answer` is the module's result in check mode. A value in it counts as known only if it repeats one of `args`,
+        as `dest` does. `could_run` means that no change precedes the step. With `check_mode: false`, the plan could
+        then really run the task.
         """
         task = self.task
         sure = step.settled and (self._is_command or step.harmless or not answer.get("skipped"))

@@ -1,7 +1,7 @@
 """Probe one task or loop item: run its action in check mode, and collect the resources that it reports.
 
-The host does not show the effects of the plan's earlier steps yet. The relevant parts of the *forecast*, which holds
-those predicted effects, are therefore sent along with each call.
+The host does not show the effects of the plan's earlier tasks yet. The *forecast* holds those predicted effects, and
+its relevant parts are sent along with each call.
 """
 
 from __future__ import annotations
@@ -49,8 +49,11 @@ _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
 class ProbedItem(RecordedItem):
     """An item that queries its host without changing it. The subclass `PlannedItem` interprets the answer.
 
-    Look-ahead may send the probe before earlier items are planned. `turn` takes a position, and waits until the items
-    before it have recorded their effects. `routes` holds, by host, the last connection and become options that worked.
+    Look-ahead may send the probe before earlier items are planned. The function `turn` takes a loop position, and waits
+    until the items before that position have recorded their effects.
+
+    `routes` holds, by host, the last connection and become options that worked. `only_shown` means that the plan will
+    not be saved or applied.
     """
 
     def __init__(
@@ -85,6 +88,7 @@ class ProbedItem(RecordedItem):
         return machine
 
     def _modes(self, templar: Templar) -> tuple[bool, bool, Background | None]:
+        """Force check mode, except for a read-only task with `check_mode: false` that no change precedes."""
         task = self._task
         always_checks, _, background = super()._modes(templar)
         disables_check_mode = not flag(templar, task.check_mode, "check_mode", default=True) and background is None
@@ -92,7 +96,7 @@ class ProbedItem(RecordedItem):
         self._is_read_only_run = always_checks or really_runs
         return not really_runs, flag(templar, task.diff, "diff", default=True) and not self._outcome.private, None
 
-    def _resources_from_ledger(self, args: Mapping[str, Any], how: Mapping[str, Any]) -> tuple[Resource, ...]:
+    def _resources_from_ledger(self, args: Mapping[str, Any], call_options: Mapping[str, Any]) -> tuple[Resource, ...]:
         """Return a call's resources from the ledger, if `--no-refresh` allows skipping the call."""
         ledger_view = self._ledger_view
         if (
@@ -102,14 +106,19 @@ class ProbedItem(RecordedItem):
             or self._forecast.task_with_mark(OPAQUE)
         ):
             return ()
-        if args.get("state") in ("restarted", "reloaded", "touch") or (how.get("blobs") and "checksum" not in args):
+        if args.get("state") in ("restarted", "reloaded", "touch") or (
+            call_options.get("blobs") and "checksum" not in args
+        ):
             return ()
         claimant = ledger_view.stack, self._host, self._task.address, self._key()
         resources = ledger_view.recorded_resources(self._machine(), claimant, to_stored(args))
         return () if any(map(self._forecast.disturbs, resources)) else resources
 
     def _predicted_paths(self, args: Mapping[str, Any], reached: tuple[Resource, ...] = ()) -> dict[str, Any]:
-        """Return the predicted state of the paths in `args`, and of the paths of the resources `reached` by a probe."""
+        """Return the predicted state of the paths in `args`, and of the paths of the resources in `reached`.
+
+        `reached` holds the resources that a previous probe reported.
+        """
         forecast = self._forecast
         if not forecast.first and not self._own_forecast.first:
             return {}
@@ -117,23 +126,23 @@ class ProbedItem(RecordedItem):
         paths = [*traits.paths_in(args), *(key.identity for key in keys if key.kind == "path")]
         return forecast.along(paths) | self._own_forecast.along(paths) | forecast.homes(args.values())
 
-    async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
-        """Probe with the predicted paths. Probe again if the answer or an earlier item makes more paths relevant."""
-        if resources := self._resources_from_ledger(args, how):
+    async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **call_options: Any) -> Finding:
+        """Probe with the predicted paths. If more predicted paths then turn out to be relevant, probe again."""
+        if resources := self._resources_from_ledger(args, call_options):
             return Finding({"changed": False}, resources)
         predicted = self._predicted_paths(args)
-        finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **how)
+        finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **call_options)
         self._routes[self._target] = await remote.route()
         await self._turn(self._position)
         for _ in range(2):  # once for the effects of earlier items, and once for the new target of `~` or a link
             sent, predicted = predicted, predicted | self._predicted_paths(args, finding.resources)
             if predicted == sent:
                 break
-            finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **how)
+            finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **call_options)
         self._unsure |= finding.unsure
         if changing := tuple(each for each in finding.resources if each.changes):
             self._own_forecast.add(Effect(task=self._task.label, resources=changing))
-        if not traits_of(self._task.resolved_action).name:  # an action plugin's call may build on those before it
+        if not traits_of(self._task.resolved_action).name:  # an action plugin's call may depend on its earlier calls
             self._unsure |= any(module_call.changed for module_call in self._calls)
         return finding
 
@@ -142,12 +151,14 @@ class ProbedItem(RecordedItem):
             fields["secret"] = True  # skips the search for secrets; this step never reaches the ledger
         return super()._step(verdict, **fields)
 
-    def _for_ledger(self, ledger_view: LedgerView, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
+    def _for_ledger(
+        self, ledger_view: LedgerView, call: Call, finding: Finding, call_options: Mapping[str, Any]
+    ) -> Call:
         needed = not self._only_shown or any(each.changes for each in call.resources)  # still needed to show a change
-        return super()._for_ledger(ledger_view, call, finding, how) if needed else call
+        return super()._for_ledger(ledger_view, call, finding, call_options) if needed else call
 
     async def _needs_no_probe(self, call: ActionCall) -> bool:
-        """Whether the item only waits, or is a command for which a probe would reveal nothing. Raises BecomeError."""
+        """Whether a probe would reveal nothing, because the item only waits or runs a command. Raises BecomeError."""
         task, args = call.task, call.args
         if not traits.always_runs(task, args):
             return traits.waits(task)
@@ -177,7 +188,7 @@ class ProbedItem(RecordedItem):
         return await put_content(call, args, text, name=str(call.args.get("src", "")).rpartition("/")[2], source="")
 
     def _defer_if_fixable(self, error: Exception) -> None:
-        """Leave the item undecided, by raising UnknownUseError, if an earlier step may fix the cause of `error`."""
+        """If an earlier task may fix the cause of `error`, raise UnknownUseError, which leaves the item undecided."""
         forecast, controller = self._forecast, self._journal.forecast(CONTROLLER)
         if isinstance(error, ActionFailed):  # a source file on the controller may not exist yet
             cause = controller.first if traits_of(self._task.resolved_action).local_file else ""

@@ -1,7 +1,7 @@
-"""Interpret the answer of a probe (a check-mode call) in view of the plan's earlier steps.
+"""Interpret the answer of a probe (a check-mode call) in view of the plan's earlier tasks.
 
-The probe sees the host as it is now. The `Forecast` says what earlier steps will have changed by the time the task
-runs. If one of them may affect the answer, the step is *unsettled*, and that earlier task is its *cause*.
+The probe sees the host as it is now. The `Forecast` says what earlier tasks will have changed by the time this task
+runs. If an earlier task may affect the answer, the prediction is *unsettled*, and the earlier task is its *cause*.
 """
 
 from __future__ import annotations
@@ -25,7 +25,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Judgement:
-    """The verdict on a probe. `cause` names an earlier task that may affect it. `problem` explains a failure."""
+    """The verdict on a probe.
+
+    `cause` names an earlier task that may affect the answer. `problem` explains a failure.
+    """
 
     verdict: Verdict
     cause: str = ""
@@ -44,7 +47,8 @@ def judge(
 ) -> Judgement:
     """Classify the `answer` that `task` gave in check mode.
 
-    `read_only` means that the real run would do no more than the probe did. For `unsure`, see `Finding`.
+    `read_only` means that the real run would do no more than the probe did. `unsure` means that the real call would
+    first change something that the prediction depends on, such as apt's package lists.
     """
     managed = [resource for resource in resources if resource.change is not Change.READ]
     cause = forecast.first and (forecast.task_with_mark(OPAQUE) or first_cause(map(forecast.disturbs, resources)))
@@ -73,7 +77,7 @@ def judge(
 
 
 def without_stale_values(resource: Resource, forecast: Forecast, *, unsure: bool) -> Resource:
-    """Return `resource` without the values that an earlier step may make stale before the apply reaches it."""
+    """Return `resource` without the values that an earlier task may invalidate before this task is applied."""
     if resource.after is None:
         return resource
     stale = {*resource.derived, *(resource.moving if unsure or _source_changes(resource, forecast) else ())}
@@ -105,7 +109,7 @@ def content_diffs(diff: Any) -> tuple[Mapping[str, Any], ...]:
 
 
 def overwriting_task(resources: Iterable[Resource], forecast: Forecast) -> str:
-    """Return an earlier task that overwrites a whole file of which one of `resources` is a part, such as a line."""
+    """Return the name of an earlier task that overwrites a file that contains one of `resources`, such as a line."""
     if not forecast.first:
         return ""
     files = (
@@ -115,12 +119,13 @@ def overwriting_task(resources: Iterable[Resource], forecast: Forecast) -> str:
 
 
 def _source_changes(resource: Resource, forecast: Forecast) -> bool:
-    """Whether an earlier task changes the resource, or a file that its moving values (a latest version) depend on."""
+    """Whether an earlier task changes the resource, or a file that determines values such as its latest version."""
     sources = tuple(path for path in resource.reads if path not in resource.writes)
     return bool(forecast.disturbs(replace(resource, reads=sources)))
 
 
 def _unmet_need(resources: Sequence[Resource], forecast: Forecast) -> ResourceId | None:
+    """Return a resource that one of `resources` needs but that will not exist, or None if there is none."""
     if forecast.task_with_mark(OPAQUE):
         return None
     own = {resource.id for resource in resources}
@@ -133,7 +138,10 @@ def _unmet_need(resources: Sequence[Resource], forecast: Forecast) -> ResourceId
 
 
 def _provider(lacks: Any, forecast: Forecast) -> str:
-    """Return an earlier task that may create the prerequisite that a failed probe `lacks`."""
+    """Return the name of an earlier task that may create the resource that a failed probe was missing.
+
+    `lacks` is the [kind, identity] pair of that resource, as the host sent it.
+    """
     if not is_list(lacks) or len(lacks) != 2:
         return ""
     needed = ResourceId(*map(str, lacks))
@@ -143,6 +151,7 @@ def _provider(lacks: Any, forecast: Forecast) -> str:
 
 
 def _is_predicted(needed: ResourceId, forecast: Forecast) -> bool:
-    if needed.kind in ("unit", "program", "package"):  # these come into existence through files
+    """Whether an earlier task may create the resource `needed`."""
+    if needed.kind in ("unit", "program", "package"):  # these are created by writing files
         return PossibleObjects(paths={path.rstrip("/") for path in forecast.paths}).may_contain(*needed)
     return forecast.provides(needed)

@@ -1,7 +1,8 @@
 """The mode in which workers run a playbook without a plan, and report its resources for the ledger.
 
-Tasks behave exactly as in a run without a ledger. To keep this cheap, a call that the ledger already records takes a
-fast path, on which the host reports its resources only if it changes them.
+The ledger is the database of applied resources. Tasks behave exactly as in a run without a ledger. To keep this cheap,
+a call that the ledger already records takes a fast path. On that path, the host reports the call's resources only if
+the call changes them.
 """
 
 from __future__ import annotations
@@ -42,10 +43,10 @@ class RecordMode(RunMode):
 
 
 class _PlainItem(RecordedItem):
-    """An item that creates a step only if it may have something new for the ledger."""
+    """An item that creates a `Step` (a summary of its calls) only if it may have something new for the ledger."""
 
     async def run(self) -> ItemOutcome:
-        """Run the item. This bypasses `RecordedItem.run`, whose `Occasion` only plans and applies need."""
+        """Run the item. `RecordedItem.run` is bypassed, because only plans and applies need to record lookups."""
         await ItemRun.run(self)
         if self._calls or self._context.ledger_view.is_unreported(self._machine_name):
             self._outcome.steps = self._steps() if self._calls else (Step(address="", scope=self._machine_name),)
@@ -62,7 +63,9 @@ class _PlainItem(RecordedItem):
             or (removes and self._context.ledger_view.lifecycle.protections(self._machine_name))
         )
 
-    async def _call_module(self, remote: TaskRemote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
+    async def _call_module(
+        self, remote: TaskRemote, name: str, args: Mapping[str, Any], **call_options: Any
+    ) -> dict[str, Any]:
         ledger_view, (connection, become) = self._context.ledger_view, await remote.route()
         self._take_route(ledger_view, connection, become)
         if (
@@ -70,17 +73,18 @@ class _PlainItem(RecordedItem):
             or not self._has_receipt(name, args)
             or not _has_survey(module := remote.build(name))
         ):
-            return await self._module(remote, name, args, **how)
-        # With look-ahead, later calls may already have been sent. A repeated call would run after them.
+            return await self._module(remote, name, args, **call_options)
+        # With look-ahead, later calls may already have been sent. The call must not be repeated then, because it would
+        # run after them.
         in_lane = isinstance(self._gate, CallTurn)
         examiner = _examiner(identify=not ledger_view.is_identified(self._machine_name), may_repeat=not in_lane)
-        result = await remote.module(name, args, examiner=examiner, **how)
+        result = await remote.module(name, args, examiner=examiner, **call_options)
         if examiner.must_repeat(result):
-            return await self._module(remote, name, args, **how)
+            return await self._module(remote, name, args, **call_options)
         if finding := examiner.finding(module, args, result):
             ledger_view.record_machine(self._machine_name, finding.marks, connection, self._base.environment.secrets)
             if finding.resources:
-                self._record_call(name, args, finding, how)
+                self._record_call(name, args, finding, call_options)
         return result
 
 
@@ -88,6 +92,7 @@ _examiner = cache(RecordedCalls)
 
 
 def _has_survey(module: BuiltModule) -> bool:
+    """Whether `module` is built in and has code that reads the state of its resources."""
     return module.builtin and "resource" in (module.options or ())
 
 

@@ -1,7 +1,8 @@
 """The base classes for running a task while recording what it does. Plans, applies and the ledger build on them.
 
 Each module call is routed through `examine`, so that the host reports the resources that the call manages. The calls of
-one loop item are then summarized as a `Step`, which is returned with the task's result.
+one loop item are then summarized as a `Step`, which is returned with the task's result. The *ledger* is the database in
+which those resources are recorded.
 """
 
 from __future__ import annotations
@@ -72,14 +73,14 @@ def uses_result(task: Task) -> bool:
 def _occasion(templar: Templar, task: Task, host: str, item: int | None) -> Occasion:
     """Return a new `Occasion` for an item, or for the task itself if `item` is None.
 
-    A plan stores the lookups and other reads of the controller under this key, so that the apply can replay them. Under
-    `run_once`, the key does not depend on the host.
+    An `Occasion` is the key under which a plan stores what the item reads on the controller, such as lookup results.
+    The apply uses the same key to replay those reads. Under `run_once`, the key does not depend on the host.
     """
     return Occasion(("" if task.run_once is True else host, task.address, item), templar.environment.state)
 
 
 class ExaminedRemote:
-    """A proxy for `remote` that sends module calls through the function `module`. `plain` is the wrapped remote."""
+    """A proxy for `remote` that passes each module call to the function `module`. `plain` is the wrapped remote."""
 
     def __init__(self, remote: Remote, module: Callable[..., Awaitable[dict[str, Any]]]) -> None:
         self.plain, self.module = remote, partial(module, remote)
@@ -100,7 +101,7 @@ class RecordedItem(ItemRun):
         self._route: Mapping[str, Any] = {}
         self._environment: Mapping[str, str] = {}
         self._machine_name = ""
-        self._machines: dict[str, str] = {}  # by target, which changes when the delegate is known
+        self._machines: dict[str, str] = {}  # a cache by target host, which changes once `delegate_to` is rendered
         self._is_check_mode = self._detached = self._cut_off = False
 
     async def run(self) -> ItemOutcome:
@@ -147,6 +148,10 @@ class RecordedItem(ItemRun):
         )
 
     def _key(self) -> str:
+        """Return the text that identifies the loop item in plans and the ledger.
+
+        It is empty without a loop or with no_log.
+        """
         if not self._item_vars or self._outcome.private:
             return ""
         control, label = self._task.loop_control, self._item_vars[self._item_vars["ansible_loop_var"]]
@@ -183,15 +188,17 @@ class RecordedItem(ItemRun):
         """Return a remote that records each module call."""
         return ExaminedRemote(self._context.remote(request), self._module)
 
-    async def _module(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
+    async def _module(self, remote: Remote, name: str, args: Mapping[str, Any], **call_options: Any) -> dict[str, Any]:
         if self._ledger_view is None:
-            finding = await self._examine(remote, name, args, **how)
+            finding = await self._examine(remote, name, args, **call_options)
         else:
-            finding = await self._call_with_ledger(self._ledger_view, remote, name, args, how)
-        self._record_call(name, args, finding, how)
+            finding = await self._call_with_ledger(self._ledger_view, remote, name, args, call_options)
+        self._record_call(name, args, finding, call_options)
         return finding.result
 
-    def _record_call(self, name: str, args: Mapping[str, Any], finding: Finding, how: Mapping[str, Any]) -> None:
+    def _record_call(
+        self, name: str, args: Mapping[str, Any], finding: Finding, call_options: Mapping[str, Any]
+    ) -> None:
         """Append a finished call to the item's calls."""
         call = _call_of(name, args, finding)
         if name == JOB_STATUS and self._job is not None:  # the outcome belongs to the call that started the job
@@ -201,11 +208,16 @@ class RecordedItem(ItemRun):
         else:
             self._job = finding.check if name != JOB_STATUS and "ansible_job_id" in finding.result else None
         self._calls.append(
-            call if self._ledger_view is None else self._for_ledger(self._ledger_view, call, finding, how)
+            call if self._ledger_view is None else self._for_ledger(self._ledger_view, call, finding, call_options)
         )
 
     async def _call_with_ledger(
-        self, ledger_view: LedgerView, remote: Remote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]
+        self,
+        ledger_view: LedgerView,
+        remote: Remote,
+        name: str,
+        args: Mapping[str, Any],
+        call_options: Mapping[str, Any],
     ) -> Finding:
         """Make a call in a run with a ledger. Record where and as whom it ran, and whether it was interrupted."""
         connection, become = await remote.route()
@@ -218,12 +230,12 @@ class RecordedItem(ItemRun):
             await check_unprotected(self._context, self._request(), self._machine_name, name, args, lifts=lifts)
         try:
             finding = await self._examine(
-                remote, name, args, identify=not ledger_view.is_identified(self._machine_name), **how
+                remote, name, args, identify=not ledger_view.is_identified(self._machine_name), **call_options
             )
         except (HostUnreachable, RunnerError, asyncio.CancelledError):
             self._cut_off = True
             raise
-        # the module was killed
+        # A failure with raw output means that the module was killed before it could answer.
         self._cut_off = bool(finding.result.get("failed")) and "module_stdout" in finding.result
         ledger_view.record_machine(self._machine_name, finding.marks, connection, self._base.environment.secrets)
         return finding
@@ -242,11 +254,16 @@ class RecordedItem(ItemRun):
         return ledger_view.has_receipt(self._machine_name, caller, name, args)
 
     def _predicted_step(
-        self, ledger_view: LedgerView, name: str, args: Mapping[str, Any], probe: Finding, how: Mapping[str, Any]
+        self,
+        ledger_view: LedgerView,
+        name: str,
+        args: Mapping[str, Any],
+        probe: Finding,
+        call_options: Mapping[str, Any],
     ) -> Step:
-        """Return the step that the `probe` of a call predicts."""
+        """Return the step that is predicted by `probe`, the outcome of the call in check mode."""
         return self._step(
-            Verdict.CHANGE, calls=(self._for_ledger(ledger_view, _call_of(name, args, probe), probe, how),)
+            Verdict.CHANGE, calls=(self._for_ledger(ledger_view, _call_of(name, args, probe), probe, call_options),)
         )
 
     def _lifts_protection(self) -> bool:
@@ -260,9 +277,14 @@ class RecordedItem(ItemRun):
             overlay=self._overlay(), check_mode=True, diff=False, private=self._outcome.private, gate=NO_GATE,
         )  # fmt: skip
 
-    def _for_ledger(self, ledger_view: LedgerView, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
-        """Return `call` with its secrets marked. If a recorded run made it in check mode, drop its resources."""
-        if ledger_view.records and (self._is_check_mode or how.get("check_mode")):
+    def _for_ledger(
+        self, ledger_view: LedgerView, call: Call, finding: Finding, call_options: Mapping[str, Any]
+    ) -> Call:
+        """Return `call` with its secrets marked.
+
+        If the run writes to the ledger and the call was made in check mode, its resources are dropped instead.
+        """
+        if ledger_view.records and (self._is_check_mode or call_options.get("check_mode")):
             return replace(call, resources=())
         if not call.resources and self._job is None:
             return call
@@ -270,11 +292,11 @@ class RecordedItem(ItemRun):
         if declared is None and self._environment:
             call = replace(call, args={**call.args, ENVIRONMENT: to_stored(self._environment)})
         secrecy = ledger_view.secrecy(self._task.args, self._base.environment.secrets, private=self._outcome.private)
-        blobs: Mapping[str, bytes | str] = how.get("blobs") or {}
+        blobs: Mapping[str, bytes | str] = call_options.get("blobs") or {}
         return secrecy.mark_secrets(call, declared, blobs.get("src"))
 
-    async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
-        return await examine(remote, name, args, Terms(job=self._job), **how)
+    async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **call_options: Any) -> Finding:
+        return await examine(remote, name, args, Terms(job=self._job), **call_options)
 
 
 def _call_of(name: str, args: Mapping[str, Any], finding: Finding) -> Call:

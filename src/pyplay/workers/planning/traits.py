@@ -40,7 +40,7 @@ def is_bare_command(task: Task, args: Mapping[str, Any]) -> bool:
 
 
 def is_really_skipped(task: Task, args: Mapping[str, Any]) -> bool:
-    """Whether a skipped probe of `task` means that a real run would skip it, too."""
+    """Whether a real run would skip `task`, too, given that it was skipped in check mode."""
     return traits_of(task.resolved_action).name == "script" and bool(args.get("creates") or args.get("removes"))
 
 
@@ -78,9 +78,12 @@ def paths_in(args: Mapping[str, Any]) -> list[str]:
 
 
 def interfering_task(task: Task, args: Mapping[str, Any], forecast: Forecast) -> str:
-    """Return an earlier task that may change what `task` sees, or "". This is for tasks that report no resources."""
+    """Return the name of an earlier task that may change what `task` sees, or "" if there is none.
+
+    This is used for tasks that report no resources. `forecast` holds the predicted effects of the earlier tasks.
+    """
     row = traits_of(task.resolved_action)
-    if not row.name:  # what it reads is unknown
+    if not row.name:  # a third-party module may read anything
         return forecast.first
     kinds = [name for name in row.surveys if not name.startswith("/")]
     trees = [name for name in row.surveys if name.startswith("/")]

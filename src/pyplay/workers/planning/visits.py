@@ -41,14 +41,17 @@ RecordedCall: TypeAlias = "tuple[Remote, dict[str, Any]]"
 
 
 class Connect(Protocol):
-    """The access to its host that a visit receives."""
+    """The interface through which a visit reaches its host."""
 
     def __call__(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
         """Return a Remote. `route` holds variables such as `ansible_become`, which override those of the inventory."""
         ...
 
     def again(self, route: Mapping[str, Any], recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
-        """Return the Remote and the module arguments that repeat a call with the ledger's `recorded` arguments."""
+        """Return the Remote and the module arguments for repeating a call.
+
+        `recorded` holds its arguments from the ledger.
+        """
         ...
 
     async def act(self, action: Mapping[str, Any]) -> str:
@@ -60,7 +63,7 @@ Visit: TypeAlias = Callable[[Connect], Awaitable[Any]]
 
 
 def as_options(variables: Mapping[str, Any]) -> dict[str, Any]:
-    """Mark recorded connection variables so that they are accepted as options, but never rendered as templates."""
+    """Mark recorded connection variables as trusted, so that they are accepted as options. They are never rendered."""
     return {name: _as_option(value) for name, value in variables.items()}
 
 
@@ -128,7 +131,7 @@ class _VisitItem(ItemRun):
 
 
 class VisitAccess:
-    """Implements `Connect` for `machine`, on behalf of a task of `host`. The task's keywords are ignored."""
+    """Implements `Connect` for calls to `machine`. `task` and `host` supply the variables, but not the keywords."""
 
     def __init__(self, context: TaskContext, task: Task, host: str, machine: str) -> None:
         self._context, self._host, self._machine = context, host, machine

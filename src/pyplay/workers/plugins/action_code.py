@@ -1,9 +1,11 @@
 """Instrument an action plugin's code, so that it forks before any statement that could affect other hosts.
 
 Ansible runs each call of a plugin in a new process, so plugins may change process-wide state. To save that fork, pyplay
-starts the call in a thread of the worker, and most calls also end there. This module inserts a *mark*, a call to a hook
-in `action_process`, before each statement that may change shared state, such as an import of an unknown library or a
-call of `os.chdir`. The marks guard against accidents, not attacks, because plugins are trusted code.
+starts the call in a thread of the worker. Most calls also end there.
+
+This module inserts a *mark* before each statement that may change shared state, such as an import of an unknown library
+or a call of `os.chdir`. A mark is a call to a hook in `action_process`, which forks. The marks guard against accidents,
+not attacks, because plugins are trusted code.
 """
 
 from __future__ import annotations
@@ -36,14 +38,14 @@ _UNSAFE_NAMES = frozenset({
     "__builtins__", "__dict__", "__import__", "_shared_loader_obj", "delattr", "environment", "eval", "exec", "exit",
     "globals", "input", "prompt", "prompt_until", "quit", "setattr", "vars",
     "_variable_manager", "get_variable_manager",
-    "__del__", "__exit__", "open",  # after a fork, the worker would run these (or flush the file) a second time
+    "__del__", "__exit__", "open",  # after a fork, both processes would run these or flush the file
 })  # fmt: skip
 _ANNOTATION_FIELDS = ("annotation", "returns")  # AST fields that hold type annotations
 _BLOCKS = ("body", "orelse", "finalbody")
 
 
 def needs_libraries(source: bytes) -> bool:
-    """Whether the file imports anything at its top that is not known to be harmless."""
+    """Whether the file has a top-level import that is not known to be harmless."""
     return not all(_is_harmless(full) for node in top_imports(ast.parse(source)) for _, full in _imports(node))
 
 
@@ -58,6 +60,8 @@ def compile_with_marks(source: bytes, path: str, *, has_libraries: bool) -> Code
 
 
 class _Marker(ast.NodeVisitor):
+    """Inserts the marks into a syntax tree. `imported` holds the import statements that have already run safely."""
+
     def __init__(self, tree: ast.Module, imported: list[ast.stmt]) -> None:
         self._imported = imported
         self._import_targets: dict[str, set[str]] = {}
@@ -83,7 +87,7 @@ class _Marker(ast.NodeVisitor):
         if isinstance(node, (ast.Import, ast.ImportFrom)):
             is_done = node in self._imported and node.names[0].name != "*"
             return not is_done and not all(_is_harmless(full) or full == "os" for _, full in _imports(node))
-        if isinstance(node, ast.While):  # it might never end
+        if isinstance(node, ast.While):  # a loop might never end, and only a process can be killed reliably
             return True
         if _opens_for_reading(node):
             return any(map(self._is_unsafe, [*node.args, *node.keywords]))
@@ -125,7 +129,7 @@ def _opens_for_reading(node: Any) -> bool:
 
 
 def _imports(node: ast.AST) -> Iterator[tuple[str, str]]:
-    """Yield each name that an import binds, with the full name of what it imports."""
+    """Yield a pair (bound name, full dotted name) for each name that the import statement `node` binds."""
     if isinstance(node, ast.ImportFrom):
         for alias in node.names:
             yield alias.asname or alias.name, f"{'.' * node.level}{node.module}.{alias.name}"

@@ -64,7 +64,8 @@ class TaskHost:
         self._copies: dict[str, Any] = {}
         self._job = remote.request.background or Background(0, 0, call.settings.async_dir)
         self._pending: set[asyncio.Task[Any]] = set()
-        self._sent: dict[str, Content] = {}  # the content of uploaded files by path, until a call may have changed them
+        # The content of uploaded files, by path. It is cleared by any call that may have changed the files.
+        self._sent: dict[str, Content] = {}
         self._changed = self._closed = self.started_job = False
         self.ending: Exception | None = None
         self.extras: dict[str, Any] = {}
@@ -72,7 +73,7 @@ class TaskHost:
         self.notices: dict[str, list[Any]] = {"warnings": [], "deprecations": []}
 
     def module(self, task: Any, name: str, args: Mapping[str, Any], *, background: bool, lenient: bool) -> Any:
-        """Run a module and return its result. `lenient` drops the options that the module does not have."""
+        """Run a module and return its result. If `lenient` is set, options that the module lacks are dropped."""
         values = as_data(args)
         return self._run_step(task, name, lambda: self._module(name, values, background=background, lenient=lenient))
 
@@ -95,7 +96,7 @@ class TaskHost:
         return await self._call.remote.module(module.name if name == short_name(name) else name, args, main=background)
 
     def program(self, name: str, args: Mapping[str, Any], python: str) -> tuple[str, bytes, str]:
-        """Return a module's style, the module as a program with its arguments, and its file's name."""
+        """Return a tuple (module style, program that includes the arguments, path of the module's file)."""
         values = as_data(args)
 
         async def build() -> tuple[str, bytes, str]:
@@ -135,7 +136,8 @@ class TaskHost:
         job = replace(self._job, seconds=int(task.async_val)) if task.async_val else None
         self._remote.adjust(task.merged_environment(), check_mode=bool(task.check_mode), background=job)
         result = outcome.add_standard_keys(self._wait(run))
-        if not self._call.settings.inject_invocation:  # a plugin may nest the result where it is not removed
+        # Remove it here, because a plugin may nest this result where it would not be removed later.
+        if not self._call.settings.inject_invocation:
             result.pop("invocation", None)
         if result.get("skipped") and traits_of(name).talks:
             self.stop_plan(f"it calls {name}, which does not support check mode")
@@ -184,7 +186,8 @@ class TaskHost:
         if isinstance(source, bytes):
             content = Content.of(source)
         else:
-            with outside.view().live():  # the plugin may have just written it, or decrypted it
+            # Read the real file, not a plan's snapshot. The plugin may have just written or decrypted it.
+            with outside.view().live():
                 content = read_content(self._call, str(Path(source).absolute()), decrypt=False)
         self._wait(lambda: self._files.put(content, path))
         self._sent[path] = content
@@ -207,7 +210,7 @@ class TaskHost:
             self.stop_plan("it writes a file without a module")
 
     def set_variables(self, layer: str, variables: Mapping[str, Any]) -> None:
-        """Set variables of the host in a layer of the store."""
+        """Set variables of the host. `layer` is the kind of variables, such as `set_facts`."""
         self._call.store.setdefault(layer, {}).setdefault(self._call.host, {}).update(as_data(variables))
 
     def keep_secret(self, value: Any) -> None:
@@ -216,17 +219,26 @@ class TaskHost:
             self._call.templar.environment.secrets.add(text, derived=True)
 
     def stop_plan(self, reason: str) -> None:
-        """During planning, end the plugin and leave its task undecided, because of `reason`. Otherwise do nothing."""
+        """During planning, end the plugin and mark its task as unpredictable because of `reason`.
+
+        Outside planning, do nothing.
+        """
         if self._plans and self._call.check_mode:
             raise self._end(UnknownUseError(Unknown(f"what the action plugin does ({reason})")))
 
     def check_known(self, value: Any) -> None:
-        """During planning, end the plugin if `value` is unknown until apply, or is an error due to such a value."""
+        """During planning, end the plugin if `value` is not known until the plan is applied.
+
+        `value` may also be an error that such an unknown value caused.
+        """
         if (unknown := self.unknown_of(value)) is not None:
             raise self._end(UnknownUseError(unknown))
 
     def unknown_of(self, value: Any) -> Unknown | None:
-        """Return the `Unknown` that `value` contains or, for an error, that caused it. Always None outside planning."""
+        """Return the `Unknown` in `value`, or None. If `value` is an error, return the `Unknown` that caused it.
+
+        Outside planning, this always returns None.
+        """
         if not self._plans:
             return None
         return find_causing_unknown(value) if isinstance(value, Exception) else unknown_in(value)
@@ -237,7 +249,7 @@ class TaskHost:
         return path
 
     def remove_copies(self, paths: Sequence[str] | None = None) -> None:
-        """Remove the `paths` that `make_copy` created; by default, all of them."""
+        """Remove the files at `paths` that `make_copy` created. If `paths` is None, remove all such files."""
         for path in self._copies.keys() & (self._copies if paths is None else paths):
             self._copies.pop(path).close()
 
@@ -254,7 +266,7 @@ class TaskHost:
         self.plugin_env.display.warning(diagnostic)
 
     def learn(self, secrets: Sequence[str], notices: Sequence[Diagnostic], records: Mapping[str, Any] | None) -> None:
-        """Merge the secrets, notices and records from a forked plugin's process."""
+        """Merge the secrets, warnings and recorded reads that a plugin's forked process has collected."""
         for secret in secrets:
             self._call.templar.environment.secrets.add(secret)
         self._call.templar.notices.extend(notices)

@@ -1,8 +1,10 @@
 """Move one call of an action plugin into its own process, just before it could affect other hosts.
 
-The marks that `action_code` inserts call the hooks of `ActionProcess`, which forks the plugin's thread. The child
-continues running the plugin. In the worker, the thread serves the child's requests to the host until the child ends. It
-then raises `Moved` to unwind the plugin's stack without running any more of its code.
+`action_code` inserts calls to the hooks of `ActionProcess` into the plugin's code. A hook forks the plugin's thread,
+and the child continues running the plugin.
+
+In the worker, the thread serves the child's requests to the host until the child ends. The thread then raises `Moved`
+to unwind the plugin's stack without running any more of the plugin's code.
 """
 
 from __future__ import annotations
@@ -48,7 +50,10 @@ class MovableHost:
         return getattr(self.target, name)
 
     def check_known(self, value: Any) -> None:
-        """Call `target.check_known`. This is a real method, because callers keep a reference to it across the fork."""
+        """Call `target.check_known`.
+
+        This is a real method, because callers keep a reference to it, which must follow `target` after a fork.
+        """
         self.target.check_known(value)
 
 
@@ -68,18 +73,23 @@ class ActionProcess:
         self._is_loading = self._has_moved = False
 
     def run(self, function: Callable[[], T]) -> T:
-        """Return the result of `function`, which runs the plugin and must let `Moved` pass. Raises ChildEndedError."""
+        """Call `function`, which runs the plugin, and return its result. Raises ChildEndedError.
+
+        `function` must not catch `Moved`.
+        """
         outcome = attempt(function)
         if isinstance(self._peer, Parent):
             self._finish(self._peer, outcome)
         return unwrap_outcome(self._outcome if self._has_moved else outcome)
 
     def load(self, marked: CodeType) -> LoadedPlugin:
-        """Return the plugin with a new module and class. Raises PlaybookError, Moved."""
+        """Load the plugin into a new module. `marked` is its instrumented code. Raises PlaybookError, Moved."""
         self._is_loading = True
         try:
             return self._code.fresh(marked, {ISOLATE: self._isolate, CHANGE: self._change, RESUME: self.resume})
-        except Moved:  # the importer's lock was held, so forking was unsafe
+        # The plugin needs a fork while it loads. Forking was unsafe with the importer's lock held, so fork now and load
+        # it again.
+        except Moved:
             self._is_loading = self._has_moved = False
             self._isolate()
             return self._code.fresh()
@@ -102,9 +112,9 @@ class ActionProcess:
             self._peer.kill()
 
     def _change(self, target: Any) -> Any:
-        """Return `target`, whose attribute is about to be set.
+        """The hook that is called before an attribute of `target` is set. Returns `target`.
 
-        Fork first, unless the object belongs only to this call.
+        It forks first, unless `target` belongs only to this call of the plugin.
         """
         cls = target if isinstance(target, type) else target.__class__
         if not isinstance(target, _PER_CALL_CLASSES) and cls.__module__ != self._code.file.module:
@@ -114,7 +124,7 @@ class ActionProcess:
     def _isolate(self) -> None:
         """Fork, unless this is already the child.
 
-        The child returns; the worker waits for the child and raises Moved.
+        In the child, this method returns. In the worker, it waits for the child and then raises Moved.
         """
         if isinstance(self._peer, Parent):
             return
@@ -145,6 +155,7 @@ class ActionProcess:
         return unwrap_outcome(outcome)
 
     def _finish(self, parent: Parent, outcome: Outcome) -> NoReturn:
+        """In the child, send the plugin's outcome to the worker and exit."""
         try:
             attempt(self.host.target.share)
             parent.answer(outcome)

@@ -48,7 +48,7 @@ _ALLOWED_INTERNAL_KEYS = (
 
 
 class ActionRun:
-    """One call of the plugin `code`."""
+    """One call of an action plugin. `code` is the compiled plugin."""
 
     def __init__(self, code: PluginCode, call: ActionCall, context: TaskContext, remote: TaskRemote) -> None:
         self._code, self._call, self._request = code, call, remote.request
@@ -82,7 +82,7 @@ class ActionRun:
     async def _route(self) -> Route:
         """Return the task's connection and become options, or placeholders if they are invalid.
 
-        A plugin that never contacts its host must work even then.
+        Invalid options must not fail a plugin that never contacts its host.
         """
         try:
             return await self._call.remote.route()
@@ -155,7 +155,7 @@ class ActionRun:
             raise PlaybookError.of("unsupported-plugin", message, task.origin, help="add `run_once: true` to the task")
 
     def _handle_error(self, error: BaseException) -> dict[str, Any]:
-        """Return the result of a plugin that skipped its task. Raises the task's failure for any other exception."""
+        """If `error` skips the task, return the skipped result. Otherwise raise the matching pyplay exception."""
         if isinstance(error, AnsibleActionSkip):
             return {**_sanitize(error.result), "skipped": True, "msg": str(error)}
         if isinstance(error, AnsibleActionFail):

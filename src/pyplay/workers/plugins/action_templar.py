@@ -78,7 +78,10 @@ class ActionLoader(DataLoader):
 
 
 class ActionTemplar(PluginTemplar):
-    """Renders trusted text for a plugin. During planning, a value that is not known yet ends the plugin."""
+    """Renders trusted text (text that the user wrote) for a plugin.
+
+    During planning, the plugin is ended if a template needs a value that is not known yet.
+    """
 
     def __init__(self, loader: ActionLoader, variables: Mapping[str, Any] | None = None) -> None:
         self._task_templar, self._check = loader.action_call.templar, loader.host.check_known
@@ -140,7 +143,7 @@ class ActionTemplar(PluginTemplar):
     do_template = template
 
     def evaluate_expression(self, expression: str, **kwargs: Any) -> Any:
-        """Return the value of a trusted expression, which also sees `local_variables`."""
+        """Return the value of a trusted expression. The keyword `local_variables` supplies additional variables."""
         if not may_be_evaluated(expression):
             raise AnsibleTemplateError("the expression comes from untrusted data, so it is not evaluated")
         return self._render_with(

@@ -69,13 +69,13 @@ class TaskVars(LazyMap):
 def touched_variables(variables: Mapping[str, Any] | None) -> Mapping[str, Any]:
     """Return the variables that a plugin may have changed.
 
-    For a `TaskVars`, those are the ones that it read or set. For any other mapping, they are all of them.
+    For a `TaskVars`, these are the variables that the plugin has read or set. Any other mapping is returned whole.
     """
     return variables.touched() if isinstance(variables, TaskVars) else variables or {}
 
 
 def decrypted_copy(value: Any, templar: Templar) -> Any:
-    """Return a deep copy of a raw value. Encrypted values are decrypted, and masked from then on."""
+    """Return a deep copy of an unrendered value. Vault values are decrypted, and are masked in all later output."""
     if is_map(value):
         return {key: decrypted_copy(member, templar) for key, member in value.items()}
     if is_list(value):

@@ -68,7 +68,7 @@ class TaskView(Task):
         self.environment: Any = [environment_of(call.templar, task)]
 
     def _shown(self, value: Any) -> Any:
-        return value  # already a copy; keep it as it is, so that its conditions can still be evaluated
+        return value  # Do not convert the value, so that its conditions can still be evaluated. It is already a copy.
 
     def _keyword(self, name: str) -> Any:
         raw = getattr(self._call.task, name)
@@ -77,9 +77,9 @@ class TaskView(Task):
     @cached_property
     def name(self) -> str:
         """The task's name, rendered if that is possible."""
-        written = self._call.task.name or ""
-        rendered = self._call.templar.render(written)
-        return rendered if isinstance(rendered, str) else written
+        raw_name = self._call.task.name or ""
+        rendered = self._call.templar.render(raw_name)
+        return rendered if isinstance(rendered, str) else raw_name
 
     def copy(self, *_: Any, **__: Any) -> TaskView:
         """Return a copy with its own arguments and environment."""

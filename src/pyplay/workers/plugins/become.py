@@ -1,7 +1,7 @@
 """Adapt a user's become plugin to the `BecomeMethod` interface of `connection.become`.
 
-The plugin's code runs in a separate process, as `_Guest`. The worker asks it to build the command line and to recognize
-password prompts in the output.
+The plugin's code runs in a separate process, wrapped in the class `_Guest`. The worker asks that process to build the
+command line and to recognize password prompts in the output.
 """
 
 from __future__ import annotations
@@ -70,7 +70,7 @@ class _ConfiguredBecome:
     seconds: float = field(compare=False)
 
     def __hash__(self) -> int:
-        return hash(self.plugin.file.path)  # values may be lists
+        return hash(self.plugin.file.path)  # `values` is not hashed, because it may contain lists
 
     async def method(self, become: BecomeOptions, argv: Sequence[str]) -> _PluginMethod:
         try:

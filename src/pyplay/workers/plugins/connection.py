@@ -1,7 +1,8 @@
 """Adapt a user's connection plugin to pyplay's `Connection` interface. This is the worker's side.
 
 The plugin's code runs in a separate process (see `connection_guest`). Most plugins can only run a command to
-completion, with all input given up front, so they cannot keep a Runner alive between module calls.
+completion, with all input given up front. They therefore cannot keep a Runner (pyplay's process on the host) alive
+between module calls.
 """
 
 from __future__ import annotations
@@ -68,7 +69,7 @@ class _ConfiguredConnection:
     threads: PluginThreads = field(compare=False)
 
     def __hash__(self) -> int:
-        return hash(self.plugin.file.path)  # values may be lists
+        return hash(self.plugin.file.path)  # `values` is not hashed, because it may contain lists
 
     async def connect(self, options: ConnectionOptions) -> PluginConnection:
         connection = PluginConnection(options, self.plugin, self.threads)
@@ -79,7 +80,8 @@ class _ConfiguredConnection:
 class _WorkerCallbacks:
     """The methods that the plugin's process may call in the worker.
 
-    They show warnings, and check output for the prompts of `method`, the become method of the current command.
+    They show warnings, and check output for password prompts. The attribute `method` is the become method of the
+    current command.
     """
 
     def __init__(self, warning: Callable[[Any], None]) -> None:
@@ -96,7 +98,8 @@ class _WorkerCallbacks:
 class _Program:
     """The part of `Popen` that `LocalProcess` needs, for a program that the plugin's process started.
 
-    That program is not our child, so its exit status arrives through the pipe `status`.
+    The program is not a child of the worker, so its exit status arrives through a pipe. `status` is the file descriptor
+    of that pipe.
     """
 
     def __init__(self, pid: int, status: int) -> None:
@@ -112,7 +115,7 @@ class _Program:
 
 
 class PluginConnection:
-    """Implements `CommandConnection` with one plugin object in its own process, which gets one call at a time."""
+    """Implements `CommandConnection` with one plugin object, which runs in its own process. Calls are serialized."""
 
     has_high_latency = True
 
@@ -130,9 +133,9 @@ class PluginConnection:
         self._exposes_processes = await self._call("connect", values)
 
     def keeps_processes(self, become: BecomeOptions | None) -> bool:
-        """Whether `start` works.
+        """Whether `start` can be used to run a long-lived program.
 
-        The plugin must expose the processes that it starts, and become must need no terminal.
+        For that, the plugin must expose the processes that it starts, and become must need no terminal.
         """
         return self._exposes_processes and (become is None or become.method in ("sudo", "su"))
 
@@ -149,21 +152,25 @@ class PluginConnection:
         return process
 
     async def execute(self, argv: Sequence[str], become: BecomeOptions | None, stdin: bytes) -> Completed:
-        """Run `argv` to its end. Raises HostUnreachable, BecomeError, RunnerError."""
+        """Run `argv` to its end. Raises HostUnreachable, BecomeError, RunnerError.
+
+        `stdin` is piped if the plugin supports that and become reads no password. Otherwise it is uploaded as a file.
+        The command prints a marker first, which shows that the login and become succeeded.
+        """
         key = secrets.token_hex(8)
         plain = become is None or (become.method == "sudo" and become.password is None)
         pipes = plain and bool(stdin) and await self._call("takes_input")
         file = await self._upload(stdin, None if plain else become) if stdin and not pipes else ""
         redirect = f" < {file or os.devnull}" if file or not stdin else ""
         inside, outside = ("", redirect) if plain else (redirect, "")  # become may read the password from its input
-        words = [DEFAULT_SHELL, "-c", f"echo; echo {marker(key)}; exec {shlex.join(argv)}{inside}"]
+        full_argv = [DEFAULT_SHELL, "-c", f"echo; echo {marker(key)}; exec {shlex.join(argv)}{inside}"]
         method, prompts = None, None
         if become is not None:
-            method = await method_for(become, words)
-            words = method.command(become, words, key)
+            method = await method_for(become, full_argv)
+            full_argv = method.command(become, full_argv, key)
             prompts = Prompts(method.name, become.user, become.password, key, method.pty)
         line = (
-            shlex.join(words)
+            shlex.join(full_argv)
             + outside
             + (f"; status=$?; rm -rf {posixpath.dirname(file)}; exit $status" if file else "")
         )
@@ -194,7 +201,7 @@ class PluginConnection:
             await self._threads.run(lambda: process.close(EXIT_SECONDS))
 
     async def _upload(self, data: bytes, reader: BecomeOptions | None) -> str:
-        """Copy `data` to a file on the host, and return its path.
+        """Copy `data` to a file on the host, and return its path. The become user in `reader` may read the file.
 
         The worker creates and removes the local copy, because the plugin's process may be killed.
         """

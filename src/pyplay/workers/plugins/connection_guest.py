@@ -1,4 +1,4 @@
-"""The part of a plugin connection that runs in the plugin's own process. `connection` is the worker's side."""
+"""The part of a plugin connection that runs in the plugin's own process. The worker's side is in `connection.py`."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ class Guest:
     def connect(self, values: Mapping[str, Any]) -> bool:
         """Create the plugin object and connect.
 
-        Return whether the plugin exposes its processes, as `start` requires.
+        Return whether the plugin exposes the processes that it starts, which `start` requires.
         """
         self._plugin = self._code.fresh().create(play_context(self._options, None), None)
         self._plugin.set_options(direct=values)
@@ -89,7 +89,7 @@ class Guest:
         return bool(self._plugin.has_pipelining) and hasattr(self._plugin, "_buffered_exec_command")
 
     def start(self, line: str) -> WithDescriptors:
-        """Start a program. Return its process id, its three streams, and a pipe that will get its status."""
+        """Start a program. Return its process id and four file descriptors: stdin, stdout, stderr and a status pipe."""
         child = self._plugin._buffered_exec_command(line, stdin=subprocess.PIPE)  # noqa: SLF001
         with child.stdin, child.stdout, child.stderr:
             ends = [os.dup(stream.fileno()) for stream in (child.stdin, child.stdout, child.stderr)]
@@ -108,10 +108,10 @@ class Guest:
         return done
 
     def takes_input(self) -> bool:
-        """Whether `in_data` really reaches a command.
+        """Whether `in_data` really reaches a command's standard input.
 
-        This is tested, because some plugins claim to support pipelining but do not. ansible-core does not use it by
-        default, so their authors may never notice.
+        This is tested, because some plugins claim to support pipelining but do not. ansible-core does not use
+        pipelining by default, so the authors of those plugins may never notice.
         """
         if self._pipes is None:
             claims = self._plugin.has_pipelining or self._plugin.always_pipeline_modules
@@ -120,7 +120,8 @@ class Guest:
 
     def upload(self, source: str, reader: str) -> str:
         """Copy a local file to a private directory on the host, and return its path. The user `reader` may read it."""
-        directory = f"/tmp/.pyplay-{secrets.token_hex(12)}"  # noqa: S108  # new, and 0700
+        # safe: the directory is new and has mode 0700
+        directory = f"/tmp/.pyplay-{secrets.token_hex(12)}"  # noqa: S108
         path = f"{directory}/input"
         self._require(f"mkdir -m 700 {directory}", f"make {directory}")
         self._plugin.put_file(source, path)

@@ -39,9 +39,9 @@ class ForkedHost:
 
         return call
 
-    def module(self, task: Any, name: str, args: Mapping[str, Any], **how: bool) -> Any:
+    def module(self, task: Any, name: str, args: Mapping[str, Any], **flags: bool) -> Any:
         """Run a module and return its result."""
-        return self._call("module", task.portable({}), str(name), as_data(args), **how)
+        return self._call("module", task.portable({}), str(name), as_data(args), **flags)
 
     def builtin(self, task: Any, name: str, variables: Mapping[str, Any] | None) -> Any:
         """Run a built-in action and return its result.
@@ -69,14 +69,15 @@ class ForkedHost:
             self._call("check_known", unknown)
 
     def share(self) -> None:
-        """Send this process's new secrets, warnings and plan records to the worker."""
+        """Send this process's new secrets, warnings and recorded reads (for a plan) to the worker."""
         secrets = list(self._templar.environment.secrets)[self._secrets_sent :]
         updates = secrets, self._templar.take_notices(), outside.view().take_records()
         self._secrets_sent += len(secrets)
         if any(updates):
             self._parent.call("learn", *updates)
 
-    def _prompt(self, msg: Any, private: bool = False) -> str:  # noqa: FBT001, FBT002  # `Display.prompt`
+    # the signature of `Display.prompt`
+    def _prompt(self, msg: Any, private: bool = False) -> str:  # noqa: FBT001, FBT002
         return self._call("ask", str(msg), private=bool(private))
 
     def _call(self, method: str, *args: Any, **kwargs: Any) -> Any:

@@ -43,9 +43,11 @@ class HostFiles:
             replace(request, task=task, overlay=overlay, check_mode=False, diff=False, background=None)
         )
 
-    async def call(self, name: str, args: Mapping[str, Any], *, become: bool = True, **how: Any) -> dict[str, Any]:
+    async def call(
+        self, name: str, args: Mapping[str, Any], *, become: bool = True, **call_options: Any
+    ) -> dict[str, Any]:
         """Return the result of a built-in module. Raises ActionFailed if it fails."""
-        result = await self.remote(become=become).module(BUILTIN_PREFIX + name, args, **how)
+        result = await self.remote(become=become).module(BUILTIN_PREFIX + name, args, **call_options)
         if result.get("failed"):
             raise ActionFailed(result.get("stderr") or result.get("msg"))
         return result
@@ -62,7 +64,10 @@ class HostFiles:
         return self.directories[-1]
 
     async def remove(self, paths: Sequence[str], after: int = 0) -> None:
-        """Remove the temporary directories among `paths`. `after` is a delay in seconds, for a job that needs them."""
+        """Remove those of `paths` that are temporary directories.
+
+        `after` delays the removal by that many seconds, for an async job that still needs the directories.
+        """
         selected = [directory for directory in self.directories if directory in paths or directory[:-1] in paths]
         if selected:
             line = shlex.join(["rm", "-rf", *(directory[:-1] for directory in selected)])
@@ -89,7 +94,7 @@ def private_file(data: bytes) -> tuple[str, Any]:
 
     Closing the file removes it.
     """
-    memory = "/dev/shm"  # noqa: S108  # the name is random, the mode 0600
+    memory = "/dev/shm"  # noqa: S108  # safe: the file gets a random name and mode 0600
     file = tempfile.NamedTemporaryFile(prefix="pyplay-", dir=memory if os.access(memory, os.W_OK) else None)  # noqa: SIM115
     file.write(data)
     file.flush()

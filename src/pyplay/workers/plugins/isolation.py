@@ -82,12 +82,15 @@ class PluginThreads:
 
     def __init__(self) -> None:
         self._local = threading.local()
-        self._idle: list[_Thread] = []  # starting a thread costs half as much as a small module
+        self._idle: list[_Thread] = []  # reused, because starting one costs half as much as a small module
         os.dup2(2, 1)  # covers the programs that plugins start, too
         sys.stdout, sys.stderr = _Stream(sys.stdout, self._local), _Stream(sys.stderr, self._local)
 
     async def run(self, function: Callable[[], T], printed: io.StringIO | None = None) -> T:
-        """Return `function()`, and collect what it prints. Raises ThreadError. Cancelling interrupts the thread."""
+        """Call `function` in a thread and return its result. Its output goes to `printed`. Raises ThreadError.
+
+        Cancelling this coroutine interrupts the thread.
+        """
         done: asyncio.Future[T] = asyncio.get_running_loop().create_future()
         thread = self._idle.pop() if self._idle else _Thread()
         context = contextvars.copy_context()

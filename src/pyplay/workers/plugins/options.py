@@ -1,7 +1,7 @@
 """Resolve the options of a become or connection plugin for one task.
 
-Plugins run on the controller and often put their options into shell commands. Facts are therefore ignored here, and a
-value that comes from a task result is refused unless it is harmless.
+Plugins run on the controller and often put their options into shell commands, so a host must not control those options.
+Facts are therefore ignored here. A value that comes from a task result is refused unless it is harmless.
 """
 
 from __future__ import annotations
@@ -75,7 +75,8 @@ def _variable(sources: OptionSources, name: str, option: str) -> Any:
 def check_user_and_port(sources: OptionSources) -> None:
     """Raise OptionsError if the user or port comes from a task result and is not a plain name.
 
-    A connection plugin gets both as keywords and in its play context, even if it documents no variables for them.
+    This needs its own check, because a connection plugin receives the user and port even if it documents no variables
+    for them.
     """
     for name in ("ansible_user", "ansible_ssh_user"):
         if name in sources.defined:

@@ -47,7 +47,8 @@ class PluginCode:
     def fresh(self, code: CodeType | None = None, names: Mapping[str, Any] | None = None) -> LoadedPlugin:
         """Execute the plugin in a new module, so that it shares no state with earlier calls. Raises PlaybookError.
 
-        `code` replaces the file's own compiled code, and `names` are added to the module's globals.
+        If `code` is given, it is executed instead of the file's own code. `names` holds additional globals for the
+        module.
         """
         file = self.file
         with report_load_errors(file):
@@ -94,7 +95,7 @@ class PluginCode:
 
 
 def top_imports(tree: ast.Module) -> list[ast.stmt]:
-    """Return the imports at the top level of a file, and those directly in a `try` there."""
+    """Return the imports at the top level of a file, including those directly inside a top-level `try`."""
     nodes = (node for top in tree.body for node in (top.body if isinstance(top, ast.Try) else [top]))
     return [node for node in nodes if isinstance(node, (ast.Import, ast.ImportFrom))]
 

@@ -1,7 +1,7 @@
 """Find, load and cache the action, become and connection plugins that one worker's tasks use.
 
 A plugin's imports are first tried in a *trial process*, a short-lived fork. If they change no process-wide state, the
-worker imports them too, so that later calls need not.
+worker runs them, too. Later calls of the plugin then find the libraries already loaded.
 """
 
 from __future__ import annotations
@@ -82,18 +82,22 @@ class PluginRuntime:
     def _prepare_action(self, file: PluginFile, seconds: float) -> tuple[PluginCode, CodeType]:
         """Return an action plugin and its instrumented code (see `action_code`).
 
-        Import its libraries if that is safe.
+        The plugin's libraries are also imported, if that is safe.
         """
         code, has_libraries = PluginCode(file, self._plugin_env()), False
         if needs_libraries(code.source):
             for name in _ACTION_SHIMS:
                 code.plugin_env.importer.import_module(f"ansible.{name}")
-            with suppress(AuthorError), _trial(code) as trial:  # each call hits the same error and reports it
+            # An error is ignored here, because each call of the plugin will hit and report it.
+            with suppress(AuthorError), _trial(code) as trial:
                 has_libraries = trial("imports_are_harmless", seconds) and code.import_libraries()
         return code, compile_with_marks(code.source, file.path, has_libraries=has_libraries)
 
     def become(self, name: str, become: BecomeOptions, sources: OptionSources) -> BecomeOptions:
-        """Return `become` with the plugin `name`, or unchanged if there is none. Raises AuthorError."""
+        """Return `become` configured to use the plugin called `name`. Raises AuthorError.
+
+        If there is no such plugin, `become` is returned unchanged.
+        """
         plugin = self._find("become", name, sources, "become_method")
         if plugin is None and (
             diagnostic := diagnose_unsupported("become", name, sources.task.origin, installed=False)
@@ -102,7 +106,10 @@ class PluginRuntime:
         return become if plugin is None else with_become_plugin(become, plugin, sources, self._threads)
 
     def connection(self, route: ConnectionOptions, sources: OptionSources) -> ConnectionOptions:
-        """Return `route` with the plugin that its kind names, or unchanged if there is none. Raises AuthorError."""
+        """Return `route` configured to use the plugin that `route.kind` names. Raises AuthorError.
+
+        If there is no such plugin, `route` is returned unchanged.
+        """
         plugin = self._find("connection", route.kind, sources, "connection")
         return route if plugin is None else with_connection_plugin(route, plugin, sources, self._threads)
 
@@ -163,7 +170,7 @@ def _action_file(plugin: ResolvedPlugin, call: ActionCall) -> PluginFile:
 
 
 def _check_choice(file: PluginFile, sources: OptionSources, keyword: str) -> None:
-    """Raise OptionsError if the template that names a plugin has read data that may come from a host."""
+    """Raise OptionsError if the plugin was chosen by a template that read data from a host."""
     name = f"ansible_{keyword}"
     raw = sources.templar.scope.get(name) if name in sources.defined else getattr(sources.task, keyword)
     if resolve_tracking_data(raw, sources.templar)[1]:

@@ -1,1 +1,1 @@
-"""The processes that run tasks: the zygote, the workers it forks, and the pool that feeds them."""
+"""The processes that run tasks: the workers, the zygote that forks them, and the pool that sends them tasks."""

@@ -1,4 +1,4 @@
-"""Create a worker's `TaskContext` and `HostAccess` from the setup that it inherits from the zygote."""
+"""Create a worker's `TaskContext` and `HostAccess` from the setup that it inherits when it is forked."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""Predict which code a run will need, so that the zygote can import it once before it forks the workers.
+"""Predict which code a run will need, so that it can be imported once for all workers.
 
-A wrong guess costs time but never changes a result. This is unrelated to the forecasts of plans.
+The zygote, which is the process that forks the workers, does the importing. A wrong guess costs time but never changes
+a result. This module is unrelated to the forecasts of plans.
 """
 
 from __future__ import annotations
@@ -62,7 +63,7 @@ def _gathers_facts(play: Play) -> bool:
 
 
 def _has_remote_host(inventory: Inventory) -> bool:
-    """Whether any host may use SSH, because no host or group variable selects another connection for it."""
+    """Whether any host may use SSH. A host may, unless a host or group variable selects another connection for it."""
     non_ssh_groups = {name for name, group in inventory.groups.items() if _selects_non_ssh(group.vars)}
     if "all" in non_ssh_groups:
         return False

@@ -24,8 +24,11 @@ if TYPE_CHECKING:
 class WorkerInputs:
     """The parsed project and the run's options, as plain data.
 
-    `directories` are the playbook directories, and `secrets` are the texts that were decrypted so far. See
-    `WorkerSetup` for `interactive` and `progress`.
+    Attributes:
+        directories: The directories of the playbooks.
+        secrets: The texts that were decrypted so far.
+        interactive: Whether a user can answer prompts at the controller.
+        progress: Whether to report when each host starts a task.
     """
 
     options: RunOptions
@@ -40,8 +43,8 @@ class WorkerInputs:
     tasks: dict[int, Task]
     interactive: bool = False
     progress: bool = False
-    # None for a plain run. If this is a function, the zygote calls it to create the mode.
+    # None for a plain run. If this is a function, the process that forks the workers calls it to create the mode.
     mode: RunMode | Callable[[], RunMode] | None = None
     ledger_view: Any = None  # a `LedgerView` if the run has a ledger
     view: outside.InputView = field(default_factory=outside.view)
-    vars_plugins: VarsPlugins | None = None  # passed by fork, together with their cached results
+    vars_plugins: VarsPlugins | None = None  # inherited through a fork, with their cached results

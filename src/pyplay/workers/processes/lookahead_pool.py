@@ -1,7 +1,8 @@
 """The worker pool with look-ahead support, used by the controller.
 
-A worker may send the results of upcoming tasks before the engine asks for them (see `workers.lookahead`). This pool
-stores them, and answers those tasks' rounds itself instead of sending them to the worker.
+A worker may send *early results*: the results of upcoming tasks, before the engine asks for them (see
+`workers.lookahead`). This pool stores the early results. When the engine dispatches such a task, the pool answers by
+itself instead of sending the task to the worker.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ if TYPE_CHECKING:
 
 
 class LookAheadPool(WorkerPool):
-    """A `WorkerPool` that accepts early results. With `progress`, it also emits a `Progress` event for each."""
+    """A `WorkerPool` that accepts early results. If `progress` is set, each also produces a `Progress` event."""
 
     def __init__(
         self, shared_tasks: SharedTasks, secrets: SecretTexts, *, progress: bool = False, **options: Any
@@ -45,7 +46,8 @@ class LookAheadPool(WorkerPool):
     def _use_early_result(self, host: str, task_id: int) -> bool:
         """Deliver the early result of the task, and return whether there was one.
 
-        If the next early result is for a different task, the prediction was wrong, and all of the host's are discarded.
+        If the next early result is for a different task, the prediction was wrong. All early results of the host are
+        then discarded.
         """
         results = self._early_results.get(host)
         if results is None:

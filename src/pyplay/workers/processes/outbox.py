@@ -24,11 +24,12 @@ _BATCH_SECONDS = 0.004
 
 
 class Outbox:
-    """Collects the messages of one event loop iteration, and sends them as one frame.
+    """Collects the messages of one event loop iteration, and sends them as one frame (see `frames`).
 
-    Any secrets found since the last frame are sent first, so that the controller can mask them. One iteration can take
-    long, for example if it computes a `set_fact` for many hosts. Messages are therefore also sent once they have waited
-    `_BATCH_SECONDS`. The very first message is sent without delay.
+    Any secrets found since the last frame are sent first, so that the controller can mask them.
+
+    One iteration can take a long time, for example if it computes a `set_fact` for many hosts. Messages are therefore
+    also sent once they have waited `_BATCH_SECONDS`. The very first message is sent without delay.
     """
 
     def __init__(

@@ -1,6 +1,7 @@
 """Find collections, plugins and modules, and create the template environment.
 
-The controller has one `PluginServices`. The zygote creates another, which the workers inherit.
+The controller has one `PluginServices`. The zygote (the process that forks the workers) creates another, which the
+workers inherit.
 """
 
 from __future__ import annotations
@@ -117,9 +118,9 @@ class PluginServices:
     def new_environment(self, **guards: Any) -> TemplateEnvironment:
         """Return a new template environment.
 
-        `guards` are passed to `standard_environment`, which accepts `guard_lookups` and `outside`.
+        `guards` are passed to `standard_environment`, which accepts `guard_lookups` and `on_external_read`.
         """
-        # this import would double the time of --list-tasks
+        # Imported late, because it would double the time of --list-tasks.
         from pyplay.templating.plugins.standard import standard_environment  # noqa: PLC0415
 
         if self._options.planning:

@@ -1,7 +1,7 @@
 """The controller's side of the worker pool: send tasks to workers, collect results, replace dead workers.
 
-Each host is assigned to one worker for the whole run, so that its connections can stay open. Workers are forked by the
-zygote (see `zygote`), and each communicates with the controller over its own socket.
+Each host is assigned to one worker for the whole run, so that its connections can stay open. Workers are forked by a
+helper process, the *zygote*. Each worker communicates with the controller over its own socket.
 """
 
 from __future__ import annotations
@@ -60,9 +60,10 @@ class _Worker:
 class WorkerPool:
     """The pool of workers. Implements `executor.Executor`.
 
-    At most `size` workers are used (by default one per core), each forked when it gets its first host. `shared_tasks`
-    holds the plays and tasks that both the controller and the workers have. The secrets that workers decrypt are added
-    to `secrets`. `terminal` shows the workers' prompts.
+    At most `size` workers are used, by default one per core. Each is forked when it gets its first host.
+
+    `shared_tasks` holds the plays and tasks that both the controller and the workers have. The secrets that workers
+    decrypt are added to `secrets`. `terminal` shows the workers' prompts.
     """
 
     def __init__(
@@ -78,7 +79,7 @@ class WorkerPool:
         self._terminal = terminal or ControllerTerminal()
         self._selector = selectors.DefaultSelector()
         self._workers: list[_Worker] = []
-        self._owners: dict[str, int] = {}
+        self._worker_indexes: dict[str, int] = {}
         self._host_counts: list[int] = []
         self._definitions: list[bytes] = []
         self._pending: list[Answer] = []
@@ -108,7 +109,7 @@ class WorkerPool:
         """Start one task on the round's hosts concurrently."""
         hosts_by_worker: dict[int, list[str]] = {}
         for host in work.hosts:
-            hosts_by_worker.setdefault(self._owner(host), []).append(host)
+            hosts_by_worker.setdefault(self._worker_index_of(host), []).append(host)
         for index, hosts in hosts_by_worker.items():
             worker = self._worker(index)  # forking here lets one worker start its hosts while the next is forked
             for host in hosts:
@@ -122,7 +123,7 @@ class WorkerPool:
         return bool(self._pending)
 
     def receive(self, timeout: float | None = None) -> Iterable[Answer]:
-        """Wait for an answer and return all available ones, or none after `timeout` seconds (None: no limit)."""
+        """Wait for an answer, and return all available answers. If `timeout` seconds pass first, return nothing."""
         deadline = None if timeout is None else time.monotonic() + timeout
         while not self._pending:
             if self._prompt_requests:
@@ -142,13 +143,13 @@ class WorkerPool:
         """Close the connections of hosts that have no play left."""
         hosts_by_worker: dict[int, list[str]] = {}
         for host in hosts:
-            if host in self._owners:
-                hosts_by_worker.setdefault(self._owners[host], []).append(host)
+            if host in self._worker_indexes:
+                hosts_by_worker.setdefault(self._worker_indexes[host], []).append(host)
         for index, names in hosts_by_worker.items():
             self._send(self._workers[index], self._encode(Release(tuple(names))))
 
     def reset_connection(self, host: str) -> None:
-        """Drop the host's connections and Runners in every worker."""
+        """Close the host's connections in every worker."""
         message = self._encode(Reset(host))
         for worker in self._workers:
             self._send(worker, message)
@@ -160,7 +161,7 @@ class WorkerPool:
             self._send(worker, message)
 
     def close(self) -> None:
-        """End the workers: Runners are closed first, so that nothing remains on the hosts."""
+        """End the workers. They first stop pyplay's processes on the hosts, so that nothing is left behind."""
         if self._zygote is None:
             return
         message = self._encode(CloseDown())
@@ -184,16 +185,19 @@ class WorkerPool:
                 self._forget(worker)
                 self._reap(worker)
 
-    def _owner(self, host: str) -> int:
-        """Return the worker that owns `host` for the whole run. A new host goes to the one with the fewest hosts."""
-        index = self._owners.get(host)
+    def _worker_index_of(self, host: str) -> int:
+        """Return the index of the worker that runs `host`.
+
+        A new host is assigned to the worker with the fewest hosts.
+        """
+        index = self._worker_indexes.get(host)
         if index is None:
             if len(self._host_counts) < self._size:
                 index = len(self._host_counts)
                 self._host_counts.append(0)
             else:
                 index = self._host_counts.index(min(self._host_counts))
-            self._owners[host] = index
+            self._worker_indexes[host] = index
             self._host_counts[index] += 1
         return index
 

@@ -67,22 +67,22 @@ def _may_record_plain_runs() -> bool:
     path, _ = find_config(os.environ, os.getcwd())  # noqa: PTH109  # importing pathlib takes 3 ms
     if path is None:
         return False
-    with open(path, "rb") as file:  # noqa: PTH123  # likewise
+    with open(path, "rb") as file:  # noqa: PTH123  # importing pathlib takes 3 ms
         return b"\nledger=always" in file.read().replace(b" ", b"")
 
 
 def planning_zygote() -> Zygote:
-    """Return the early zygote of a plan. It imports the worker code and SSH while the controller parses."""
+    """Return the zygote for making a plan. It imports the worker code and SSH while the controller parses."""
     load_shared()
     _import(*PLANNING)
     return Zygote(_load_for_plan, _unpack)
 
 
 def applying_zygote() -> Zygote:
-    """Return the early zygote of an apply.
+    """Return the zygote for applying a plan.
 
-    The controller creates the `ApplyMode`, so it needs the worker code, too. That code is imported once before the
-    fork, and the zygote imports SSH while the controller reads the plan.
+    The controller creates the `ApplyMode`, so it needs the worker code, too. That code is therefore imported once,
+    before the fork. The zygote imports SSH while the controller reads the plan.
     """
     load_shared()
     load()
@@ -120,12 +120,12 @@ def load_shared() -> None:
 
 
 def load() -> None:
-    """Import the worker code. The controller does not need it and continues meanwhile."""
+    """Import the worker code. This normally runs in the zygote, while the controller continues with its own work."""
     load_quickly("asyncio", "jinja2")
     _import("pyplay.workers.processes.worker_setup", "pyplay.templating.plugins.standard", "pyplay.shipping.search")
 
 
-def _unpack(descriptors: Sequence[int]) -> RunWorker:
+def _unpack(fds: Sequence[int]) -> RunWorker:
     from pyplay.workers.processes.worker_setup import unpack  # noqa: PLC0415  # only in the zygote
 
-    return unpack(*descriptors)
+    return unpack(*fds)

@@ -1,9 +1,12 @@
 """Pass the parsed playbooks and inventory from the controller to the zygote, the process that forks workers.
 
-The *early* zygote was forked when the command started (see `preload`), so it needs the inputs as a pickle. The pickle
-only passes between processes that pyplay forked itself. For large inputs (thousands of tasks, or thousands of hosts
-with variables), it is faster to fork a new zygote that inherits them. That is also done if the inputs cannot be
-pickled, for example because they contain values from user plugins.
+The *early* zygote was forked when the command started (see `preload`), so it needs the inputs as a pickle. That is
+safe, because the pickle only passes between processes that pyplay forked itself.
+
+In two cases, a new zygote is forked instead, which inherits the inputs:
+
+- The inputs are so large that forking is faster (thousands of tasks, or thousands of hosts with variables).
+- The inputs cannot be pickled, for example because they contain values from user plugins.
 """
 
 from __future__ import annotations
@@ -34,9 +37,9 @@ _sent_values = attrgetter(*_SENT_FIELDS)
 
 
 def send_inputs(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> Zygote:
-    """Return a zygote whose workers have `inputs` and follow the variable log at the file descriptor `log`.
+    """Return a zygote whose workers have `inputs`. `log` is the file descriptor of the log of variable changes.
 
-    The `early` zygote is used if the inputs are small enough, and closed otherwise.
+    If a zygote is passed as `early`, it is used when the inputs are small enough, and closed otherwise.
     """
     pickled = None if early is None else pickle_inputs(inputs)
     if early is None or pickled is None:
@@ -46,7 +49,7 @@ def send_inputs(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> 
         zygote.send_setup([log])
         return zygote
     memory = open_memory()
-    with open(memory, "wb") as stream:  # noqa: PTH123  # a descriptor
+    with open(memory, "wb") as stream:  # noqa: PTH123  # `memory` is a file descriptor, not a path
         stream.write(pickled)
         stream.flush()
         early.send_setup([log, memory])
@@ -58,7 +61,7 @@ class _TooLargeError(Exception):
 
 
 class _BoundedBuffer(io.BytesIO):
-    """A buffer that raises _TooMuchError beyond MAX_PICKLE_BYTES."""
+    """A buffer that raises _TooLargeError beyond MAX_PICKLE_BYTES."""
 
     def write(self, data: Any, /) -> int:
         """Append `data`."""
@@ -110,7 +113,7 @@ def _rebuild_task(*values: Any) -> Task:
     return Task(**dict(zip(_SENT_FIELDS, values, strict=True)))
 
 
-def _set_up_inherited(inputs: WorkerInputs, descriptors: Sequence[int]) -> RunWorker:
+def _set_up_inherited(inputs: WorkerInputs, fds: Sequence[int]) -> RunWorker:
     from pyplay.workers.processes.worker_setup import set_up  # noqa: PLC0415  # only in the zygote
 
-    return set_up(inputs, descriptors[0])
+    return set_up(inputs, fds[0])

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 class SharedTasks:
-    """The plays and tasks by id. The controller and each worker keep their own copy in step.
+    """The plays and tasks by id. The controller and each worker have their own copy, and keep the copies in sync.
 
     `codec` encodes a known task, play or role as its id, which the receiver resolves to its own object. `on_role` is
     called with the role directory of each newly defined task, because the role may contain plugins.
@@ -32,7 +32,10 @@ class SharedTasks:
         self._role_counts = {number: len(play.roles) for number, play in plays.items()}
 
     def announce(self, tasks: tuple[Task, ...]) -> Define:
-        """Return the message that defines `tasks`, and the plays' new roles, for workers. Called in the controller."""
+        """Return the message that sends `tasks` and any new roles of their plays to the workers.
+
+        This is called in the controller.
+        """
         changed_roles: dict[int, tuple[Role, ...]] = {}
         for number in {task.play_id for task in tasks}:
             roles = self.plays[number].roles if number in self.plays else []
@@ -42,7 +45,7 @@ class SharedTasks:
         return Define(tasks, changed_roles)
 
     def learn(self, definition: Define) -> None:
-        """Apply a definition from `announce`, on either side."""
+        """Add the tasks and roles in a message from `announce`. Both the controller and the workers call this."""
         for task in definition.tasks:
             self.tasks[task.id] = task
             if self._on_role is not None and task.role is not None:

@@ -32,7 +32,7 @@ class Codec(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class RunRound:
-    """Run the round's task on these hosts, all of which the worker owns."""
+    """Run one task on some of this worker's hosts."""
 
     round: Round
 
@@ -69,7 +69,7 @@ class CancelAll:
 
 @dataclass(frozen=True, slots=True)
 class CloseDown:
-    """Cancel running tasks, close every Runner and connection, and exit."""
+    """Cancel running tasks, close every connection, and exit."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,16 +88,16 @@ class Secrets:
 
 @dataclass(frozen=True, slots=True)
 class Bug:
-    """Worker to controller, as its last message: it crashed on a bug, and `message` names the report file."""
+    """Worker to controller: the worker has crashed on a bug. `message` names the file with the crash report."""
 
     message: str
 
 
 @dataclass(frozen=True, slots=True)
 class PromptRequest:
-    """Worker to controller: show `text`, ask for a line, or wait `seconds` for one.
+    """Worker to controller: show `text`, ask for a line, or wait up to `seconds` for a line.
 
-    With `keep` the answer is reused for identical questions.
+    If `keep` is set, the answer is reused for identical questions.
     """
 
     number: int

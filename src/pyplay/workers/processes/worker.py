@@ -174,7 +174,7 @@ class Worker:
         return True
 
     async def close(self) -> None:
-        """Cancel running tasks and close every Runner and connection."""
+        """Cancel running tasks and close every connection."""
         running = list(self._running)
         self._cancel()
         await asyncio.gather(*running, return_exceptions=True)
@@ -205,6 +205,7 @@ class Worker:
             self._outbox.put(TaskResult(host=host, task_id=task.id, result=author_failure(error), failed=True))
 
     def _spawn(self, work: Coroutine[Any, Any, None], answer_for: tuple[str, int] | None = None) -> None:
+        """Run the coroutine `work` in the background. If it runs a task, `answer_for` is the pair (host, task id)."""
         running = asyncio.get_running_loop().create_task(work)
         self._running[running] = answer_for
         running.add_done_callback(self._on_done)

@@ -53,15 +53,16 @@ HOST_ACCESS_MODULES = (
 
 def unpack(log: int, inputs_fd: int) -> RunWorker:
     """Call `set_up` with the inputs pickled in `inputs_fd`. Both arguments are file descriptors."""
-    with open(inputs_fd, "rb") as stream:  # a descriptor
+    with open(inputs_fd, "rb") as stream:  # `inputs_fd` is a file descriptor, not a path
         stream.seek(0)
         return set_up(pickle.load(stream), log)  # noqa: S301  # written by our own controller
 
 
 def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
-    """Return the worker's main function for `inputs` and the variable log at the file descriptor `log`.
+    """Return the worker's main function for `inputs`. `log` is the file descriptor of the log of variable changes.
 
-    Optional code is imported here if this run will probably need it: its actions, module shipping, and asyncssh.
+    Optional code is imported here if this run will probably need it: the run's actions, the code that sends modules to
+    hosts, and asyncssh.
     """
     outside.install(inputs.view)
     inputs.view.take_records()  # discard the reads recorded so far, which the controller already has
@@ -85,7 +86,7 @@ def load_for_hosts(*, talks: bool, connects: bool) -> None:
 
 
 def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
-    """Return the setup of workers that have `inputs` and follow the log at the file descriptor `log`."""
+    """Return the workers' setup for `inputs`. `log` is the file descriptor of the log of variable changes."""
     options, settings, inventory = inputs.options, inputs.settings, inputs.inventory
     plays, roles, tasks = inputs.plays, inputs.roles, inputs.tasks
     notices, secrets = Notices(), SecretTexts()

@@ -49,11 +49,11 @@ class WorkerHandle:
 
 
 class Zygote:
-    """Forks the zygote, and is the controller's handle on it.
+    """The controller's handle on the zygote. Creating this object forks the zygote.
 
-    The new process first calls `load`, while the controller continues. When `send_setup` is called, the process passes
-    the file descriptors to `set_up`. That function returns the workers' main function, which takes a worker's socket.
-
+    The new process first calls `load`, while the controller continues. Later, the controller passes file descriptors to
+    `send_setup`, and the zygote calls `set_up` with them. `set_up` returns the workers' main function, which takes a
+    worker's socket.
     Raises WorkerError if the process cannot be created.
     """
 
@@ -78,13 +78,13 @@ class Zygote:
         self._expected: socket.socket | None = None  # our socket to a worker requested in advance
         self._end: str | None = None  # a description of how the zygote exited, once it has
 
-    def send_setup(self, descriptors: Sequence[int]) -> None:
-        """Send the worker inputs to the zygote. Call once, before the first `fork`.
+    def send_setup(self, fds: Sequence[int]) -> None:
+        """Send the file descriptors of the worker inputs to the zygote. Call this once, before the first `fork`.
 
-        The zygote processes them while the controller continues. If it has died, `fork` reports that.
+        The zygote processes the inputs while the controller continues. If the zygote has died, `fork` reports that.
         """
         with suppress(OSError):
-            socket.send_fds(self._socket, [b"settle"], list(descriptors))
+            socket.send_fds(self._socket, [b"settle"], list(fds))
 
     def expect(self) -> None:
         """Request a worker in advance; the next `fork` returns it.
@@ -199,7 +199,7 @@ def _run_and_exit(work: Callable[[], None]) -> None:
         work()
     except SystemExit as error:
         status = error.code if isinstance(error.code, int) else 1
-    except KeyboardInterrupt:  # arrived before SIGINT was ignored; the controller got it too
+    except KeyboardInterrupt:  # Ctrl+C came before SIGINT was ignored; the controller handles it
         status = 1
     except BaseException as error:  # noqa: BLE001  # the process's top-level handler
         sys.stderr.write(f"error[bug]: {'; '.join(describe_crash(error))}\n")
@@ -210,18 +210,18 @@ def _run_and_exit(work: Callable[[], None]) -> None:
 
 
 def _serve(
-    theirs: socket.socket,
+    controller_end: socket.socket,
     control: socket.socket,
     load: Callable[[], object],
     set_up: Callable[[Sequence[int]], RunWorker],
 ) -> None:
     """The zygote's main loop: answer requests on `control` until the controller exits.
 
-    `theirs` is the inherited copy of the controller's end of that socket, which is closed here.
+    `controller_end` is the inherited copy of the controller's end of that socket, which is closed here.
     """
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
-    theirs.close()
+    controller_end.close()
     null = os.open(os.devnull, os.O_RDONLY)
     os.dup2(null, 0)
     os.close(null)
@@ -229,29 +229,29 @@ def _serve(
     run_worker: RunWorker | None = None
     while True:
         try:
-            data, descriptors, _, _ = socket.recv_fds(control, _MAX_MESSAGE_SIZE, 2)
+            data, fds, _, _ = socket.recv_fds(control, _MAX_MESSAGE_SIZE, 2)
         except ConnectionResetError:  # the controller exited with an answer unread
-            data, descriptors = b"", []
+            data, fds = b"", []
         if not data:
             _reap_all()
             return
         request, _, pid = data.decode().partition(" ")
         if request == "settle":
-            run_worker = set_up(descriptors)
+            run_worker = set_up(fds)
             gc.freeze()
             relax_garbage_collection()
             continue
         if request == "fork":
             assert run_worker is not None  # noqa: S101  # the controller always sends the setup first
-            answer = _fork(control, descriptors[0], run_worker)
+            answer = _fork(control, fds[0], run_worker)
         else:
             answer = f"end {_reap(int(pid))}"
         with suppress(BrokenPipeError, ConnectionResetError):  # the controller may have been interrupted meanwhile
             control.send(answer.encode())
 
 
-def _fork(control: socket.socket, descriptor: int, run_worker: RunWorker) -> str:
-    channel = socket.socket(fileno=descriptor)
+def _fork(control: socket.socket, fd: int, run_worker: RunWorker) -> str:
+    channel = socket.socket(fileno=fd)
     try:
         pid = os.fork()
     except OSError as error:

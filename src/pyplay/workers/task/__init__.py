@@ -1,1 +1,1 @@
-"""Run one task on one host, in a worker: loop, conditions, arguments, action, result. Start with `task_run`."""
+"""Run one task on one host, in a worker: loop, conditions, arguments, action, result. Start reading at `task_run`."""

@@ -20,9 +20,11 @@ if TYPE_CHECKING:
 def render_action_name(task: Task, templar: Templar, names: ModuleNames) -> tuple[Task, bool]:
     """Render the module name of `task`. Return the updated task, and whether the name used a fact or task result.
 
-    Raises PlaybookError if the name is invalid, or is one that must be known at parse time, such as `include_tasks`. It
-    is also raised if a host may have chosen the name and the action runs on the controller. Templating errors
-    propagate.
+    Templating errors propagate. Raises PlaybookError in these cases:
+
+    - The name is invalid.
+    - The name must be known at parse time, as `include_tasks` must.
+    - A host may have chosen the name, and the action runs on the controller.
     """
     value, untrusted = resolve_tracking_data(task.action, templar)
     origin = origin_of(task.action) or task.origin

@@ -49,11 +49,13 @@ def render_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
 
     As in ansible-core, `apply` is an argument, so it is evaluated when the include runs. Templating errors propagate.
     """
-    written = task.apply or {}
-    rendered = {keyword: templar.resolve(raw) for keyword, raw in written.items()}
-    if rendered == written:
+    raw_apply = task.apply or {}
+    rendered = {keyword: templar.resolve(raw) for keyword, raw in raw_apply.items()}
+    if rendered == raw_apply:
         return None
-    pairs = ((keyword, value if value != written[keyword] else written[keyword]) for keyword, value in rendered.items())
+    pairs = (
+        (keyword, value if value != raw_apply[keyword] else raw_apply[keyword]) for keyword, value in rendered.items()
+    )
     keywords = {keyword: value for keyword, value in pairs if value is not OMIT}
     tags: Any = keywords.get("tags")
     if isinstance(tags, list):  # a templated tag may render to a list of tags
@@ -98,5 +100,8 @@ def _expand_raw_params(args: dict[str, Any], task: Task) -> None:
 
 
 def module_defaults(task: Task, templar: Templar, names: ModuleNames, name: str) -> dict[str, Any]:
-    """Return the rendered module_defaults of the built-in `name`, which an action calls in place of its own module."""
+    """Return the rendered module_defaults of the built-in module `name`.
+
+    This is for actions that call another module, such as `package`, which may call `apt`.
+    """
     return {key: value for key, value in defaults_of(task, templar, name, names).items() if value is not OMIT}

@@ -29,9 +29,12 @@ JOB_START_SECONDS = 300.0  # time added to a job's own limit, for logging in, se
 
 @dataclass(frozen=True, slots=True)
 class Background:
-    """The async settings of a task: its time limit, and the poll interval in seconds (0 for no polling).
+    """The async settings of a task.
 
-    `directory` is the directory for status files on the host; None selects the default.
+    Attributes:
+        seconds: The time limit.
+        poll: The poll interval in seconds, or 0 for no polling.
+        directory: The directory for status files on the host, or None for the default.
     """
 
     seconds: int
@@ -40,7 +43,7 @@ class Background:
 
     def job(self) -> AsyncJob:
         """Return a new job with a unique id."""
-        import secrets  # noqa: PLC0415  # host access is imported on first use
+        import secrets  # noqa: PLC0415  # imported late, because many runs never need it
 
         from pyplay.shipping.client import AsyncJob  # noqa: PLC0415
 
@@ -115,7 +118,7 @@ async def wait_for_job(
 
 
 async def start_job(start: Awaitable[dict[str, Any]], seconds: float) -> dict[str, Any]:
-    """Return the answer to the call that starts a job, or a failure if there is none within `seconds`."""
+    """Await `start`, the call that starts a job, and return its result. Return a failure after `seconds`."""
     with suppress(TimeoutError):
         async with asyncio.timeout(seconds):
             return await start

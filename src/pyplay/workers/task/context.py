@@ -53,15 +53,15 @@ class RemoteRequest:
     """The parameters of the `Remote` for one attempt at a task or loop item.
 
     Attributes:
-        owner: The host that the task is for. Connections opened for it are closed when it has no play left.
+        owner: The host that the task is for. Connections opened for it are closed after its last play.
         target: The host on which the task runs: the owner or its delegate.
         templar: Renders with the task's variables.
         overlay: The loop variables, and the values that earlier items registered or set.
         private: Whether `no_log` is set.
         gate: The hook through which module calls are sent.
-        lost: The error with which an earlier item found the target unreachable, so that it is not tried again.
+        lost: If an earlier item found the target unreachable, its error. The target is then not tried again.
         named_by_data: Whether the module's name was rendered from a fact or a result.
-        unexpected_facts: Collects the returned facts that neither the module's code nor the task names.
+        unexpected_facts: Collects the returned facts that are mentioned neither in the module's code nor in the task.
     """
 
     owner: str

@@ -1,7 +1,7 @@
 """Give the templates of a delegated task the delegate's connection variables, such as `ansible_host`.
 
-A variable that is set for the task's own host keeps its value. So do a user and a password that come from keywords or
-command-line options.
+A variable that is set for the task's own host keeps its value. A user or password that comes from a keyword or a
+command-line option is also kept.
 Source: observed with ansible-core 2.21.
 """
 
@@ -36,8 +36,8 @@ def delegate_connection_vars(
 ) -> dict[str, Any]:
     """Return the connection variables of `delegate` that the task should see.
 
-    `host_names` and `delegate_names` are the connection variables that are set for the task's host and for the
-    delegate. `transport` is the delegate's default connection.
+    `host_names` holds the names of the connection variables that are set for the task's host. `delegate_names` holds
+    those set for the delegate. `transport` is the delegate's default connection.
     """
     variables: dict[str, Any] = {}
     for pair in _ALIAS_PAIRS:

@@ -1,10 +1,12 @@
 """Render templates on the event loop, or in a thread if they call a lookup that may block.
 
-A compiled template renders in about 20 µs, so nearly all rendering happens on the loop. A lookup that runs a program or
-uses the network must not stall other hosts' heartbeats. The worker therefore wraps such lookups to raise
-`BlockingLookup` on the loop's thread, and the whole rendering is repeated in a thread. That is safe because rendering
-has no side effects before its first lookup. Values rendered without the `Evaluator` (names, some flags) cannot be
-retried, so their lookups run in place.
+A compiled template renders in about 20 µs, so nearly all rendering happens on the loop. However, a lookup that runs a
+program or uses the network must not stall the connections of other hosts. The worker therefore wraps such lookups, so
+that they raise `BlockingLookup` on the loop's thread. The `Evaluator` then repeats the whole rendering in a thread.
+That is safe, because rendering has no side effects before its first lookup.
+
+Some values, such as names, are rendered without the `Evaluator`. They cannot be retried, so their lookups run on the
+loop.
 """
 
 from __future__ import annotations
@@ -56,7 +58,7 @@ class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
 
 
 class GuardedLookup:
-    """Wraps the lookup `run`. Unless it is `quick`, it cannot be called or loaded within `without_blocking`."""
+    """Wraps the lookup `run`. Unless `quick` is set, using it inside `without_blocking` raises BlockingLookup."""
 
     def __init__(self, run: Callable[..., Any], before_call: Callable[[], None], *, quick: bool) -> None:
         functools.update_wrapper(self, run)
@@ -82,7 +84,8 @@ class GuardedLookup:
 
     def _require_thread(self) -> None:
         if not self._quick and must_not_block():
-            # Check look-ahead now, because the thread that repeats the rendering does not inherit its context variable.
+            # Call the hook now. It checks a context variable of look-ahead, which the thread that repeats the rendering
+            # does not inherit.
             self._before_call()
             raise BlockingLookup
 

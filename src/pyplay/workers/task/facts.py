@@ -34,7 +34,7 @@ class FactStore:
         self.layers: dict[str, dict[str, dict[str, Any]]] = {}
 
     def take(self, result: dict[str, Any], task: Task, host: str) -> dict[str, Any] | None:
-        """Collect `ansible_facts` of `result` for `host`; return them, or None if there are none."""
+        """Collect the `ansible_facts` in `result` for `host`. Return the facts, or None if there are none."""
         facts = result.get("ansible_facts")
         cacheable = bool(result.pop(CACHEABLE, False))
         layer = traits_of(task.resolved_action).layer
@@ -46,7 +46,7 @@ class FactStore:
         return facts  # pyright: ignore[reportUnknownVariableType]  # JSON
 
     def mark_unexpected(self, names: Iterable[str], host: str) -> None:
-        """Give the facts `names` of `host` the lowest precedence."""
+        """Give the lowest precedence to the facts of `host` that are listed in `names`."""
         self._put("facts", host, {UNEXPECTED_PREFIX + name: True for name in names})
 
     def merge(self, layers: Mapping[str, Mapping[str, Mapping[str, Any]]]) -> None:
@@ -62,7 +62,8 @@ class FactStore:
 def overruled_facts(unexpected: Iterable[str], scope: Scope, result: dict[str, Any]) -> set[str]:
     """Return the `unexpected` facts that must not replace an inventory variable or role default of the same name.
 
-    A fact is unexpected if neither the module's code nor the task names it. A warning is added to `result`.
+    A fact is unexpected if it is mentioned neither in the module's code nor in the task. If any fact is overruled, a
+    warning is added to `result`.
     """
     if not isinstance(scope, VariableScope):
         return set()
@@ -82,8 +83,8 @@ def facts_as_variables(
 ) -> dict[str, Any]:
     """Return the variables through which later loop items see the `facts` that `task` has just set.
 
-    With `injects`, facts also become top-level variables. As in the store, a fact never hides a variable that has a
-    higher precedence in the task's `scope()`.
+    If `injects` is set, facts also become top-level variables. `scope` returns the task's variables. A fact never hides
+    one of those that has a higher precedence.
     """
     if traits_of(task.resolved_action).layer != "facts":
         return dict(facts)

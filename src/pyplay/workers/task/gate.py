@@ -1,7 +1,7 @@
 """`Gate`, the hook through which a task reads variables and sends module calls.
 
-The base class changes nothing. Look-ahead subclasses it to send calls early, and to stop a task that reads a value too
-early. The code that runs tasks therefore needs no knowledge of look-ahead.
+The base class changes nothing. Look-ahead (see `workers.lookahead`) subclasses it to send calls early, and to stop a
+task that reads a value too early. The code that runs tasks therefore needs no knowledge of look-ahead.
 """
 
 from __future__ import annotations

@@ -108,7 +108,7 @@ class LoopState:
 
     overlay: dict[str, Any] = field(default_factory=dict[str, Any])
     store: FactStore = field(default_factory=FactStore)
-    # the errors of the hosts that earlier items could not reach
+    # by host, the error of an earlier item that could not reach that host
     lost: dict[str, HostUnreachable] = field(default_factory=dict[str, HostUnreachable])
     # the results of earlier items; kept only if the task reads `_task`
     item_results: list[dict[str, Any]] | None = None
@@ -120,10 +120,13 @@ class LoopState:
 
 
 class ItemRun:
-    """One item of one task on one host. `register` is the rendered name of the result variable, if any.
+    """One item of one task on one host.
 
-    `on_retry` is called with the outcome of each attempt that will be retried. Module calls go through `gate`. If
-    `private` is not None, it is the value of no_log, and `when` is already known to hold.
+    `register` is the rendered name of the result variable, if any. `on_retry` is called with the outcome of each
+    attempt that will be retried. `gate` is the hook through which module calls are sent.
+
+    `private` is normally None. If the caller has already found that `when` is true, it passes the value of no_log
+    instead.
     """
 
     def __init__(
@@ -183,7 +186,7 @@ class ItemRun:
         return self._base.with_vars(overlay) if overlay else self._base
 
     def _variables_of(self, delegate: str, overlay: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the delegate's connection variables, read once per item."""
+        """Return the delegate's connection variables. Raises OptionsError if host data chose its connection."""
         context = self._context
         there = context.variables.templar(delegate, self._play, self._task).scope
         names = defined_names(there, {})
@@ -249,7 +252,10 @@ class ItemRun:
         return first_false(templar, self._task.when, "when")
 
     async def _evaluate_no_log(self, templar: Templar) -> AuthorError | None:
-        """Evaluate no_log. If that fails, hide the result and return the error, which a skipped item ignores."""
+        """Evaluate no_log. If that fails, keep the result hidden and return the error.
+
+        The error is returned instead of raised, because it does not matter if the item is skipped.
+        """
         raw, default = self._task.no_log, self._context.settings.no_log
         try:
             if "no_log" in self._task.outer:
@@ -341,7 +347,10 @@ class ItemRun:
             self._loop_state.overlay[TASK] = task_variable(result, None if earlier is None else [*earlier, result])
 
     async def _attempt(self) -> tuple[dict[str, Any], bool]:
-        """Run the action once. Return its result, and whether that is final, so that `until` must not retry it."""
+        """Run the action once.
+
+        Return its result, and whether the result is final, meaning that `until` must not retry.
+        """
         limit = await self._timeout()
         if limit is None:
             return await self._call_catching_errors()
@@ -384,8 +393,8 @@ class ItemRun:
     def _unreachable_result(self, error: HostUnreachable) -> dict[str, Any]:
         """Return the result of a lost connection.
 
-        An unreachable delegate fails the task instead of making its host unreachable. With `ignore_unreachable` it
-        counts as unreachable, and with `failed_when: false` the task succeeds.
+        If a delegate is unreachable, the task fails, and the task's own host stays reachable. There are two exceptions.
+        With `ignore_unreachable`, the result counts as unreachable. With `failed_when: false`, the task succeeds.
         """
         is_delegated = self._outcome.delegate is not None and self._outcome.delegate != self._host
         if is_delegated and not flag(self.templar(), self._task.ignore_unreachable, "ignore_unreachable"):
@@ -423,7 +432,7 @@ class ItemRun:
             )
         )
         if may_have_unknown_become(task, context.options, context.settings):
-            await remote.route()  # raises BecomeError, also for actions that never go to the host
+            await remote.route()  # check the become method, even if the action never contacts the host
         call = ActionCall(
             task=task,
             host=self._host,
@@ -511,6 +520,10 @@ class ItemRun:
             raise ActionFailed(f"{self._task.action} does not support async, because part of it runs on the controller")
 
     async def _take_facts(self, call: ActionCall, result: dict[str, Any], unexpected: set[str]) -> None:
+        """Store the facts in `result`, and make them visible to later loop items.
+
+        `unexpected` names the facts that are mentioned neither in the module's code nor in the task.
+        """
         task, store = self._task, self._loop_state.store
         evaluate = self._context.evaluator.run
         delegated = call.delegate and await evaluate(flag, call.templar, task.delegate_facts, "delegate_facts")
@@ -536,8 +549,9 @@ def _has_null_file(args: Mapping[str, Any]) -> bool:
 def _empty_string_condition(conditions: Sequence[Any]) -> Any:
     """Return the first condition that compares with the empty string, or None.
 
-    `when: file != ""` was the documented way to skip an include whose file first_found did not find. Up to 2.18,
-    ansible-core returned an empty string there. Later versions return null, for which the condition is true.
+    `when: file != ""` was the documented way to skip an include if first_found found no file. Up to 2.18, first_found
+    returned an empty string in that case. Later versions return null, so the condition is true although the include
+    should be skipped.
     """
     for condition in conditions:
         if isinstance(condition, str) and ("''" in condition or '""' in condition):

@@ -42,7 +42,7 @@ class FalseCondition:
     condition: Any
 
 
-# Evaluator.run passes only positional arguments
+# `default` is not keyword-only, because `Evaluator.run` passes only positional arguments.
 def flag(templar: Templar, raw: Any, keyword: str, default: bool = False) -> bool:  # noqa: FBT001, FBT002
     """Return the value of a boolean keyword, or `default` if it is unset or renders to `omit`."""
     if raw is None:
@@ -62,7 +62,7 @@ def needs_value_check(task: Task) -> bool:
 
 
 def _reads_environment(task: Task) -> bool:
-    """Whether `environment` has templates that would go unchecked because the action runs nothing on a host."""
+    """Whether `environment` must be checked separately, because it has templates and the action never renders it."""
     if not task.environment:
         return False
     traits = traits_of(task.resolved_action)
@@ -107,7 +107,7 @@ def check_debugger(task: Task) -> None:
 
 
 def lenient_flag(templar: Templar, raw: Any, keyword: str) -> bool:
-    """Return a boolean keyword that is read after the task ran; it counts as unset if it cannot be rendered."""
+    """Return a boolean keyword that is read after the task has run. If it cannot be rendered, return False."""
     if raw is None:
         return False
     try:
@@ -176,7 +176,8 @@ def address_of(templar: Templar, delegate: str | None, host: str) -> str | None:
     """Return the delegate's `ansible_host` for result lines, or None if there is none to show."""
     if delegate is None or delegate == host:
         return None
-    text = Trusted("{{ hostvars[%s].ansible_host | default('') }}" % json.dumps(delegate))  # noqa: UP031  # braces
+    # an f-string would need every brace doubled
+    text = Trusted("{{ hostvars[%s].ansible_host | default('') }}" % json.dumps(delegate))  # noqa: UP031
     try:
         return str(templar.resolve(text) or "") or None
     except AuthorError:
@@ -194,7 +195,7 @@ def without_omitted(templar: Templar, task: Task) -> Task:
 
 
 def inherited_if_omitted(templar: Templar, raw: Any, inherited: Sequence[Any]) -> Any:
-    """Return `raw`, unless it renders to `omit`. In that case, return the first of `inherited` that does not.
+    """Return `raw`, or if it renders to `omit`, the first value in `inherited` that does not render to `omit`.
 
     `inherited` holds the keyword's values in the enclosing blocks, role and play, innermost first.
     """

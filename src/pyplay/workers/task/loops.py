@@ -166,7 +166,10 @@ def _skips_undefined(lookup: str) -> bool:
 
 
 def _parse_if_literal(raw: Any, value: Any) -> Any:
-    """Parse a template's string result as a literal, as ansible-core did up to 2.18; keep other values."""
+    """If `raw` is a template whose `value` is a string that looks like a list or mapping, return it parsed.
+
+    Otherwise return `value` unchanged. ansible-core did the same up to 2.18.
+    """
     if isinstance(value, str) and isinstance(raw, str) and has_template(raw):
         parsed = _parse_literal(value)
         return value if parsed is None else parsed

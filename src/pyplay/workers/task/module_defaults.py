@@ -1,7 +1,8 @@
 """Select the module_defaults that apply to a task's module, under any of its names.
 
-An entry for a module or group completely replaces an outer level's entry for it. The module's own entry overrides group
-entries. Observed in ansible-core 2.21.
+Defaults can be set on the play, on blocks and on the task. An inner entry for a module or group completely replaces an
+outer entry for the same module or group. The module's own entry overrides group entries.
+Source: observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -71,7 +72,10 @@ class BuiltinNames:
 def defaults_of(
     task: Task, templar: Templar, action: str, names: ModuleNames, overridden: Container[str] = ()
 ) -> dict[str, Any]:
-    """Return the rendered defaults that `task` has for the module `action`; `overridden` options are not rendered."""
+    """Return the rendered defaults that `task` has for the module `action`.
+
+    The options in `overridden` are left out without being rendered.
+    """
     if not task.module_defaults:
         return {}
     full_name = _full_name(action, task, names)
@@ -82,11 +86,11 @@ def defaults_of(
             templar.resolve(level) if isinstance(level, str) else level, "modules to options", level, task
         )
         for key, raw in entries.items():
-            written = str(key)
-            if written.startswith(GROUP):
-                if _is_member(full_name, written.removeprefix(GROUP), names):
-                    groups[written] = raw
-            elif _full_name(written, task, names) == full_name:
+            entry_name = str(key)
+            if entry_name.startswith(GROUP):
+                if _is_member(full_name, entry_name.removeprefix(GROUP), names):
+                    groups[entry_name] = raw
+            elif _full_name(entry_name, task, names) == full_name:
                 module_entry = raw
     defaults: dict[str, Any] = {}
     for raw in (*groups.values(), module_entry):

@@ -1,8 +1,8 @@
 """Track the objects that earlier tasks would have created if they were not in check mode.
 
 Check mode creates nothing, so a later task may need a user, directory or program that would exist in a real run. The
-module then fails and names the missing object (`lacks`, see `module_utils.module`). If an earlier task on the host may
-have created that object, the task reports a change or is skipped instead of failing.
+module then fails, and names the missing object in its result (see `LACKS`). If an earlier task on the host may have
+created that object, the task does not fail. It reports a change or is skipped instead.
 """
 
 from __future__ import annotations
@@ -60,7 +60,7 @@ class PossibleObjects:
             self.unknown = True
 
     def may_contain(self, kind: str, name: str) -> bool:
-        """Whether the object `name`, of the `kind` that a module reported, may exist."""
+        """Whether the object called `name` may exist. `kind` is its type, such as "user" or "path"."""
         if self.unknown:
             return True
         match kind:
@@ -87,9 +87,9 @@ class Predictions:
         self._hosts: dict[str, PossibleObjects] = {}
 
     def adjust_result(self, host: str, module: str, args: Mapping[str, Any], result: dict[str, Any]) -> dict[str, Any]:
-        """Return a check-mode result, without its failure if that was only due to an object that may exist by now.
+        """Return a check-mode result. If it failed only for lack of an object that may exist by now, drop the failure.
 
-        Also records the objects that the call would have created, and removes LACKS from `result`.
+        Also record the objects that the call would have created, and remove LACKS from `result`.
         """
         lacks = result.pop(LACKS, None)
         if result.get("failed") and _is_pair(lacks):
@@ -129,7 +129,7 @@ def _leads_to(created: str, path: str) -> bool:
 
 
 def _is_unit(path: str, unit: str) -> bool:
-    """Whether the file `path` is the unit's, or the init script of that name."""
+    """Whether the file at `path` defines the systemd `unit`, as a unit file, a template unit or an init script."""
     stem = unit.rpartition(".")[0] if "." in unit else unit
     template = f"{stem.partition('@')[0]}@.{unit.rpartition('.')[2]}"
     return posixpath.basename(path) in (unit, stem, template)

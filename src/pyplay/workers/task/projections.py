@@ -1,8 +1,11 @@
 """Support `register` as a mapping, whose values are expressions over the task's result. These are *projections*.
 
-For example, `register: {out: _task.result.stdout}` sets the variable `out`. `_task.result` is the current result, or in
-a loop the last item's, and is also available in conditions. `_task.loop_result` is the loop's result so far.
-`_task.polymorphic_result` is the value that a plain `register` would hold at that moment.
+For example, `register: {out: _task.result.stdout}` sets the variable `out`. The variable `_task` has these attributes:
+
+- `result` is the current result. In a loop, it is the result of the last item. Conditions can read it, too.
+- `loop_result` is the loop's result so far.
+- `polymorphic_result` is the value that a plain `register` would hold at that moment.
+
 Source: the Ansible documentation (2.21), and observed with ansible-core 2.21.
 """
 
@@ -44,7 +47,10 @@ def _mentions_task(raw: Any) -> bool:
 
 
 def task_variable(result: dict[str, Any] | None, items: Sequence[dict[str, Any]] | None) -> dict[str, Any]:
-    """Return `_task` while a task runs, from its newest `result` and, in a loop, the results of its `items` so far."""
+    """Return the value of `_task` while a task runs.
+
+    `result` is the newest result. `items` holds the results of the loop's items so far, or is None without a loop.
+    """
     variable: dict[str, Any] = {}
     if result is not None:
         variable["result"] = variable["polymorphic_result"] = outcome.without_internal_keys(result)
@@ -57,8 +63,8 @@ def projections(task: Task) -> dict[str, Any]:
     """Return the variables that a `register` mapping defines, as unrendered templates."""
     if task.register is None or not isinstance(task.register, Mapping):
         return {}
-    written = cast("Mapping[str, Any]", task.register)  # pyright: ignore[reportUnknownMemberType]  # checked by the parser
-    return {name: _template(expression) for name, expression in written.items()}
+    expressions = cast("Mapping[str, Any]", task.register)  # pyright: ignore[reportUnknownMemberType]  # checked by the parser
+    return {name: _template(expression) for name, expression in expressions.items()}
 
 
 def _template(expression: Any) -> Any:

@@ -1,7 +1,9 @@
 """`TaskRemote`, through which an action runs modules and commands on its host. Implements `actions.base.Remote`.
 
-Every attempt at a task or loop item gets its own. Many never contact a host (`debug`, for example), so the code for
-connections is imported on first use.
+Every attempt at a task or loop item gets its own `TaskRemote`. Many tasks never contact a host (`debug`, for example),
+so the code for connections is imported on first use.
+
+A *Runner* is the Python process on the host that runs modules. A *destination* says where and as whom a task runs.
 """
 
 from __future__ import annotations
@@ -177,13 +179,14 @@ class TaskRemote:
         return result
 
     def _fact_rule(self, called_as: str, module: BuiltModule, args: Mapping[str, Any]) -> FactRule:
-        """Return the rule for which facts a call may return.
+        """Return the rule that says which facts a call may return.
 
-        If data from the host chose the module, the rule is strict, so that a host cannot gain more facts that way.
+        If data from the host chose the module, the rule is strict. Otherwise, a host could choose a module that is
+        allowed to return more facts.
         """
         name = module.name.rpartition(".")[2]
         detects = traits_of(self._request.task.resolved_action).detects
-        if self._request.named_by_data or (detects and not may_be_evaluated(called_as)):  # no user wrote the name
+        if self._request.named_by_data or (detects and not may_be_evaluated(called_as)):  # the name came from host data
             # `package` and `service` call setup to detect the host's manager
             return FactRule(traits_of(name).facts) if name == "setup" else FactRule()
         if not module.builtin:
@@ -251,8 +254,8 @@ class TaskRemote:
     async def raw(self, command: str, *, executable: str | None = None, stdin: bytes = b"") -> dict[str, Any]:
         """Run a shell command line on the host, without needing Python there. Return `rc`, `stdout` and `stderr`.
 
-        Over SSH, the user's login shell runs the line, as with `ssh host 'line'`. That does not apply if another shell
-        is configured or become is used.
+        Over SSH, the user's login shell normally runs the line, as with `ssh host 'line'`. The configured shell is used
+        instead if it is not the default, or if the task uses become.
         """
         destination = await self._prepare()
         self._check_lost()
@@ -408,7 +411,7 @@ def _role_paths(task: Task) -> tuple[str, ...]:
 
 
 def named_shell(destination: Destination) -> str | None:
-    """Return the shell for raw lines, or None if it is the login shell of the SSH user."""
+    """Return the shell that runs `raw` command lines, or None to use the login shell of the SSH user."""
     shell = destination.connection.shell_executable
     logs_in = destination.connection.kind in LOGIN_KINDS and destination.become is None
     return None if logs_in and shell == DEFAULT_SHELL else shell

@@ -34,7 +34,10 @@ _COMMON = frozenset({
 
 
 def may_return(task: Task, key: str, names: ModuleNames) -> bool:
-    """Whether `key` is one that any result may have, or occurs in the code of the task's module or action."""
+    """Whether the result of `task` may have `key`.
+
+    It may if `key` is common to all results, or if `key` occurs in the code of the task's module or action.
+    """
     if key in _COMMON or not traits_of(task.resolved_action).talks:
         return True
     return any(_mentions(path, key) for path in _sources(task, names))

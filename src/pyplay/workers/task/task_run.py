@@ -44,7 +44,7 @@ Outcomes: TypeAlias = "AsyncGenerator[tuple[dict[str, Any], ItemOutcome]]"
 
 
 class TaskGate(Gate):
-    """The gate of a whole task: it also decides how the items of its loop are run."""
+    """The hook (see `gate`) for a whole task. It also decides how the items of the task's loop are run."""
 
     def items(self, run: TaskRun, loop: Loop) -> Outcomes:
         """Run the items of `loop`."""
@@ -88,7 +88,7 @@ class TaskRun:
         return self._loop_state
 
     def skipped(self) -> TaskResult | None:
-        """Return the result of a task without a loop that `when` skips. Return None if it runs, or `run` must decide.
+        """If the task has no loop and `when` skips it, return its result. Otherwise return None, and `run` decides.
 
         This fast path avoids creating an `ItemRun` and awaiting it, which would be most of a skipped task's cost.
         """
@@ -150,7 +150,7 @@ class TaskRun:
         return await self._items(loop), None
 
     async def _loop(self) -> Loop | None:
-        """Return the loop. If it cannot be evaluated but `when` skips the task regardless of its items, return None."""
+        """Return the evaluated loop. Return None if it cannot be evaluated but `when` skips the task anyway."""
         evaluate = self._context.evaluator.run
         try:
             return await evaluate(evaluate_loop, self._task, self._base)
@@ -224,7 +224,8 @@ class TaskRun:
     ) -> ItemRun:
         """Return the `ItemRun` for one item.
 
-        By default, it uses the task's templar and shares the task's `loop_state`. Look-ahead passes its own.
+        By default, the item uses the task's templar and loop state. Look-ahead passes its own as `base` and
+        `loop_state`.
         """
 
         def on_retry(attempt: ItemOutcome) -> None:
@@ -278,8 +279,8 @@ class TaskRun:
     async def _label(self, ended: ItemOutcome, item_vars: Mapping[str, Any], item: Any, earlier: dict[str, Any]) -> Any:
         """Return the item's rendered label, or None to show the item itself.
 
-        A label sees the item's own result, but only the facts of earlier items. Those facts are in `earlier`, which
-        this updates for the next item.
+        A label can read the item's own result. It cannot read the item's own facts, only those of earlier items.
+        `earlier` holds those facts, and this method updates it for the next item.
         """
         control = self._task.loop_control
         if control is None or control.label is None:
@@ -370,7 +371,8 @@ class TaskRun:
     def _with_requests(self, finished: TaskResult) -> TaskResult:
         """Return the result with the requests of add_host, group_by and set_stats attached."""
         requests = [(item.result[REQUEST_KEY], item.result) for item in self._outcomes if REQUEST_KEY in item.result]
-        # These come last, because the controller pairs the requests above with the items' results.
+        # Requests from results that an error in `until` replaced come last, because the controller pairs the first
+        # requests with the items' results.
         requests += [
             (replaced[REQUEST_KEY], replaced)
             for item in self._outcomes
@@ -398,10 +400,10 @@ class TaskRun:
         return self._lenient_flag(getattr(self._task, keyword), keyword)
 
     def _is_private_without_items(self) -> bool:
-        """Whether `no_log` hides the result although no item has evaluated it.
+        """Whether `no_log` hides the result, in case no item has run and evaluated it.
 
-        A `no_log` that cannot be rendered hides the result. In a loop, so does any templated `no_log`, as in
-        ansible-core: the template may depend on the items, and an error may quote them.
+        A `no_log` that cannot be rendered hides the result. In a loop, any templated `no_log` hides the result, as in
+        ansible-core. The template may depend on the items, and an error message may quote them.
         """
         if self._outcomes:
             return False
@@ -439,7 +441,7 @@ class RunMode:
         return lookups
 
     def begin(self, work: Round) -> None:
-        """Observe a round before its task runs."""
+        """Called with each request from the engine, before its task runs."""
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> TaskRun:
         """Return a `TaskRun` for `task` on `host`. Look-ahead may discard it unfinished and request another."""
@@ -465,7 +467,11 @@ def _can_skip_quickly(task: Task) -> bool:
 def _with_item(
     result: Mapping[str, Any], item_vars: Mapping[str, Any], loop: Loop, is_result_key: Callable[[str], bool]
 ) -> dict[str, Any]:
-    """Return an item's result with the loop's variables, except those that would hide one of its own keys."""
+    """Return an item's result with the loop's variables added.
+
+    If a loop variable has the name of a result key, the result's value is kept only if `is_result_key` accepts that
+    name.
+    """
     hidden = [] if loop.extended else ["ansible_loop"]
     if item_vars[loop.loop_var] is None:  # as in ansible-core, a null item is omitted
         hidden.append(loop.loop_var)

@@ -1,7 +1,7 @@
 """Write intents for the calls that a plan could not predict.
 
 An *intent* is a ledger record that announces a change before it is made, so that an interrupted apply can be recovered.
-Planned changes get theirs from the plan. For any other call, the apply first runs it in check mode to learn what it
+The intents for planned changes are taken from the plan. Any other call is first run in check mode, to learn what it
 will change.
 """
 
@@ -26,19 +26,19 @@ if TYPE_CHECKING:
 
 
 async def probe(
-    context: TaskContext, remote: TaskRemote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]
+    context: TaskContext, remote: TaskRemote, name: str, args: Mapping[str, Any], call_options: Mapping[str, Any]
 ) -> Finding | None:
-    """Run a call in check mode, and return its finding, or None if it would change nothing.
+    """Run a call in check mode, and return its result and resources. Return None if it would change nothing.
 
-    Raises NotAhead if the task is being evaluated early. The errors of `Remote.module` propagate.
+    Raises NotAhead if look-ahead is evaluating the task early. The errors of `Remote.module` propagate.
     """
     if not remote.declares_resources(name):
         return None
     refuse_ahead()
-    # Bypass the task's gate. Look-ahead would mistake the probe for the real call, and send later tasks before that
-    # call.
+    # Bypass the task's gate (see `task.gate`). Otherwise, look-ahead would mistake the probe for the real call, and
+    # would send later tasks before the real call.
     probe_remote = context.remote(replace(remote.request, gate=NO_GATE, check_mode=True, diff=False, background=None))
-    finding = await examine(probe_remote, name, args, Terms(), blobs=how.get("blobs"))
+    finding = await examine(probe_remote, name, args, Terms(), blobs=call_options.get("blobs"))
     return finding if any(resource.changes for resource in finding.resources) else None
 
 

@@ -1,8 +1,13 @@
 """A worker's view of the ledger, the database of the resources that pyplay has applied.
 
 The controller writes the ledger (see `engine.planning.ledger_recorder`). Workers read it, so that they report only what
-it does not hold yet. An *entry* is one recorded resource, and a *claim* links it to a task. A *receipt* is the digest
-of a module call whose resources are recorded.
+it does not hold yet.
+
+- An *entry* is one recorded resource. It is *tainted* if its last change failed.
+- A *claim* links an entry to a task that manages the resource.
+- A *stack* groups all claims of one playbook.
+- A *scope* is the machine or endpoint that a resource belongs to.
+- A *receipt* is the digest of a module call whose resources are recorded.
 """
 
 from __future__ import annotations
@@ -22,7 +27,7 @@ from pyplay.ledger.receipts import call_digest, portable_arguments
 from pyplay.plan.reports import LedgerNotes, reports_of
 from pyplay.resources.model import Change, Resource
 from pyplay.workers.contract.values import variable
-from pyplay.workers.planning.ledger.routes import route_of, words_of
+from pyplay.workers.planning.ledger.routes import connection_variables_of, route_of
 from pyplay.workers.planning.ledger.secrecy import Secrecy, holds_secret
 
 if TYPE_CHECKING:
@@ -40,10 +45,10 @@ if TYPE_CHECKING:
 
 
 class LedgerView:
-    """Compares the tasks of `stack` with the ledger. The controller creates it, and every worker gets a copy.
+    """Compares the tasks of `stack` with the ledger. The controller creates this object, and every worker gets a copy.
 
-    A *stack* groups all claims of one playbook. `records` is true if the run writes to the ledger, and false during
-    planning. With `trusts`, a plan may rely on the ledger instead of asking the host (`--no-refresh`).
+    `records` is true if the run writes to the ledger, and false during planning. If `trusts` is set, a plan may rely on
+    the ledger instead of asking the host (`--no-refresh`).
     """
 
     # Callers use these through this class, so that a run without a ledger does not import their modules.
@@ -81,9 +86,10 @@ class LedgerView:
     def record_machine(
         self, machine: str, marks: Mapping[str, str], connection: ConnectionOptions, secrets: SecretTexts
     ) -> None:
-        """Record how `machine` is reached, and `marks` (the digests of its machine id and host key) if it sent them.
+        """Record how `machine` is reached and how it identifies itself.
 
-        If the marks show that the name now belongs to a different machine, its old ledger entries are disregarded.
+        `marks` holds the digests of its machine id and host key, or is empty if the host did not send them. The digests
+        may show that the name now belongs to a different machine. In that case, the old ledger entries are disregarded.
         """
         if machine in self._contacted and (not marks or machine in self._identified):
             return
@@ -91,7 +97,10 @@ class LedgerView:
         with suppress(LedgerError):
             recorded = self.ledger.document(MACHINE, machine).body or {}
         self._contacted.add(machine)
-        self._unreported[machine] = {**marks, "words": words_of(connection, secrets, recorded.get("words"))}
+        self._unreported[machine] = {
+            **marks,
+            "words": connection_variables_of(connection, secrets, recorded.get("words")),
+        }
         if marks:
             self._identified.add(machine)
         if self.records and is_other_machine(recorded, marks):
@@ -111,7 +120,7 @@ class LedgerView:
         return machine in self._unreported
 
     def notes(self, host: str, steps: Sequence[Step]) -> LedgerNotes | None:
-        """Return the resources and machines in one task's `steps` that the controller must record, or None."""
+        """Return the resources and machines that the controller must record for one task's `steps`, or None."""
         new_reports: list[Report] = []
         for step in steps if self.records else ():
             if not self.is_recorded(host, step):
@@ -135,6 +144,7 @@ class LedgerView:
         return True
 
     def _index(self, scope: str) -> dict[int, tuple[int, ...]]:
+        """Return the fingerprints of the reliable claims in `scope`, by the hash of the resource's key."""
         if scope not in self._fingerprints:
             self._fingerprints[scope] = {
                 hash(entry.key): tuple([_fingerprint(claim, entry.attributes) for claim in entry.claims])
@@ -154,8 +164,11 @@ class LedgerView:
     ) -> tuple[Resource, ...]:
         """Return the recorded resources of a call, marked as unchanged, so that a plan need not ask the host.
 
-        `claimant` is the stack, host, task address and item key. The result is empty unless that item last applied the
-        resources with these arguments, and their entries are still reliable.
+        `claimant` is the tuple (stack, host, task address, item key). The result is empty unless both of these are
+        true:
+
+        - The claimant last applied the resources with the arguments `args`.
+        - The entries of the resources are still reliable.
         """
         if machine not in self._claims:
             index: defaultdict[tuple[str, ...], list[tuple[Entry, Claim]]] = defaultdict(list)
@@ -171,6 +184,7 @@ class LedgerView:
 
 
 def _is_reliable(entry: Entry) -> bool:
+    """Whether `entry` can be trusted: it is readable, not tainted, and does not hold accepted drift."""
     return not (entry.tainted or entry.accepted) and (not entry.secret or entry.is_readable)
 
 
@@ -183,6 +197,7 @@ def _is_still_in_effect(entry: Entry, claim: Claim) -> bool:
 
 
 def _fingerprint(claim: Claim, attributes: Mapping[str, Any] | None) -> int:
+    """Return a hash of everything that the ledger stores about `claim`. If it is unchanged, no write is needed."""
     state = None if attributes is None else [attributes.get(name) for name in claim.watched]
     fields = claim.name, claim.action, claim.arguments, claim.watched, claim.present, claim.secret, claim.machine
     rules = {name: rule for name, rule in claim.lifecycle.items() if not isinstance(rule, Unreadable)}

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
     """Return the task's *route*: the connection and become variables that the task itself determines.
 
-    The others are not stored, because they come from the inventory and may change.
+    Variables that come from the inventory are not stored, because they may change.
     """
     if not (become or task.connection or task.remote_user or task.port or task.vars or connection.kind == "local"):
         return {"ansible_become": False}
@@ -34,10 +34,11 @@ def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | 
     return {"ansible_become": become is not None, **_without_empty(route)}
 
 
-def words_of(connection: ConnectionOptions, secrets: SecretTexts, stored: object) -> dict[str, Any]:
-    """Return the variables needed to reach a machine that is no longer in the inventory.
+def connection_variables_of(connection: ConnectionOptions, secrets: SecretTexts, stored: object) -> dict[str, Any]:
+    """Return the variables needed to reach a machine after it has been removed from the inventory.
 
-    `stored` is the ledger's current value. If the variables equal it, they are not searched for secrets again.
+    `stored` is the value that the ledger currently holds. If the variables are equal to it, they are not searched for
+    secrets again.
     """
     variables = {
         "ansible_connection": connection.kind,

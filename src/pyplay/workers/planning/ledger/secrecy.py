@@ -1,8 +1,10 @@
 """Decide which arguments and resource attributes the ledger must encrypt ("seal").
 
-A run cannot know all its secrets, because a password may come from a lookup, the environment or another task's result.
-An argument therefore stays unencrypted only if it is a literal in the task, or if it merely names or describes the
-resource, as `path` and `mode` do.
+The ledger is the database of applied resources. A run cannot know all its secrets, because a password may come from a
+lookup, the environment or another task's result. Arguments are therefore encrypted by default, with two exceptions:
+
+- literals in the task
+- options that merely name or describe the resource, such as `path` and `mode`
 """
 
 from __future__ import annotations
@@ -43,17 +45,18 @@ def holds_secret(value: Any, secrets: SecretTexts) -> bool:
 class Secrecy:
     """Finds the secrets in the calls of one task or loop item.
 
-    `written` holds the task's arguments before rendering. `private` is the value of `no_log`.
+    `raw_args` holds the task's arguments before rendering. `private` is the value of `no_log`.
     """
 
-    def __init__(self, written: Mapping[str, Any], secrets: SecretTexts, *, private: bool) -> None:
-        self._written, self._secrets, self._private = written, secrets, private
+    def __init__(self, raw_args: Mapping[str, Any], secrets: SecretTexts, *, private: bool) -> None:
+        self._raw_args, self._secrets, self._private = raw_args, secrets, private
 
     def mark_secrets(self, call: Call, declared: Collection[str] | None, content: bytes | str | None) -> Call:
         """Return `call` with the names of its secret arguments and resource attributes filled in.
 
-        `declared` are the options that the module declares as secret, or None if that is not known. `content` is the
-        file content sent with the call: either rendered bytes, or the path of a file that is copied unchanged.
+        `declared` holds the options that the module declares as secret, or is None if that is not known. `content` is
+        the file content sent with the call. It is either rendered bytes, or the path of a file that is copied
+        unchanged.
         """
         secret_names = [name for name in call.args if name in (declared or ()) or _SECRET_NAME.search(name)]
         sealed = tuple(
@@ -68,6 +71,10 @@ class Secrecy:
         return replace(call, secret=sealed, resources=resources)
 
     def _is_plain(self, name: str, value: Any, content: bytes | str | None, *, declares: bool) -> bool:
+        """Whether the argument `name` may be stored unencrypted.
+
+        `declares` means that the module declares its secrets.
+        """
         if value is None or isinstance(value, bool):
             return True
         if content is not None and name in _CONTENT_OPTIONS:
@@ -77,9 +84,15 @@ class Secrecy:
         )
 
     def _is_literal(self, name: str) -> bool:
-        return name in self._written and _is_literal(self._written[name])
+        return name in self._raw_args and _is_literal(self._raw_args[name])
 
     def _mark_resource(self, resource: Resource, values: Collection[str], *, sealed: bool) -> Resource:
+        """Return `resource` with its secret attributes marked.
+
+        `values` are the values of the call's secret arguments. `sealed` means that some argument is encrypted. Content
+        digests are then secret, too, because they would let an attacker check guesses.
+        """
+
         def reveals_secret(value: Any) -> bool:
             return holds_secret(value, self._secrets) or any(each in text for each in values for text in _texts(value))
 
@@ -100,7 +113,7 @@ class Secrecy:
     def _has_literal_name(self, identity: str) -> bool:
         """Whether the resource's name is written literally in the task."""
         name = identity.partition("#")[0]
-        return any(self._is_literal(option) and self._written[option] == name for option in ("path", "dest", "name"))
+        return any(self._is_literal(option) and self._raw_args[option] == name for option in ("path", "dest", "name"))
 
 
 def _is_literal(value: Any) -> bool:

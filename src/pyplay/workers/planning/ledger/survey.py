@@ -1,7 +1,10 @@
 """Read the current state of the resources that the ledger records, without a playbook and without changing them.
 
-This is used to detect drift, and to find out what an interrupted apply did. Each ledger *entry* is one resource, and
-each of its *claims* links it to a task that manages it. A `LedgerSurvey` runs in a worker as a visit (see `visits`).
+This is called a *survey*. It is used to detect drift, and to find out what an interrupted apply did. A `LedgerSurvey`
+runs in a worker as a *visit*, a series of module calls without a playbook (see `visits`).
+
+Each ledger *entry* is one resource. Each of its *claims* links it to a task that manages it. A *stack* groups the
+claims of one playbook, and a *scope* is the machine or endpoint that a resource belongs to.
 """
 
 from __future__ import annotations
@@ -38,8 +41,8 @@ class SurveyResult:
         machine: The machine that was surveyed.
         marks: The digests of that machine's id and host key.
         observed: The attributes of each resource that could be read, or None if it does not exist.
-        unmet: The resources that the recorded call would change. This excludes those with a value that changes by
-            itself, such as `state: latest`.
+        unmet: The resources that the recorded call would change. Resources with a value that changes by itself,
+            such as `state: latest`, are left out.
         unprobed: For each resource that could not be read, the reason.
         versions: The version of each ledger entry at the time of the survey.
     """
@@ -53,7 +56,7 @@ class SurveyResult:
 
 
 def deciding_claim(entry: Entry, stack: str | None) -> Claim | None:
-    """Return the claim whose call is used to check `entry` for drift. Return None if `stack` does not claim it."""
+    """Return the claim whose call is used to check `entry` for drift, or None if `stack` has no claim on the entry."""
     direct = [claim for claim in entry.claims if not claim.implied and claim.module != DATA]
     return direct[-1] if any(stack in (None, claim.stack) for claim in direct) else None
 
@@ -62,8 +65,8 @@ def deciding_claim(entry: Entry, stack: str | None) -> Claim | None:
 class LedgerSurvey:
     """Reads the resources in `scopes` whose recorded calls ran on `machine`.
 
-    With `of_intents`, it reads those of the open intents (changes that were announced but not confirmed) instead. If
-    `hosts` is given, only the resources on those hosts or claimed by them are read.
+    If `of_intents` is set, it reads the resources of the open intents instead. An open intent is a change that was
+    announced but not confirmed. If `hosts` is given, only the resources on those hosts or claimed by them are read.
     """
 
     ledger: Ledger
@@ -74,12 +77,16 @@ class LedgerSurvey:
     of_intents: bool = False
 
     async def __call__(self, connect: Connect) -> SurveyResult:
-        """Read the resources with one call per become user. Probe any others with their recorded calls."""
+        """Read the resources with one call per become user.
+
+        If a resource cannot be read that way, its recorded call is repeated in check mode.
+        """
         answer = SurveyResult(self.machine)
         by_route: defaultdict[str, dict[Key, Claim]] = defaultdict(dict)
         for entry, claim in self._subjects():
             answer.versions[entry.key] = entry.version
-            if claim.module == DATA:  # it exists only in the ledger, so an unconfirmed change did not happen
+            # A data resource exists only in the ledger, so an unconfirmed change did not happen.
+            if claim.module == DATA:
                 answer.observed[entry.key] = None
             elif entry.is_named and not claim.unreadable:
                 by_route[dumps(claim.route)][entry.key] = claim
@@ -127,7 +134,10 @@ class LedgerSurvey:
                 _add_probe_result(key, probe, answer)
 
     async def _probe(self, connect: Connect, claim: Claim) -> Finding | str:
-        """Return what the call of `claim` finds in check mode, or why it cannot be made."""
+        """Repeat the call of `claim` in check mode.
+
+        Return its finding, or a string that says why that is impossible.
+        """
         args = self.ledger.arguments(claim.arguments)
         if args is None:
             return SECRET
@@ -136,7 +146,7 @@ class LedgerSurvey:
             finding = await examine(remote, claim.module, args, Terms())
         except AuthorError:
             return f"module {claim.module} not found; specify its directory with -M"
-        # The module's message is left out: it may repeat sealed arguments.
+        # Leave out the module's message, because it may repeat arguments that the ledger keeps encrypted.
         return f"{claim.module} fails without its playbook" if finding.result.get("failed") else finding
 
 

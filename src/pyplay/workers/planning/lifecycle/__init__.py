@@ -1,1 +1,1 @@
-"""Carry out a task's `lifecycle` keyword in plain runs, plans and applies. Start with `item`."""
+"""Carry out a task's `lifecycle` keyword in plain runs, plans and applies. Start reading at the module `item`."""

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 class ReplacingItem(LifecycleItem):
-    """An item of an apply that has lifecycle rules, or replaces something."""
+    """A task or loop item in an apply that either has lifecycle rules or replaces a resource."""
 
     replaces = True
 
@@ -30,7 +30,8 @@ class ReplacingItem(LifecycleItem):
         if planned is None or ledger_view is None or self._is_check_mode:
             return None
         exact = step.address == self._task.address
-        # Even a trigger that was certain in the plan does not fire if its task failed and the host continued.
+        # Check the triggers again. Even a trigger that was certain in the plan does not fire if the watched task failed
+        # and the host continued.
         if planned.watches and not ledger_view.lifecycle.history.has_fired(self._host, planned.watches, exact=exact):
             return None
         outcome = None
@@ -53,7 +54,7 @@ class ReplacingItem(LifecycleItem):
 def after_removal(step: Step) -> Step:
     """Return `step`, reduced to what can still be checked after its old resources have been removed.
 
-    That is its arguments, and the values that change by themselves, such as a package's latest version.
+    The arguments can still be checked. So can the values that change by themselves, such as a package's latest version.
     """
     calls = tuple(call for call in step.calls if any(resource.moving for resource in call.resources))
     return replace(step, verdict=Verdict.CHANGE, calls=calls)

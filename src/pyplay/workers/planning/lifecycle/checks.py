@@ -29,9 +29,10 @@ _MAX_SHOWN_LENGTH = 200  # longer strings are shown only by their length
 
 @dataclass(frozen=True, slots=True)
 class CheckResults:
-    """`results` has `pass`, `fail` or `unknown` for each evaluated check.
+    """The outcome of a task's preconditions or postconditions.
 
-    `failure` is the task's result if one failed.
+    `results` has `pass`, `fail` or `unknown` for each evaluated check. If a check failed, `failure` is the task's
+    result.
     """
 
     results: tuple[str, ...]
@@ -39,7 +40,7 @@ class CheckResults:
 
 
 def run_checks(templar: Templar, checks: Sequence[Check], kind: str) -> CheckResults:
-    """Evaluate `checks` up to the first that fails. Raises AuthorError for one that cannot be evaluated."""
+    """Evaluate `checks` in order, and stop at the first failure. Raises AuthorError if a check cannot be evaluated."""
     results: list[str] = []
     for check in checks:
         holds = truth_of(templar, (check.condition,), kind)
@@ -58,7 +59,7 @@ def _failure(templar: Templar, check: Check, kind: str) -> dict[str, Any]:
 
 
 def _operands(templar: Templar, condition: Any) -> Iterator[str]:
-    """Yield `name is value` for each variable, or part of one, that `condition` names."""
+    """Yield a text such as `user.name is 'bob'` for each variable or attribute that `condition` refers to."""
     with suppress(TemplateSyntaxError):  # the condition is written inside {{ }}, so it cannot be parsed here
         for path in dict.fromkeys(_paths(parse_expression(templar.environment.jinja, str(condition)))):
             try:
@@ -81,7 +82,7 @@ def _describe(value: Any) -> str:
 def _paths(node: nodes.Node) -> Iterator[str]:
     if path := _path(node):
         yield path
-    elif isinstance(node, nodes.Call):  # the function is not an operand, but the object of a method is
+    elif isinstance(node, nodes.Call):  # skip the function's name, but keep `x` in `x.method()`
         for child in (*node.node.iter_child_nodes(), *node.iter_child_nodes(exclude=("node",))):
             yield from _paths(child)
     else:
@@ -90,6 +91,7 @@ def _paths(node: nodes.Node) -> Iterator[str]:
 
 
 def _path(node: nodes.Node) -> str:
+    """Return the source text of a variable access such as `a.b[0]`, or "" if `node` is any other expression."""
     if isinstance(node, nodes.Name):
         return node.name
     if isinstance(node, nodes.Getattr) and (base := _path(node.node)):

@@ -19,9 +19,10 @@ if TYPE_CHECKING:
 
 
 def data_finding(value: Any, name: str, recorded: Iterable[Entry]) -> Finding:
-    """Compare `value` with the last applied value in the task's `recorded` entries, as a module call would.
+    """Compare `value` with the last applied value, and report the difference as a module call would.
 
-    `name` identifies the resource if it is new. Raises ActionRefused if the recorded value cannot be decrypted.
+    `recorded` holds the task's ledger entries. `name` identifies the resource if it is new. Raises ActionRefused if the
+    recorded value cannot be decrypted.
     """
     entry = next((each for each in recorded if each.key.kind == "data"), None)
     if entry is not None and not entry.is_readable:

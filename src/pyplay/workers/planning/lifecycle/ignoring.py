@@ -46,7 +46,7 @@ def ignored_options(templar: Templar, task: Task, rules: Rules) -> list[str]:
 
 @cache
 def _options_of(builtin: str) -> Mapping[str, str]:
-    """Map each option name and alias of a built-in module to its option; empty for other modules."""
+    """Map each option name and alias of a built-in module to the canonical name. Other modules get an empty dict."""
     table = read_table(builtin_directory() / f"{builtin}.py") if builtin.isidentifier() else None
     own = action_table(builtin) if builtin else None
     tables = table, with_module_options(own) if own and "extends" in own else own
@@ -56,7 +56,8 @@ def _options_of(builtin: str) -> Mapping[str, str]:
 def _checked_option(entry: str, task: Task, rules: Rules, options: Mapping[str, str]) -> str:
     """Return the option that `entry` names. Raises PlaybookError if the module has no such option.
 
-    A rule inherited from a block may be meant for other tasks, so there only a likely misspelling is an error.
+    A rule that is inherited from a block may be meant for other tasks. In such a rule, an unknown option is an error
+    only if it looks like a misspelling.
     """
     name, *_ = option_path(entry) or ("",)
     if name in task.args or name in options or name in _ALWAYS_KNOWN:
@@ -85,9 +86,9 @@ def call_without(
 ) -> tuple[str, dict[str, Any]]:
     """Return the module and arguments that update `resource` in everything but the `ignored` options.
 
-    An ignored option is omitted if the module then leaves that attribute unchanged. Otherwise it gets its value from
-    `applied`, the last applied arguments.
-    Raises ActionRefused if `applied` is needed but unknown.
+    `applied` holds the last applied arguments. An ignored option is omitted if the module leaves the attribute
+    unchanged without it. Otherwise the option gets its value from `applied`.
+    Raises ActionRefused if such a value is needed and `applied` is None.
     """
     new_args = copy.deepcopy(dict(args))
     optional = ON_REQUEST.get("path" if resource.id.kind == "part" else resource.id.kind, ())

@@ -1,8 +1,10 @@
 """Run one task or loop item that has lifecycle rules.
 
 Plain runs use `LifecycleItem` directly. Plans and applies combine it with their own item classes (see `planned` and
-`applied`). A resource is *tainted* if its task created it and then failed, for example in a postcondition; the next
-apply replaces it.
+`applied`).
+
+The *ledger* is the database of applied resources. A resource is *tainted* if its task created it and then failed, for
+example in a postcondition. The next apply replaces a tainted resource.
 """
 
 from __future__ import annotations
@@ -63,7 +65,7 @@ class LifecycleItem(RecordedItem):
         self._rules: Rules = self._task.lifecycle or Rules()
         self._recorded_rules: dict[str, Any] = {}  # the evaluated rules, as the ledger stores them
         self._events: Mapping[str, bool | Unknown] = {}  # which of `create`, `update` and `destroy` happen
-        # Whether its resources are replaced, or are applied again as if they were new.
+        # Whether the item's resources are replaced, or are applied again as if they were new.
         self._is_renewed: bool | Unknown = False
         self._replacement: Replacement | None = None
         self._steps_after: list[Step] = []
@@ -83,7 +85,7 @@ class LifecycleItem(RecordedItem):
             result = await super()._result()
             if not any(result.get(state) for state in ("failed", "skipped", "unreachable")):
                 await self._after_success(result)
-            # It failed (through failed_when, for example) before its postconditions and actions could run.
+            # The item failed (through failed_when, for example) before its postconditions and actions could run.
             elif result.get("failed") and self._task.lifecycle:
                 self._tainted = self._has_created()
         except _StopError as stop:
@@ -101,6 +103,7 @@ class LifecycleItem(RecordedItem):
         return await super()._attempts(attempts)
 
     async def _after_success(self, result: dict[str, Any]) -> None:
+        """Record the item's destroy actions, check its postconditions, and run its `after_*` actions."""
         self_vars: dict[str, Any] = dict.fromkeys(("self", SELF), self._self_variable(result))
         if self._rules.action_trigger and self._ledger_view and any(call.resources for call in self._calls):
             await self._record_actions(self_vars)
@@ -134,6 +137,7 @@ class LifecycleItem(RecordedItem):
                 raise _StopError(checked.failure)
 
     def _read_rules(self) -> None:
+        """Evaluate the item's rules into `_recorded_rules`, and warn about those that have no effect in this run."""
         rules, templar = self._rules, self.templar()
         for name in (name for name in FLAGS if getattr(rules, name) is not None):
             try:
@@ -153,39 +157,52 @@ class LifecycleItem(RecordedItem):
 
     # -- around each call ----------------------------------------------------------------------------------------
 
-    async def _module(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
+    async def _module(self, remote: Remote, name: str, args: Mapping[str, Any], **call_options: Any) -> dict[str, Any]:
+        """Make a module call, applying `ignore_changes` and running the `before_*` actions.
+
+        Both need to know what the call will change, so the call is first made in check mode.
+        """
         ignored: Sequence[str] = self._recorded_rules.get("ignore_changes", ())
-        if not (ignored or self._rules.action_trigger) or name == JOB_STATUS or "check_mode" in how or "sink" in how:
-            return await super()._module(remote, name, args, **how)
-        finding = await self._check_mode_call(remote, name, args, how)
+        if (
+            not (ignored or self._rules.action_trigger)
+            or name == JOB_STATUS
+            or "check_mode" in call_options
+            or "sink" in call_options
+        ):
+            return await super()._module(remote, name, args, **call_options)
+        finding = await self._check_mode_call(remote, name, args, call_options)
         entries = self._entries(_managed(finding))
         if ignored and not finding.result.get("failed") and self._already_exists(_managed(finding), entries):
             if ignoring.covers(ignored, _managed(finding)):
-                finding = how["answer"] = _as_unchanged(finding, {NO_JOB_KEY: True} if self._task.async_seconds else {})
+                finding = call_options["answer"] = _as_unchanged(
+                    finding, {NO_JOB_KEY: True} if self._task.async_seconds else {}
+                )
                 args = ignoring.as_applied(ignored, args, self._last_applied_arguments(entries))
             else:
                 name, args = ignoring.call_without(
                     ignored, name, args, _managed(finding)[0], self._last_applied_arguments(entries)
                 )
                 finding = (
-                    await self._check_mode_call(remote, name, args, how) if self._rules.action_trigger else finding
+                    await self._check_mode_call(remote, name, args, call_options)
+                    if self._rules.action_trigger
+                    else finding
                 )
         if not self._events and (events := self._events_of(finding, entries)):
             self._events = events
             await self._trigger("before", {})
-        return await super()._module(remote, name, args, **how)
+        return await super()._module(remote, name, args, **call_options)
 
-    async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
+    async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **call_options: Any) -> Finding:
         if name == DATA:
-            return how.get("answer") or self._data(args)
-        return how.get("answer") or await super()._examine(remote, name, args, **how)
+            return call_options.get("answer") or self._data(args)
+        return call_options.get("answer") or await super()._examine(remote, name, args, **call_options)
 
     async def _check_mode_call(
-        self, remote: Remote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]
+        self, remote: Remote, name: str, args: Mapping[str, Any], call_options: Mapping[str, Any]
     ) -> Finding:
         if name == DATA:
             return self._data(args)
-        return await examine(remote, name, args, Terms(), blobs=how.get("blobs"), check_mode=True)
+        return await examine(remote, name, args, Terms(), blobs=call_options.get("blobs"), check_mode=True)
 
     def _data(self, args: Mapping[str, Any]) -> Finding:
         """Return the finding of `pyplay.builtin.data`, which calls no host.
@@ -212,13 +229,13 @@ class LifecycleItem(RecordedItem):
     def _already_exists(self, resources: Sequence[Resource], entries: Sequence[Entry]) -> bool:
         """Whether `resources` exist both before and after the call, so that `ignore_changes` applies.
 
-        For a third-party module, the ledger must also have `entries` for them.
+        For a third-party module, the resources must also be in the ledger, so `entries` must not be empty.
         """
-        ours = bool(traits_of(self._task.resolved_action).name)
-        if not ours and not (resources and self._ledger_view):
+        is_builtin = bool(traits_of(self._task.resolved_action).name)
+        if not is_builtin and not (resources and self._ledger_view):
             raise ActionRefused(f"ignore_changes on {self._task.action} needs a ledger and an entry in resources.yml")
         stays = all(each.before is not None and each.after is not None for each in resources)
-        return bool(resources and stays and (ours or entries))
+        return bool(resources and stays and (is_builtin or entries))
 
     def _last_applied_arguments(self, entries: Sequence[Entry]) -> Mapping[str, Any] | None:
         """Return the arguments with which the resource was last applied, preferring those of this task."""
@@ -237,43 +254,53 @@ class LifecycleItem(RecordedItem):
         return {event: True for event, causes in _EVENTS.items() if changes.intersection(causes)}
 
     async def _trigger(self, moment: str, self_vars: Mapping[str, Any]) -> None:
+        """Run the actions that the item's events trigger. `moment` is "before" or "after"."""
         happening = {f"{moment}_{event}": happens for event, happens in self._events.items()}
         for trigger in self._rules.action_trigger if happening else ():
             fires = triggers.fires(self.templar(), trigger, happening)
             for action in () if fires is False else trigger.actions:
                 variables = {**self._loop_state.overlay, **self._item_vars, **self_vars, triggers.FIRES: fires}
-                ended = await triggers.run_action(
+                action_result = await triggers.run_action(
                     self._mode, self._context, self._host, trigger, action, variables=variables
                 )
-                self._take_action(ended, moment, action.label)
-                if (ended.failed or ended.unreachable) and not ended.ignored:
-                    self._action_failed(trigger, ended, action.label)
+                self._take_action(action_result, moment, action.label)
+                if (action_result.failed or action_result.unreachable) and not action_result.ignored:
+                    self._action_failed(trigger, action_result, action.label)
 
-    def _take_action(self, ended: TaskResult, moment: str, name: str) -> None:
+    def _take_action(self, action_result: TaskResult, moment: str, name: str) -> None:
+        """Merge the steps, variables and notifications of a finished action into the item, and report the action."""
         if moment == "before":
-            self._outcome.steps += ended.steps
+            self._outcome.steps += action_result.steps
         else:
-            self._steps_after += ended.steps
+            self._steps_after += action_result.steps
         values = (
-            {ended.register: outcome.without_internal_keys(ended.result)} if ended.register else ended.projected or {}
+            {action_result.register: outcome.without_internal_keys(action_result.result)}
+            if action_result.register
+            else action_result.projected or {}
         )
-        self._loop_state.store.merge(ended.store)
+        self._loop_state.store.merge(action_result.store)
         self._loop_state.store.merge({"set_facts": {self._host: values}})
-        self._loop_state.overlay.update(ended.store.get("set_facts", {}).get(self._host, {}), **values)
-        self._notified += ended.notify
-        if not self._context.options.planning and not ended.skipped:
-            shown = ItemResult(host=self._host, task_id=self._task.id, result=ended.result, label=f"{moment}: {name}")
-            self._context.emit(replace(shown, private=ended.private or self._outcome.private, action=ended.action))
+        self._loop_state.overlay.update(action_result.store.get("set_facts", {}).get(self._host, {}), **values)
+        self._notified += action_result.notify
+        if not self._context.options.planning and not action_result.skipped:
+            shown = ItemResult(
+                host=self._host, task_id=self._task.id, result=action_result.result, label=f"{moment}: {name}"
+            )
+            self._context.emit(
+                replace(shown, private=action_result.private or self._outcome.private, action=action_result.action)
+            )
 
-    def _action_failed(self, trigger: Trigger, ended: TaskResult, name: str) -> None:
-        if ended.halts or ended.unreachable:
-            self._outcome.halts = ended.halts
-            self._outcome.private |= ended.private
-            raise _StopError(ended.result["results"][-1] if ended.looped else dict(ended.result))
+    def _action_failed(self, trigger: Trigger, action_result: TaskResult, name: str) -> None:
+        if action_result.halts or action_result.unreachable:
+            self._outcome.halts = action_result.halts
+            self._outcome.private |= action_result.private
+            raise _StopError(
+                action_result.result["results"][-1] if action_result.looped else dict(action_result.result)
+            )
         consequence = triggers.on_failure(self.templar(), trigger)
         if consequence != "continue":
             self._tainted = consequence == "taint"
-            detail = "" if ended.private else f": {ended.result.get('msg')}"
+            detail = "" if action_result.private else f": {action_result.result.get('msg')}"
             raise _StopError(outcome.failure(f"The action '{name}' failed{detail}"))
 
 

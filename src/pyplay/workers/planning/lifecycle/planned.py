@@ -30,9 +30,10 @@ if TYPE_CHECKING:
 
 
 class PlannedLifecycleItem(LifecycleItem, PlannedItem):
-    """An item with lifecycle rules, during planning.
+    """A task or loop item with lifecycle rules, during planning.
 
-    If an earlier step may affect the item's change, it is unknown which events occur, and its actions are undecided.
+    If an earlier task may affect the item's change, it is unknown which events (create, update, destroy) occur. The
+    actions that those events trigger are then left undecided.
     """
 
     replaces = True
@@ -44,7 +45,7 @@ class PlannedLifecycleItem(LifecycleItem, PlannedItem):
     def _read_rules(self) -> None:
         super()._read_rules()
         if self._rules.replace_triggered_by is not None and self._ledger_view is not None:
-            # it imports all of `pyplay.graph`
+            # Imported late, because it loads all of `pyplay.graph`.
             from pyplay.workers.planning.lifecycle.watching import triggered_replacement  # noqa: PLC0415
 
             self._triggered = triggered_replacement(
@@ -87,9 +88,10 @@ class PlannedLifecycleItem(LifecycleItem, PlannedItem):
         return concluded
 
     def _forced_replacement(self, resources: Sequence[Resource], tainted: Collection[ResourceId]) -> Replacement | None:
-        """Return a request to replace those `resources` that already exist, if they are tainted or triggered.
+        """Return a request to replace existing `resources`, or None if there is no reason to replace them.
 
-        The controller later decides which removals that needs.
+        A resource is replaced if it is in `tainted` (its last change failed), or if `replace_triggered_by` fires. The
+        controller later decides which removals are needed.
         """
         staying = [
             resource
@@ -97,8 +99,8 @@ class PlannedLifecycleItem(LifecycleItem, PlannedItem):
             if resource.change in (Change.NONE, Change.UPDATE) and resource.after is not None
         ]
         names = tuple(resource.id for resource in staying if not resource.implied)
-        if self._is_renewed is not True and (broken := tuple(name for name in names if name in tainted)):
-            return Replacement(resources=broken, forced=True, notes=("it is tainted",))
+        if self._is_renewed is not True and (tainted_names := tuple(name for name in names if name in tainted)):
+            return Replacement(resources=tainted_names, forced=True, notes=("it is tainted",))
         return replace(self._triggered, resources=names) if self._triggered and names else None
 
     async def _record_actions(self, self_vars: Mapping[str, Any]) -> None:
@@ -136,6 +138,7 @@ class PlannedLifecycleItem(LifecycleItem, PlannedItem):
         await super()._after_success(result)
 
     def _unknown_events(self) -> Mapping[str, Unknown]:
+        """Return every event that the task may cause, each mapped to an `Unknown`."""
         state = (self._arguments or self._task.args).get("state")
         known = not isinstance(state, Unknown) and not is_template(state)
         events = ("destroy",) if known and state in ABSENT_STATES else ("create", "update")

@@ -25,10 +25,10 @@ async def check_unprotected(
 ) -> None:
     """Raise ActionRefused if the call would remove a protected resource.
 
-    `lifts` means that the task has `prevent_destroy: false`, which lifts the protection of its own resource only.
+    `lifts` means that the task has `prevent_destroy: false`. That lifts the protection of the task's own resource only.
     """
     records, task = context.ledger_view.lifecycle, request.task
-    # Built-in modules only change resources on `machine` itself, so there is nothing to protect.
+    # A built-in module changes only resources on `machine` itself. If none of those is protected, the call is safe.
     if traits_of(task.resolved_action).name and not records.protections(machine):
         return
     probe = await examine(context.remote(request), module, args, Terms())

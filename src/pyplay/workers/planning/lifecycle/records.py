@@ -1,6 +1,7 @@
 """A worker's cache of the ledger entries that lifecycle rules need.
 
-A *scope* is the machine or endpoint that a resource belongs to.
+The ledger is the database of applied resources, and has one *entry* per resource. A *scope* is the machine or endpoint
+that a resource belongs to. A resource is *tainted* if its last change failed.
 """
 
 from __future__ import annotations
@@ -23,7 +24,10 @@ if TYPE_CHECKING:
 
 
 class Records:
-    """Cached ledger entries, and the changes that this worker's tasks have made since."""
+    """Cached ledger entries, and the changes that this worker's tasks have made since they were read.
+
+    `stack` is the ledger's name for the current playbook.
+    """
 
     def __init__(self, ledger: Ledger, stack: str) -> None:
         self._ledger, self._stack = ledger, stack
@@ -31,10 +35,10 @@ class Records:
         self.tasks: defaultdict[int, dict[Task, None]] = defaultdict(dict)  # by play id, the tasks that have started
         self._lineages: dict[int, Lineage] = {}
         self._claimed: dict[str, dict[tuple[str, ...], list[Entry]]] = {}
-        self._marked: dict[str, Mapping[Key, Entry]] = {}
+        self._tainted_or_protected: dict[str, Mapping[Key, Entry]] = {}
         self._tainted: dict[str, set[Key]] = {}
         self._entries: dict[str, Mapping[Key, Entry]] = {}
-        self._written: defaultdict[str, dict[Key, list[Mapping[str, Any]]]] = defaultdict(dict)
+        self._applied_rules: defaultdict[str, dict[Key, list[Mapping[str, Any]]]] = defaultdict(dict)
 
     def entries(self, scope: str) -> Mapping[Key, Entry]:
         """Return all entries of a scope."""
@@ -45,26 +49,29 @@ class Records:
     def tainted(self, scope: str) -> set[Key]:
         """Return the tainted resources of a scope."""
         if scope not in self._tainted:
-            self._tainted[scope] = {key for key, entry in self._marked_in(scope).items() if entry.tainted}
+            self._tainted[scope] = {key for key, entry in self._tainted_or_protected_in(scope).items() if entry.tainted}
         return self._tainted[scope]
 
     def protections(self, scope: str, lifted: Key | None = None) -> Protections:
         """Return the resources in `scope` that `prevent_destroy` protects.
 
-        The rule of the resource `lifted` is ignored.
+        If `lifted` is given, the rule of the resource with that key is ignored.
         """
-        written = self._written[scope] if lifted is None else {**self._written[scope], lifted: ()}
-        return Protections(self._marked_in(scope), written, self._stack)
+        rules = self._applied_rules[scope] if lifted is None else {**self._applied_rules[scope], lifted: ()}
+        return Protections(self._tainted_or_protected_in(scope), rules, self._stack)
 
     def result_received(self, host: str, steps: Sequence[Step]) -> None:
         """Record the steps of a task."""
         self.history.add(host, steps)
         for step in steps:
             for key in (key_of(host, step, each) for each in step.managed) if RULE in step.lifecycle else ():
-                self._written[key.scope].setdefault(key, []).append(step.lifecycle)
+                self._applied_rules[key.scope].setdefault(key, []).append(step.lifecycle)
 
     def claimed(self, scope: str, host: str, address: str, key: str | None) -> list[Entry]:
-        """Return the entries of the existing resources that one item (`key`) of the task at `address` manages."""
+        """Return the entries of the existing resources that the task at `address` manages.
+
+        `key` selects the loop item.
+        """
         if scope not in self._claimed:
             self._claimed[scope] = {}
             for entry in self.entries(scope).values():
@@ -82,7 +89,7 @@ class Records:
         self._lineages[play.id].add(self.tasks.pop(play.id, ()))
         return self._lineages[play.id]
 
-    def _marked_in(self, scope: str) -> Mapping[Key, Entry]:
-        if scope not in self._marked:
-            self._marked[scope] = self._ledger.tainted_or_protected(scope)
-        return self._marked[scope]
+    def _tainted_or_protected_in(self, scope: str) -> Mapping[Key, Entry]:
+        if scope not in self._tainted_or_protected:
+            self._tainted_or_protected[scope] = self._ledger.tainted_or_protected(scope)
+        return self._tainted_or_protected[scope]

@@ -30,7 +30,7 @@ FIRES = "pyplay_triggered"
 
 
 def fires(templar: Templar, trigger: Trigger, happening: Mapping[str, bool | Unknown]) -> bool | Unknown:
-    """Whether one of the trigger's events is `happening`. Raises AuthorError."""
+    """Whether the trigger fires. `happening` maps each event name to whether it occurs. Raises AuthorError."""
     return any_of([happening.get(event, False) for event in _render_choices(templar, trigger.events, EVENTS)])
 
 
@@ -54,7 +54,7 @@ async def run_action(
 def _guarded_remote(context: TaskContext, request: RemoteRequest) -> Any:
     """Return a `Remote` for a trigger's action that refuses to remove resources under `prevent_destroy`."""
 
-    async def call(remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
+    async def call(remote: Remote, name: str, args: Mapping[str, Any], **call_options: Any) -> dict[str, Any]:
         if may_destroy(args) and not request.check_mode:
             from pyplay.workers.planning.lifecycle.protecting import check_unprotected  # noqa: PLC0415  # rarely needed
 
@@ -62,12 +62,13 @@ def _guarded_remote(context: TaskContext, request: RemoteRequest) -> Any:
             machine = CONTROLLER if connection.kind == "local" else str.__str__(request.target)
             probe = replace(request, check_mode=True, background=None)
             await check_unprotected(context, probe, machine, name, args, lifts=False)
-        return await remote.module(name, args, **how)
+        return await remote.module(name, args, **call_options)
 
     return ExaminedRemote(context.remote(request), call)
 
 
 def _as_action(step: Step) -> Step:
+    """Return `step` as a plain action without calls, because a trigger's action manages no recorded resources."""
     verdict = Verdict.ACTION if step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.READ) else step.verdict
     return replace(step, verdict=verdict, calls=(), answer=None)
 

@@ -23,9 +23,10 @@ if TYPE_CHECKING:
 
 
 def triggered_replacement(templar: Templar, task: Task, play: Play, host: str, records: Records) -> Replacement | None:
-    """Return the replacement that the steps planned so far trigger or may trigger, or None. Raises AuthorError.
+    """Return the replacement that the tasks planned so far trigger, or may trigger. Return None if there is none.
 
-    Creating a resource triggers nothing, unless it takes the place of one that the ledger records.
+    Creating a resource triggers nothing, unless it takes the place of a resource that the ledger records.
+    Raises AuthorError.
     """
     names = _watches(templar, task, records.lineage(play), play.basedir)
     for watch in (each for each in names if each.attribute):
@@ -51,7 +52,7 @@ def triggered_replacement(templar: Templar, task: Task, play: Play, host: str, r
 
 
 def _watches(templar: Templar, task: Task, lineage: Lineage, directory: str) -> dict[Watch, str]:
-    """Return what `task` watches, each with its display name. Raises AuthorError."""
+    """Return the tasks that `replace_triggered_by` of `task` names, each with its display name. Raises AuthorError."""
     origin, value = task.lifecycle.places[TRIGGERED_BY], templar.resolve(task.lifecycle.replace_triggered_by)
     if (unknown := unknown_in(value)) is not None:
         unknown.refuse()

@@ -1,1 +1,1 @@
-"""Remove or restore recorded resources on a host."""
+"""Remove or restore resources on a host that the ledger (the database of applied resources) has recorded."""

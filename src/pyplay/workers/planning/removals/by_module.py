@@ -29,7 +29,7 @@ def failure(result: Mapping[str, Any]) -> Outcome:
 
 
 class ModuleUndo:
-    """The module call for one removal.
+    """The module call that removes or restores one resource.
 
     `arguments` are the last applied arguments. `altered` holds the attribute values that pyplay's changes have set.
     """
@@ -58,6 +58,7 @@ class ModuleUndo:
         self._args = {name: value for name, value in (repeated | self._undo_options).items() if value is not None}
 
     def _fill_placeholders(self, options: Mapping[str, Any]) -> dict[str, Any]:
+        """Replace placeholders such as `{name}` in `options` with the resource's name and former attributes."""
         name = self._removal.key.identity.rpartition("#")[2]
         values = {**(self._removal.former or {}), "name": name, "bare_name": name.partition(":")[0]}
 
@@ -67,9 +68,10 @@ class ModuleUndo:
         return {option: fill(value) if isinstance(value, str) else value for option, value in options.items()}
 
     async def run(self, remote: Remote, leaving: Collection[ResourceId], *, check: bool) -> Outcome:
-        """Try the call in check mode, and then make it unless `check` is set.
+        """Try the call in check mode, and then make it for real unless `check` is set.
 
-        `leaving` holds all resources that are being removed. If the call would affect another one, it is not made.
+        `leaving` holds all resources that are being removed. If the call would affect a resource outside that set, the
+        call is not made.
         """
         note = f"cannot be undone: its {', '.join(self._unrestorable)}" if self._unrestorable else ""
         if not self._undo_options:
@@ -110,7 +112,10 @@ class ModuleUndo:
         return _CHANGED if differs else None
 
     async def _fix_groups(self, remote: Remote, resources: Collection[Resource]) -> Mapping[str, Any]:
-        """Recreate the group that userdel removed with its user. A group that should go has a removal of its own."""
+        """Recreate the group that userdel removed along with its user.
+
+        If the group is meant to be removed, too, a separate removal does that.
+        """
         for resource in resources:
             if (
                 resource.implied

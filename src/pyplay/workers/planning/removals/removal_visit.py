@@ -1,7 +1,9 @@
 """Carry out the removals on one machine, in order. A removal deletes a resource or restores its former state.
 
-Some resources, such as files, are handled *directly* by pyplay's own undo module, which takes many in one call. The
-others are undone by the module that manages them (see `by_module`). This runs in a worker as a visit (see `visits`).
+Some resources, such as files, are handled *directly* by pyplay's own undo module, which takes many resources in one
+call. Any other resource is undone by the module that manages it (see `by_module`).
+
+This code runs in a worker as a *visit*, a series of module calls without a playbook (see `visits`).
 """
 
 from __future__ import annotations
@@ -38,9 +40,9 @@ _STOPS = (Status.LEFT, Status.FAILED)
 
 
 class RemovalVisit:
-    """The visit that carries out `removals`, or with `check` predicts their outcomes.
+    """Carries out `removals`. If `check` is set, it only predicts their outcomes.
 
-    `machine` is the ledger's record of the machine. A different machine with the same name is not touched.
+    `machine` is the ledger's record of the machine. If the name now belongs to a different machine, nothing is removed.
     """
 
     def __init__(
@@ -48,12 +50,12 @@ class RemovalVisit:
     ) -> None:
         self._ledger, self._removals, self._check, self._machine = ledger, removals, check, machine
         self._leaving = {each.key.id for each in removals}
-        self._users: list[Removal] = []  # with `check`: the user removals simulated so far
-        # With `check`: the host's simulated state after the removals so far. It is sent back only to that host.
+        self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
+        # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
         self._state: Any = None
 
     async def __call__(self, connect: Connect) -> list[Outcome]:
-        """Return the outcomes in order. Without `check`, stop at the first resource that is left or fails."""
+        """Return the outcomes in order. Unless `check` is set, stop at the first resource that is not removed."""
         if await self._is_different_machine(connect):
             return [
                 Outcome(
@@ -78,7 +80,10 @@ class RemovalVisit:
     async def _remove_with_actions(
         self, connect: Connect, removals: Sequence[Removal], items: Sequence[Mapping[str, Any]]
     ) -> list[Outcome]:
-        """Carry out the removals of one call, with the first one's `before` and the last one's `after` actions."""
+        """Carry out the removals of one call, and run their `action_trigger` actions.
+
+        Only the first removal of a call can have `before` actions, and only the last can have `after` actions.
+        """
         first = removals[0]
         before, halts = await _run_actions(connect, () if self._check else first.before)
         if halts:
@@ -99,7 +104,10 @@ class RemovalVisit:
         return is_unproven(self._machine, finding.marks)
 
     def _calls(self) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
-        """Group the removals into calls. Yield each group with its items for the undo module, if it is direct."""
+        """Group the removals into calls, and yield a pair (removals, items) for each call.
+
+        `items` are the arguments for the undo module. They are empty unless the removals are direct.
+        """
         for (direct, _), run in groupby(self._removals, lambda each: (_is_direct(each), each.claim.route)):
             removals: list[Removal] = []
             items: list[dict[str, Any]] = []
@@ -121,7 +129,8 @@ class RemovalVisit:
     def _undo_data(self, removal: Removal) -> Mapping[str, Any]:
         """Return the data that was saved for undoing the change.
 
-        If it cannot be decrypted, assume that pyplay wrote none of the content, and that none can be restored.
+        If the data cannot be decrypted, make the safe assumptions: pyplay did not write the content, and the former
+        content cannot be restored.
         """
         contents = [self._ledger.content(digest) for digest in removal.kept]
         if None in contents:
@@ -183,7 +192,7 @@ async def _run_actions(connect: Connect, actions: Sequence[Mapping[str, Any]]) -
 
 
 def _undo_module(_: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, None]:
-    """Return the undo module, to be sent instead of `ping`. It has no name, so that no playbook can call it."""
+    """Return the undo module, which is sent instead of `ping`. It has no name, so no playbook can call it."""
     return builder.build_file(_MODULE), None
 
 
@@ -194,7 +203,7 @@ def _is_copied(removal: Removal) -> bool:
 
 
 def _leaves_group(user: Removal, group: str) -> bool:
-    """Whether removing or restoring a user takes it out of `group`."""
+    """Whether the removal `user`, which deletes or restores a user account, takes that user out of `group`."""
     sides = user.entry.attributes or {}, user.former or {}
     now, formerly = (group in (each.get("group"), *each.get("groups", ())) for each in sides)
     return user.fate is Fate.REMOVE or (now and not formerly)
@@ -205,6 +214,7 @@ def _is_direct(removal: Removal) -> bool:
 
 
 def _item(removal: Removal, kept: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the description of a direct removal for the undo module. `kept` is the data saved for undoing it."""
     entry, former, applied = removal.entry, removal.former, removal.entry.attributes
     if entry.key.kind == "path" and applied is not None and "altered" in kept:
         applied = {**applied, **kept["altered"]}

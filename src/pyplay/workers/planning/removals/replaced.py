@@ -19,9 +19,9 @@ if TYPE_CHECKING:
 
 
 async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: Connect) -> Outcome:
-    """Carry out the planned `removals` of one scope, and record them in the ledger.
+    """Carry out the planned `removals`, and record them in the ledger. All must be for the same machine or endpoint.
 
-    Nothing is removed unless all of them still match the plan.
+    Nothing is removed unless all of the removals still match the plan.
     """
     scope, changing = removals[0].key.scope, [each for each in removals if each.changes]
     entries, machine = ledger.entries(scope), ledger.document(MACHINE, removals[0].machine).body
@@ -45,7 +45,7 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
 
 
 def _first_failure(removals: Sequence[Removal], outcomes: Sequence[Outcome]) -> Outcome | None:
-    """Return why not all `removals` were made, or None if they were."""
+    """Return the outcome that explains why some of `removals` were not made, or None if all were made."""
     for removal, outcome in zip(removals, (*outcomes, Outcome(Status.FAILED, "no answer")), strict=False):
         if outcome.halts:
             return Outcome(Status.FAILED, outcome.complaints[-1])

@@ -32,12 +32,18 @@ def _builtin_table(name: str) -> Mapping[str, Any]:
 
 
 def module_of(entry: Entry, claim: Claim) -> str:
-    """Return the module that removes the resource. That is `group` for a group that the module `user` created."""
+    """Return the module that removes the resource.
+
+    That is the module that created it, with one exception: a group that `user` created is removed by `group`.
+    """
     return "ansible.builtin.group" if entry.key.kind == "group" and bare_name(claim.module) == "user" else claim.module
 
 
 def rule_of(ledger: Ledger, declarations: Declarations, entry: Entry, claim: Claim) -> UndoRule:
-    """Return the undo rule for `entry`; an empty rule if none is declared."""
+    """Return the undo rule for the ledger's `entry`, or an empty rule if none is declared.
+
+    `claim` is the part of the entry that names the task that manages the resource.
+    """
     name, kind = bare_name(module_of(entry, claim)), entry.key.kind
     declared = declarations.get(claim.action) or declarations.get(name)
     if name == DATA:
