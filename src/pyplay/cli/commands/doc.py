@@ -73,7 +73,7 @@ UNSUPPORTED_OPTIONS = (
 @click.argument("names", nargs=-1, metavar="[NAME]...")
 @click.pass_context
 def command(context: click.Context, **params: Any) -> int:
-    """Describe modules, keywords and plugins; without names, describe all of the chosen kind."""
+    """Describe modules, keywords and plugins; without names, describe all built-in ones of the chosen type."""
     if params["metadata_dump"] or params["no_fail_on_errors"]:
         hint = "run `pyplay doc --list --json` to see what is available"
         raise OptionsError.of(

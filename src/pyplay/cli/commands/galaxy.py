@@ -49,8 +49,8 @@ _CACHE = (
     o.option("--no-cache", is_flag=True, help="No effect: server responses are not cached."),
 )
 _DEPENDENCIES = (
-    o.option("-f", "--force", is_flag=True, help="Reinstall even if already installed."),
-    o.option("--force-with-deps", is_flag=True, help="Reinstall, including dependencies."),
+    o.option("-f", "--force", is_flag=True, help="Reinstall, including dependencies, even if already installed."),
+    o.option("--force-with-deps", is_flag=True, help="The same as --force."),
     o.option("-n", "--no-deps", is_flag=True, help="Skip dependencies."),
     o.option("-i", "--ignore-errors", is_flag=True, help="Continue after a failure."),
 )
@@ -115,7 +115,7 @@ def _print_line(line: str) -> None:
 def command(**_flags: Any) -> None:
     """Install, list, check and build roles and collections with the syntax of ansible-galaxy.
 
-    `pyplay install` also installs them, and records their versions in a lock file.
+    `pyplay install -r FILE` also installs them, and records their versions in a lock file.
     """
 
 

@@ -11,31 +11,48 @@ from pyplay.cli.options import Command, option
 from pyplay.diagnostics.suggest import did_you_mean
 
 TOPICS = {
-    "patterns": (
-        "Patterns select the hosts of a play, an ad-hoc command or --limit:\n\n  all              every host\n  web1  "
-        "           a host or a group\n  web:db           hosts in either (a comma also works)\n  web:&staging     "
-        "hosts in both\n  web:!web3        without web3\n  web*  ~web[0-9]  by shell pattern or regular expression\n  "
-        "web[0:2]         by position in the group\n"
-    ),
-    "variables": (
-        "If a variable is set in several places, the last one in this list wins:\n\n  a role's defaults\n  the "
-        "inventory: group_vars/all, other group_vars, then host_vars\n  facts\n  the play: vars, vars_prompt, "
-        "vars_files\n  a role's vars, then vars of blocks and tasks\n  include_vars, set_fact, register\n  the "
-        "parameters of a role or an include\n  -e on the command line\n"
-    ),
-    "exit-codes": (
-        "  0    success\n  1    an error; plan: a host failed or is unreachable; apply: refused or not approved\n  2 "
-        "   a host failed, or the command line was wrong; with --detailed-exitcode: there is something to do\n  4   "
-        " a host could not be reached, or a playbook cannot be read\n  5    invalid options or settings\n  6    "
-        "apply: a host or the ledger no longer matches the plan\n  99   interrupted from the keyboard\n  250  a bug "
-        "in pyplay\n"
-    ),
-    "trouble": (
-        "  pyplay PLAYBOOK --syntax-check     find errors in the playbook\n  pyplay PLAYBOOK --list-hosts       "
-        "list the hosts it runs on\n  pyplay adhoc HOST -m ping -vvv     test the connection to a host\n  pyplay "
-        "config dump --only-changed  show non-default settings\n  pyplay PLAYBOOK --check --diff     preview the "
-        "changes\n  pyplay PLAYBOOK --start-at-task T  resume from a task\n"
-    ),
+    "patterns": """\
+Patterns select the hosts of a play, an ad-hoc command or --limit:
+
+  all              every host
+  web1             a host or a group
+  web:db           hosts in either (a comma also works)
+  web:&staging     hosts in both
+  web:!web3        without web3
+  web*  ~web[0-9]  by shell pattern or regular expression
+  web[0:2]         by position in the group
+""",
+    "variables": """\
+If a variable is set in several places, the last one in this list wins:
+
+  a role's defaults
+  the inventory: group_vars/all, other group_vars, then host_vars
+  facts
+  the play: vars, vars_prompt, vars_files
+  a role's vars, then vars of blocks and tasks
+  include_vars, set_fact, register
+  the parameters of a role or an include
+  -e on the command line
+""",
+    "exit-codes": """\
+  0    success
+  1    an error; plan: a host failed or is unreachable; apply: refused or not approved
+  2    a host failed, or the command line was wrong; with --detailed-exitcode: there is something to do
+  3    playset sync: waiting for a rollout command, a sync window or a host
+  4    a host could not be reached, or a playbook cannot be read
+  5    invalid options or settings
+  6    apply: a host or the ledger no longer matches the plan
+  99   interrupted from the keyboard
+  250  a bug in pyplay
+""",
+    "trouble": """\
+  pyplay PLAYBOOK --syntax-check     find errors in the playbook
+  pyplay PLAYBOOK --list-hosts       list the hosts it runs on
+  pyplay adhoc HOST -m ping -vvv     test the connection to a host
+  pyplay config dump --only-changed  show non-default settings
+  pyplay PLAYBOOK --check --diff     preview the changes
+  pyplay PLAYBOOK --start-at-task T  resume from a task
+""",
 }
 """Short pages on topics that concern several commands."""
 

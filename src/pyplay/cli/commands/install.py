@@ -28,7 +28,7 @@ from pyplay.mirror.requirements import ProviderRequirement, read_all
 HELP = {"help_option_names": ["-h", "--help"]}
 DEFAULT_SUBCOMMAND = "add"
 _ROLE = o.option("--role", is_flag=True, help="Treat the names as roles.")
-_PATH = o.option("-p", "--path", metavar="DIR", help="Install into DIR instead of the first configured path.")
+_PATH = o.option("-p", "--path", metavar="DIR", help="Use DIR instead of the configured paths.")
 _NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
 
 

@@ -136,7 +136,7 @@ def move(session: Session, ledger: SqlLedger) -> None:
         locks.take([ledger_locks.WORKSPACE] if ledger.lineage() else ())
         if not moved.make_moves():
             raise LedgerError.of(
-                "no-entry", f"'{old}' is not in the ledger", help="run `pyplay ledger show` to list the names"
+                "no-entry", f"'{old}' is not in the ledger", help="run `pyplay ledger show '*'` to see the names"
             )
     _print_line(f"Moved {old} to {new}")
 

@@ -63,7 +63,7 @@ def command() -> None:
     "as_",
     metavar="HOSTNAME/NAMESPACE",
     default="",
-    help="The host name and namespace for zips outside that layout.",
+    help="With --from: the host name and namespace of zips that are not in such a subdirectory.",
 )
 @o.option("--base-url", metavar="URL", default="", help="The mirror's public URL, which ansible-galaxy needs.")
 @o.option("-s", "--server", metavar="URL", help="Use only this Galaxy server (a URL, or a name in server_list).")

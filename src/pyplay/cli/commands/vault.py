@@ -169,7 +169,7 @@ def create(**params: Any) -> int:
 def edit(**params: Any) -> int:
     """Edit encrypted files.
 
-    The vault identity and password stay the same.
+    The vault identity and password stay the same, unless --encrypt-vault-id is given.
     """
     vault = VaultCommand(params)
     secrets = vault.decryption_secrets()

@@ -194,7 +194,7 @@ class InstallEnvironment:
     def _read_entries(self, path: Path) -> list[SourceEntry]:
         """Return the entries of `pyplay.yml`. Neither the file nor its directory may be world-writable."""
         if any(map(is_world_writable, (str(path), str(path.parent)))):
-            message = f"{path} is ignored: it or its directory is world-writable"
+            message = f"{path} is refused: it or its directory is world-writable"
             raise OptionsError.of("writable-by-all", message, help="remove the write permission: chmod o-w")
         return read_sources(path)
 
