@@ -1,6 +1,8 @@
 """Send a request to a web service, check the response and return its content."""
 
+import hashlib
 import http.cookiejar
+import itertools
 import json
 import os
 import time
@@ -106,6 +108,8 @@ _RESERVED_KEYS = {
     "diff",
 }
 _RESERVED_KEYS |= {"invocation", "results", "deprecations", "redirected", "elapsed", "status", "url", "path"}
+_RESERVED_KEYS |= {"unreachable", "_resources"}
+_MAX_JSON_VALUES = 5000000  # the controller refuses larger results, and parsing them takes gigabytes
 
 
 def build_body(module, headers):
@@ -159,18 +163,40 @@ def read_source(module):
         return module.fail("cannot read %s: %s" % (path, error.strerror or error))
 
 
-def store(module, data, response, status):
-    """Store the content if it differs from the file; return the path and whether it changed."""
+def store(module, data, rest, response, status):
+    """Store the content if it differs from the file; return the path and whether it changed.
+
+    The content is `data`, followed by the blocks of `rest` if it is too large to hold in memory.
+    """
     args = module.args
     path = args["dest"]
     if os.path.isdir(path):
         name = os.path.basename(urllib.parse.unquote(urllib.parse.urlsplit(response.geturl()).path))
         path = os.path.join(path, name or "index.html")
     wanted = files.WantedAttributes.from_args(args)
-    if os.path.exists(path) and (status == NOT_MODIFIED or files.checksum(path) == files.digest_of(data)):
-        return path, bool(files.apply(os.path.realpath(path), wanted, False, path))
-    files.replace_content(path, data, wanted)
-    return path, True
+    if len(data) > urls.MAX_BODY_BYTES:
+        if store_large(path, itertools.chain([data], rest), wanted):
+            return path, True
+    elif not os.path.exists(path) or (status != NOT_MODIFIED and files.checksum(path) != files.digest_of(data)):
+        files.replace_content(path, data, wanted)
+        return path, True
+    return path, bool(files.apply(os.path.realpath(path), wanted, False, path))
+
+
+def store_large(path, blocks, wanted):
+    """Write `blocks` to `path` unless it already has that content, and return whether it was written."""
+    digest = hashlib.sha256()
+    with files.Replacement(path, wanted) as new:
+        for block in blocks:
+            digest.update(block)
+            try:
+                new.write(block)
+            except OSError as error:
+                files.fail(path, "cannot write %s: %s" % (path, error.strerror or error))
+        if os.path.exists(path) and files.checksum(path, "sha256") == digest.hexdigest():
+            return False
+        new.commit()
+    return True
 
 
 def read_response(module, response, status, result):
@@ -179,7 +205,12 @@ def read_response(module, response, status, result):
     Returns whether the status is one of those in `status_code`.
     """
     args = module.args
-    data = urls.body(response, args["decompress"]).read()
+    accepted = status in args["status_code"]
+    rest = urls.blocks(urls.body(response, args["decompress"]))
+    data = urls.read_to_limit(rest)
+    is_large = len(data) > urls.MAX_BODY_BYTES
+    if is_large and (args["return_content"] or not accepted or not args["dest"]):
+        module.fail(urls.TOO_LARGE + "; save it with `dest`, without `return_content`", status=status)
     if "Location" in response.headers:
         result["location"] = urllib.parse.urljoin(response.geturl(), response.headers["Location"])
     for name, value in response.headers.items():
@@ -190,13 +221,12 @@ def read_response(module, response, status, result):
     kind = response.headers.get_content_type()
     charset = response.headers.get_content_charset() or "utf-8"
     try:
-        text = data.decode(charset, "replace")
+        text = "" if is_large else data.decode(charset, "replace")
     except LookupError:
         text = data.decode("utf-8", "replace")
-    accepted = status in args["status_code"]
     if args["return_content"] or not accepted:
         result["content"] = text
-    if kind.endswith(("/json", "+json", "/javascript")) and text:
+    if kind.endswith(("/json", "+json", "/javascript")) and text and sum(map(text.count, ",[{")) <= _MAX_JSON_VALUES:
         try:
             result["json"] = json.loads(text)
         except ValueError:
@@ -204,7 +234,7 @@ def read_response(module, response, status, result):
     if status >= 300:
         result["body"] = text
     if args["dest"] and accepted:
-        result["path"], result["changed"] = store(module, data, response, status)
+        result["path"], result["changed"] = store(module, data, rest, response, status)
         result.update(files.describe(result["path"]))
     return accepted
 

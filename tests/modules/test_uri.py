@@ -49,3 +49,19 @@ def test_an_existing_file_is_downloaded_only_if_it_changed(module: RunModule, ad
     assert (again["changed"], again["status"], kept.read_bytes()) == (False, 304, text)
     assert module("uri", mode="0600", **options)["changed"] is True
     assert module("uri", force=True, **options)["status"] == 200
+
+
+def test_a_server_cannot_fill_the_memory_or_set_the_status(module: RunModule, address: str) -> None:
+    assert "more than 128 MiB" in module("uri", url=f"{address}/endless")["msg"]
+    assert module("uri", url=f"{address}/endless-redirect")["url"] == f"{address}/echo"
+    result = module("uri", url=f"{address}/status-headers")
+    assert not result.get("unreachable")
+    assert not result.get("failed")
+
+
+@pytest.mark.slow
+def test_a_response_that_is_too_large_for_memory_can_be_saved(module: RunModule, address: str, tmp_path: Path) -> None:
+    dest = tmp_path / "large"
+    assert [module("uri", url=f"{address}/large", dest=dest)["changed"] for _ in range(2)] == [True, False]
+    assert [path.stat().st_size for path in tmp_path.glob("*large*")] == [129 << 20]
+    dest.unlink()

@@ -55,6 +55,17 @@ class Handler(BaseHTTPRequestHandler):
         what = self.path.rpartition("/")[2]
         if what == "moved":
             self.answer(302, b"", Location="echo")
+        elif what in ("endless", "endless-redirect"):
+            self.send_response(200 if what == "endless" else 302)
+            self.send_header("Location", "echo")
+            self.end_headers()
+            with contextlib.suppress(OSError):
+                while True:
+                    self.wfile.write(bytes(1 << 20))
+        elif what == "large":
+            self.answer(200, gzip.compress(bytes(1 << 20)) * 129, Content_Encoding="gzip")
+        elif what == "status-headers":
+            self.answer(200, b"", Unreachable="1", Failed="1")
         elif what == "kept":
             self.answer(307, b"", Location="echo")
         elif what == "round":

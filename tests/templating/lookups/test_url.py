@@ -6,6 +6,7 @@ import base64
 import json
 import socketserver
 import threading
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
@@ -28,6 +29,13 @@ class Handler(BaseHTTPRequestHandler):
             self.send_response(302)
             self.send_header("Location", "/plain")
             self.end_headers()
+        elif self.path in ("/endless", "/endless-redirect"):
+            self.send_response(200 if self.path == "/endless" else 302)
+            self.send_header("Location", "/plain")
+            self.end_headers()
+            with suppress(OSError):
+                while True:
+                    self.wfile.write(bytes(1 << 16))
         elif self.path == "/private" and self.headers.get("Authorization") != LOGIN:
             self.send_response(401)
             self.send_header("WWW-Authenticate", 'Basic realm="x"')
@@ -161,3 +169,10 @@ def test_unix_sockets(tmp_path: Path) -> None:
 def test_what_is_refused(term: Any, options: dict[str, Any], message: str) -> None:
     with pytest.raises(LookupFailed, match=message):
         url([term], make_call(), **options)
+
+
+def test_an_endless_response_is_not_read_to_its_end(server: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("pyplay.source.outside.MAX_READ", 1 << 20)
+    with pytest.raises(LookupFailed, match="more than 1 MiB"):
+        url([f"http://{server}/endless"], make_call())
+    assert url([f"http://{server}/endless-redirect"], make_call()) == ["one", "two"]

@@ -2,6 +2,7 @@
 
 import base64
 import gzip
+import http.client
 import os
 import socket
 import ssl
@@ -9,6 +10,11 @@ import tempfile
 import urllib.error
 import urllib.parse
 import urllib.request
+
+MAX_BODY_BYTES = 1 << 27
+"""The most bytes of a response to hold in memory. A module may run on the controller and ask an untrusted host."""
+TOO_LARGE = "the response has more than %d MiB" % (MAX_BODY_BYTES >> 20)
+_BLOCK_BYTES = 1 << 18
 
 
 class RequestFailed(Exception):
@@ -143,6 +149,7 @@ class _Redirects(urllib.request.HTTPRedirectHandler):
         )
         if urllib.parse.urlsplit(url).hostname != urllib.parse.urlsplit(request.full_url).hostname:
             new.remove_header("Authorization")
+        fp.close()  # urllib would read the redirect's body, which may be endless
         return new
 
     http_error_308 = urllib.request.HTTPRedirectHandler.http_error_302
@@ -161,8 +168,6 @@ def _context(request: Request) -> ssl.SSLContext:
 
 
 def _unix_handler(path: str) -> object:
-    import http.client  # noqa: PLC0415  # rarely needed
-
     class Connection(http.client.HTTPConnection):
         def connect(self) -> None:
             self.sock = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
@@ -244,10 +249,31 @@ def body(response: object, decompress: bool = True) -> object:
     return response
 
 
+def blocks(stream: object) -> object:
+    """Yield the content of a stream that `body` returned. Raises IncompleteRead if it is shorter than announced."""
+    yield from iter(lambda: stream.read(_BLOCK_BYTES), b"")
+    if getattr(stream, "length", None):
+        raise http.client.IncompleteRead(b"", stream.length)
+
+
+def read_to_limit(source: object) -> bytes:
+    """Join the blocks of the iterator `source`, and stop as soon as they exceed `MAX_BODY_BYTES`."""
+    pieces, size = [], 0
+    for block in source:
+        pieces.append(block)
+        size += len(block)
+        if size > MAX_BODY_BYTES:
+            break
+    return b"".join(pieces)
+
+
 def content(request: Request) -> bytes:
     """Return the whole decompressed response body. Raises RequestFailed, OSError."""
     with open_url(request) as response:
-        return body(response).read()
+        data = read_to_limit(blocks(body(response)))
+    if len(data) > MAX_BODY_BYTES:
+        raise RequestFailed(TOO_LARGE)
+    return data
 
 
 class Download:
@@ -260,7 +286,7 @@ class Download:
         try:
             with os.fdopen(handle, "wb") as stream:
                 source = body(self.response, True if request is None else request.decompress)
-                for block in iter(lambda: source.read(1 << 18), b""):
+                for block in iter(lambda: source.read(_BLOCK_BYTES), b""):
                     stream.write(block)
         except BaseException:
             self.close()

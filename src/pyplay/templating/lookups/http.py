@@ -13,6 +13,7 @@ from dataclasses import field
 from typing import IO, TYPE_CHECKING, Any
 from urllib.parse import unquote, urlsplit, urlunsplit
 
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.lookups.base import LookupFailed
 
@@ -45,13 +46,25 @@ class Request:
     unix_socket: str | None = None
 
 
+def _read_body(response: http.client.HTTPResponse) -> bytes:
+    """Return the body of `response`, which may come from a managed host. Raises ValueError if it is too large."""
+    content = bytearray()
+    while block := response.read(1 << 18):
+        content += block
+        if len(content) > outside.MAX_READ:
+            raise ValueError(f"the response has more than {outside.MAX_READ >> 20} MiB")
+    if missing := getattr(response, "length", None):
+        raise http.client.IncompleteRead(bytes(content), missing)
+    return bytes(content)
+
+
 def fetch(url: str, options: Request) -> bytes:
     """Return the content of `url`. Raises LookupFailed with the status or the connection error."""
     clean_url, user, password = _credentials(url, options)
     request = _build_request(clean_url, user, password, options)
     try:
         with _opener(clean_url, user, password, options).open(request, timeout=options.timeout) as response:
-            return response.read()
+            return _read_body(response)
     except urllib.error.HTTPError as error:
         with error:
             raise LookupFailed(f"lookup 'url': {clean_url} returned {error.code} {error.reason}") from error
@@ -153,6 +166,7 @@ class _Redirects(urllib.request.HTTPRedirectHandler):
         """Return the next request, or None to treat the redirect as an error response."""
         if self.follow == "none":
             return None
+        fp.close()  # urllib would read the redirect's body, which may be endless
         return super().redirect_request(req, fp, code, msg, headers, newurl)
 
 
