@@ -103,9 +103,9 @@ def apply_staged(patch, tree, names):
         for parent in sorted({os.path.dirname(name) for name in names}):
             stage.mirror(parent)
             for backup in numbered_backups(tree, parent):
-                stage.mirror(backup, whole=True)
+                stage.mirror(backup, include_file=True)
         copied = [name for name in names if stage.copy(name)]
-        stage.copy_attributes(occupied=True)
+        stage.copy_attributes(keep_nonempty=True)
         patch.apply(stage.path)
         deleted = [name for name in copied if files.lstat(name, stage.fd) is None]
         stage.move()

@@ -27,7 +27,7 @@ def every_event(text: str) -> dict[str, Any]:
     task = Task(id=7, play_id=3, action="ping", resolved_action="ping", origin=Origin("x"), address=text)
     announcer, values = Announcer(fanout, {7: task}, detailed=True), {"item": text, "ansible_loop_var": "item"}
     result = TaskResult(
-        host="h", task_id=7, result=values, name=text, notify=(text,), store={"facts": {"h": values}}, projected=values,
+        host="h", task_id=7, result=values, name=text, notify=(text,), store={"facts": {"h": values}}, register_vars=values,
         add_hosts=(values,), stats=(values,), includes=(IncludeCall(args=values),), delegate_address=text,
     )  # fmt: skip
     announcer.run_started([text])
@@ -84,7 +84,9 @@ def test_reporters_get_no_values_of_a_task_under_no_log() -> None:
     common: dict[str, Any] = {"host": "h", "task_id": 1, "label": "hunter2", "private": True}
     announcer.task_started(1, name="a", args=item, private=True)
     announcer.item_ended(ItemResult(result=item, **common), action="ping")
-    announcer.host_ended(TaskResult(result={"results": [item]}, looped=True, projected=item, **common), action="ping")
+    announcer.host_ended(
+        TaskResult(result={"results": [item]}, looped=True, register_vars=item, **common), action="ping"
+    )
     assert "hunter2" not in repr(events)
     assert events[2].result.result["results"][0]["failed"] is True
 

@@ -37,7 +37,7 @@ def ansible_version_text(program: Program) -> str:
     """
     from pyplay.source.settings import load_settings  # noqa: PLC0415  # only this format needs the settings
 
-    settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
+    settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # load_settings takes a str
     return "\n".join(
         [
             f"{program.name} [core {settings.compatible_version}]",

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.content.context import StagedContent, check_listed_hashes
 from pyplay.content.errors import ContentError
-from pyplay.content.lock import COMMIT, LockEntry
+from pyplay.content.lock import COMMIT_SEPARATOR, LockEntry
 from pyplay.content.metadata import (
     FILES,
     GALAXY,
@@ -119,7 +119,7 @@ class CollectionFetcher:
         source, root = self._context.source_of(requirement), Path(requirement.location)
         if requirement.type is SourceType.GIT:
             clone = self._new_path("clone")
-            source += COMMIT + self._context.clone(requirement, commit, clone)
+            source += COMMIT_SEPARATOR + self._context.clone(requirement, commit, clone)
             root = clone / requirement.subdirectory
             if not root.resolve().is_relative_to(clone.resolve()):
                 raise ContentError.of(

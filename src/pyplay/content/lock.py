@@ -30,7 +30,7 @@ NAME = "pyplay.lock"
 NO_VERSION = "-"
 INSTALLED = "installed"
 """The `source` of an entry whose content was already installed and is not available from any server or mirror."""
-COMMIT = "@commit:"
+COMMIT_SEPARATOR = "@commit:"
 """In the `source` of a repository, this separates the URL from the commit id."""
 _PROVIDER = "provider"
 _HEADER = "# Written by pyplay; commit it with requirements.yml. kind name version [platform] source hashes\n"
@@ -64,12 +64,12 @@ class LockEntry:
     @property
     def location(self) -> str:
         """The source without its commit."""
-        return self.source.partition(COMMIT)[0]
+        return self.source.partition(COMMIT_SEPARATOR)[0]
 
     @property
     def commit(self) -> str:
         """The commit id if the source is a repository, otherwise ""."""
-        return self.source.partition(COMMIT)[2]
+        return self.source.partition(COMMIT_SEPARATOR)[2]
 
     @property
     def by_name(self) -> bool:

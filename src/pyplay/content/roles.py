@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from pyplay.content.context import StagedContent, check_listed_hashes, map_in_threads
 from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.installed import ROLE_INFO_FILE
-from pyplay.content.lock import COMMIT, INSTALLED, NO_VERSION, LockEntry
+from pyplay.content.lock import COMMIT_SEPARATOR, INSTALLED, NO_VERSION, LockEntry
 from pyplay.content.lock_update import lock_mismatch_error
 from pyplay.content.metadata import remove_bytecode, role_dependencies, role_root, sha256_of, tree_hash
 from pyplay.content.names import ContentKind, Requirement, SourceType
@@ -139,7 +139,7 @@ class RoleSelector:
         version, source, archive = requirement.version, self._context.source_of(requirement), None
         if requirement.type is SourceType.GIT:
             commit = self._context.clone(requirement, locked.commit if locked else "", directory)
-            version, source = version or commit, source + COMMIT + commit
+            version, source = version or commit, source + COMMIT_SEPARATOR + commit
         elif requirement.type is SourceType.DIR:
             shutil.copytree(
                 requirement.location, directory, symlinks=True, ignore=shutil.ignore_patterns(".git", ".hg")

@@ -62,7 +62,7 @@ class Results:
         if (
             self._batch.vars_files is not None
             and self._batch.vars_files.varying
-            and (result.store or result.register or result.projected)
+            and (result.store or result.register or result.register_vars)
         ):
             self._hosts_with_new_values.update(dict.fromkeys(hosts))
         self._count(task, result, hosts, count_as_failed=count_as_failed)
@@ -154,8 +154,8 @@ class Results:
                 recorder.write_all(hosts if host == result.host else (host,), layer, values)
         if result.register:
             recorder.write_all(hosts, "set_facts", {result.register: without_internal_keys(result.result)})
-        if result.projected:
-            recorder.write_all(hosts, "set_facts", result.projected)
+        if result.register_vars:
+            recorder.write_all(hosts, "set_facts", result.register_vars)
         for call in result.stats:
             self._context.stats.add_custom(result.host, call)
 

@@ -34,7 +34,7 @@ class BadValueError(ValueError):
         super().__init__(message)
 
     def message_for(self, keyword: str) -> str:
-        """Return the whole message for the value of `keyword`."""
+        """Return the error message, with the name of `keyword` added."""
         return f"'{keyword}' {self}"
 
 
@@ -50,61 +50,63 @@ class BadNameError(BadValueError):
     """A value is not a valid variable name."""
 
     def __init__(self, name: Any, origin: Origin | None = None) -> None:
-        super().__init__(invalid_name(name), NAMES, origin)
+        super().__init__(invalid_name(name), VARIABLE_NAME_RULES, origin)
 
     def message_for(self, keyword: str) -> str:
-        """Return the whole message for the value of `keyword`."""
+        """Return the error message, with the name of `keyword` added."""
         return f"{self} in '{keyword}'"
 
 
-def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None, *, late: bool = False) -> Any:
+def read_field(
+    workspace: Workspace, row: Keyword, value: Any, origin: Origin | None, *, defer_errors: bool = False
+) -> Any:
     """Validate and convert the `value` of a keyword. If it is invalid, record an error at `origin` and return None.
 
     `row` is the keyword's row in the keyword table.
 
-    If `late` is true and the keyword is only evaluated at run time, an invalid value is kept and merely causes a
-    warning. The task then fails when it runs, unless its conditions skip it (observed with ansible-core 2.21).
+    If `defer_errors` is true and the keyword is only evaluated at run time, an invalid value is kept and merely causes
+    a warning. The task then fails when it runs, unless its conditions skip it (observed with ansible-core 2.21).
     """
     try:
         parsed = READERS[row.takes](value)
     except BadValueError as error:
         if row.bad_value == "dropped":
-            _warn(space, row.name, error, value, origin, consequence="it is ignored")
+            _warn(workspace, row.name, error, value, origin, consequence="it is ignored")
             return tuple(item for item in _list(value) if is_map(item) or is_template(item))
-        if late and row.takes in _RUN_TIME_TYPES and row.bad_value != "fatal":
-            _warn(space, row.name, error, value, origin)
+        if defer_errors and row.takes in _RUN_TIME_TYPES and row.bad_value != "fatal":
+            _warn(workspace, row.name, error, value, origin)
             return _list(value) if row.takes is Takes.CONDITIONS else value
         place, length = _error_location(error, value, origin)
         hint = error.hint
         if isinstance(error, MisplacedKeyError) and origin is not None:
             hint, length = f"{hint}: indent it by {origin.column - 1} spaces", len(error.key)
-        space.error("bad-value", error.message_for(row.name), place, hint=hint, length=length)
+        workspace.error("bad-value", error.message_for(row.name), place, hint=hint, length=length)
         return None
     if row.takes in (Takes.VARS, Takes.NAME):
-        _warn_about_reserved_names(space, parsed if is_map(parsed) else {parsed: None})
+        _warn_about_reserved_names(workspace, parsed if is_map(parsed) else {parsed: None})
     elif row.takes is Takes.TAGS:
-        _warn_about_reserved_tags(space, parsed, value, origin)
+        _warn_about_reserved_tags(workspace, parsed, value, origin)
     if isinstance(parsed, LoopControl):
         for name, error in _loop_control_errors(parsed):
-            _warn(space, f"loop_control.{name}", error, getattr(parsed, name), parsed.origin or origin)
+            _warn(workspace, f"loop_control.{name}", error, getattr(parsed, name), parsed.origin or origin)
     return parsed
 
 
-def _warn_about_reserved_names(space: Workspace, variables: Mapping[Any, Any]) -> None:
+def _warn_about_reserved_names(workspace: Workspace, variables: Mapping[Any, Any]) -> None:
     for warning in reserved_variables(variables):
-        space.services.warn(warning)
+        workspace.services.warn(warning)
 
 
-def _warn_about_reserved_tags(space: Workspace, tags: tuple[Any, ...], value: Any, origin: Origin | None) -> None:
+def _warn_about_reserved_tags(workspace: Workspace, tags: tuple[Any, ...], value: Any, origin: Origin | None) -> None:
     for tag in tags:
         if tag in RESERVED_TAGS:
             message = f"the tag '{tag}' has a special meaning when tags are selected"
             place = origin_of(tag) or origin_of(value) or origin
-            space.warn("reserved-name", message, place, hint="rename it")
+            workspace.warn("reserved-name", message, place, hint="rename it")
 
 
 def _warn(
-    space: Workspace,
+    workspace: Workspace,
     name: str,
     error: BadValueError,
     value: Any,
@@ -113,7 +115,7 @@ def _warn(
     consequence: str = "the task will fail",
 ) -> None:
     place, length = _error_location(error, value, origin)
-    space.warn("bad-value", f"{error.message_for(name)}: {consequence}", place, hint=error.hint, length=length)
+    workspace.warn("bad-value", f"{error.message_for(name)}: {consequence}", place, hint=error.hint, length=length)
 
 
 def _error_location(error: BadValueError, value: Any, origin: Origin | None) -> tuple[Origin | None, int]:
@@ -140,7 +142,7 @@ def key_hint(value: Any) -> str:
     return f"write: {match[1]}: {match[2] or match[3]}" if match else ""
 
 
-NAMES = (
+VARIABLE_NAME_RULES = (
     "names start with a letter or underscore and contain only ASCII letters, digits and underscores; true, false, "
     "none and not are reserved"
 )

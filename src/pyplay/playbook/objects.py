@@ -55,7 +55,7 @@ def read_keywords(
         if row.takes in _NESTED_TYPES:
             values[row.name] = value
             continue
-        parsed = read_field(space, row, value, raw.key_origins.get(key), late=kind != keywords.PLAY)
+        parsed = read_field(space, row, value, raw.key_origins.get(key), defer_errors=kind != keywords.PLAY)
         if parsed is None:
             continue
         if row.takes is keywords.Takes.TAGS and not tags_later and any(map(is_template, parsed)):

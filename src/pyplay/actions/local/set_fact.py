@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.options import Options
-from pyplay.playbook.fields import NAMES, invalid_name, is_variable_name
+from pyplay.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
@@ -36,6 +36,6 @@ async def run(call: ActionCall) -> dict[str, Any]:
         raise ActionRefused("No key/value pairs provided, at least one is required for this action to succeed")
     for name in facts:
         if not is_variable_name(name):
-            raise ActionRefused(f"{invalid_name(name)}: {NAMES}")
+            raise ActionRefused(f"{invalid_name(name)}: {VARIABLE_NAME_RULES}")
     facts = {name: value for name, value in facts.items() if not name.startswith("_ansible_")}
     return {"ansible_facts": facts, "_ansible_facts_cacheable": args["cacheable"]}

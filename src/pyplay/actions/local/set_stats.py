@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import REQUEST_KEY, ActionFailed
 from pyplay.actions.options import Options
-from pyplay.playbook.fields import NAMES, invalid_name, is_variable_name
+from pyplay.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
 from pyplay.source.booleans import read_boolean
 from pyplay.source.text import SourceMap, Trusted
 from pyplay.templating.syntax import is_template
@@ -52,7 +52,7 @@ def _render_keys(call: ActionCall, data: Mapping[Any, Any]) -> dict[str, Any]:
     for raw, value in data.items():
         name: Any = call.templar.resolve(Trusted(raw, origins[raw])) if raw in origins and is_template(raw) else raw
         if not is_variable_name(name):
-            raise ActionFailed(f"{invalid_name(name)}: {NAMES}")
+            raise ActionFailed(f"{invalid_name(name)}: {VARIABLE_NAME_RULES}")
         if not name.startswith("_ansible_"):
             values[str(name)] = value
     return values

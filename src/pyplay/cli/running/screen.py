@@ -249,7 +249,7 @@ class Screen:
         from pyplay.cli.running.terminal import QuietTerminal  # noqa: PLC0415  # listings ask nothing
         from pyplay.workers.contract.terminal import ControllerTerminal  # noqa: PLC0415
 
-        return ControllerTerminal(aside=self.is_for_programs) if self.live is None else QuietTerminal(self.live)
+        return ControllerTerminal(use_stderr=self.is_for_programs) if self.live is None else QuietTerminal(self.live)
 
     def remark(self, text: str) -> None:
         """Show a verbose message on standard error, since programs may read standard output."""

@@ -69,7 +69,7 @@ class HostSettings:
 
     values: dict[str, str] = field(default_factory=dict[str, str])
     lists: dict[str, list[str]] = field(default_factory=dict[str, list[str]])
-    places: dict[str, str] = field(default_factory=dict[str, str])
+    place_by_keyword: dict[str, str] = field(default_factory=dict[str, str])
 
     def add(self, setting: SshSetting) -> None:
         """Apply a setting unless an earlier one has set its keyword."""
@@ -79,7 +79,7 @@ class HostSettings:
                 values.append(setting.value)
         elif setting.keyword not in self.values:
             self.values[setting.keyword] = setting.value
-        self.places.setdefault(setting.keyword, setting.place)
+        self.place_by_keyword.setdefault(setting.keyword, setting.place)
 
 
 def parse_line(line: str, place: str) -> SshSetting | None:

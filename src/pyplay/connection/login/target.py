@@ -165,7 +165,7 @@ def plan_login(options: ConnectionOptions, config: Callable[[str | None], SshCon
         fallback_reasons.append(need.reason)
     warnings: list[str] = []
     ignored = settings.values.get("ignoreunknown", "")
-    for keyword, place in settings.places.items():
+    for keyword, place in settings.place_by_keyword.items():
         try:
             warning = check_keyword(keyword, unquoted(settings.values.get(keyword, "")), place, ignored)
         except NeedsSsh as need:
@@ -280,7 +280,7 @@ class _TargetBuilder:
         )
 
     def _place(self, keyword: str) -> str:
-        return self._settings.places.get(keyword, keyword)
+        return self._settings.place_by_keyword.get(keyword, keyword)
 
     def _accumulated_paths(self, keyword: str) -> tuple[str, ...]:
         expanded = [self.expand_path(value) for value in self._settings.lists.get(keyword, ())]

@@ -52,12 +52,12 @@ def ssh_command(
         *_prompt_options(options, can_prompt=can_prompt),
         f"RequestTTY={'force' if pty else 'no'}",
     ]
-    set_keywords = plan.settings.places
-    settings += [override for keyword, override in _OVERRIDES.items() if keyword in set_keywords]
+    user_keywords = plan.settings.place_by_keyword
+    settings += [override for keyword, override in _OVERRIDES.items() if keyword in user_keywords]
     if options.pkcs11_provider:
         settings += ["KbdInteractiveAuthentication=no", "PreferredAuthentications=publickey"]
         settings += ["PasswordAuthentication=no", f"PKCS11Provider={options.pkcs11_provider}"]
-    unknown = ",".join(sorted(set_keywords.keys() - SSH_KEYWORDS.keys()))
+    unknown = ",".join(sorted(user_keywords.keys() - SSH_KEYWORDS.keys()))
     if unknown:  # The user was already warned. Without IgnoreUnknown, ssh would refuse to run.
         settings.append(f"IgnoreUnknown={unknown},{plan.settings.values.get('ignoreunknown', unknown)}")
     argv = [options.ssh_executable, "-E", str(log)]
@@ -69,7 +69,7 @@ def ssh_command(
         ("ServerAliveInterval", plan.target.keepalive),
         ("ServerAliveCountMax", plan.target.keepalive_count),
     ):
-        if keyword.lower() not in set_keywords:
+        if keyword.lower() not in user_keywords:
             argv += ["-o", f"{keyword}={value:.0f}"]
     return [*argv, "--", options.address or options.host, command]
 

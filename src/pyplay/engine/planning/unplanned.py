@@ -17,7 +17,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import SEPARATOR
 from pyplay.source.booleans import read_boolean
 from pyplay.startup.dataclass import replace
-from pyplay.workers.contract.doubts import ANY_VARIABLE, OpenRound
+from pyplay.workers.contract.doubts import ANY_VARIABLE, OpenEndedRound
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -42,15 +42,15 @@ class UnplannedTasks:
         self.changes: defaultdict[str, list[str]] = defaultdict(list)
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Return `rounds`, with each tracked host moved to an `OpenRound` of its own."""
+        """Split `rounds`, so that each host with an open-ended step gets its own `OpenEndedRound`."""
         return [part for work in rounds for part in self._split(task, work)] if self._prefixes else rounds
 
     def _split(self, task: Task, work: Round) -> Iterator[Round]:
         if others := tuple(host for host in work.hosts if host not in self._prefixes):
             yield replace(work, hosts=others)
         for host in filter(self._prefixes.get, work.hosts):
-            unseen = _prefix(task.address).startswith(tuple(self._prefixes[host]))
-            yield OpenRound(task.id, (host,), work.position, unseen, self._variables[host])
+            unplanned = _prefix(task.address).startswith(tuple(self._prefixes[host]))
+            yield OpenEndedRound(task.id, (host,), work.position, unplanned, self._variables[host])
 
     def result_received(self, task: Task, result: TaskResult) -> None:
         """If `task` ran unguarded, record the variables that it set and the tasks that it included."""
@@ -73,7 +73,7 @@ class UnplannedTasks:
 
 
 def _prefix(address: str) -> str:
-    """Return the address prefix of the tasks that the task at `address` includes."""
+    """Return the prefix shared by the addresses of a task and of everything that it includes."""
     return stable_address(address + SEPARATOR)
 
 
@@ -83,7 +83,7 @@ def _is_unguarded(result: TaskResult) -> bool:
 
 def _variables_of(task: Task, result: TaskResult) -> Iterator[str]:
     """Yield the variables that `result` sets."""
-    yield from filter(None, (result.register, *(result.projected or ())))
+    yield from filter(None, (result.register, *(result.register_vars or ())))
     for layer, hosts in result.store.items():
         for name in (name for values in hosts.values() for name in values if not name.startswith("discovered_")):
             yield from (name, f"ansible_{name}", "ansible_facts") if layer == "facts" else (name,)
@@ -93,9 +93,9 @@ def _variables_of(task: Task, result: TaskResult) -> Iterator[str]:
 
 
 def _variables_of_skipped(task: Task) -> Iterator[str]:
-    """Yield the variables that `task` may have set during planning, although the apply skipped it."""
+    """Yield the variables that `task` could have set. The apply skipped it, but the plan may have run it."""
     traits = traits_of(task.resolved_action)
     if traits.layer == "set_facts":
         yield from task.args
-    elif traits.statement or traits.layer == "include_vars":
+    elif traits.statement or traits.layer == "include_vars":  # a statement is an include, an import or `meta`
         yield ANY_VARIABLE

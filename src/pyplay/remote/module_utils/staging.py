@@ -16,7 +16,7 @@ import tempfile
 from pyplay.remote.module_utils import directories, files, trees
 
 PREFIX = ".pyplay-unpacked-"
-_ENTER = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
+_OPEN_DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 _NOT_WRITABLE = (errno.EACCES, errno.EPERM, errno.EROFS)
 
 
@@ -26,7 +26,7 @@ def remove_abandoned(directory: int) -> None:
         if not name.startswith(PREFIX):
             continue
         try:
-            fd = os.open(name, _ENTER, dir_fd=directory)
+            fd = os.open(name, _OPEN_DIRECTORY, dir_fd=directory)
         except OSError:
             continue
         try:
@@ -45,7 +45,7 @@ def _remove(name: str, directory: int) -> None:
             trees.remove(name, directory)
         except FileNotFoundError:
             return
-        except OSError as error:  # a program that the killed run started may still be writing there
+        except OSError as error:  # a killed run may have left a program that still writes there
             if error.errno != errno.ENOTEMPTY or attempt == 19:
                 raise
         else:
@@ -55,7 +55,8 @@ def _remove(name: str, directory: int) -> None:
 class Stage:
     """A context manager for a stage.
 
-    Call `mirror` for each path that the program will write, run the program in `path`, and then call `move`.
+    First call `mirror` for each file that the program will write. Then run the program in the directory `self.path`,
+    and finally call `move`.
     """
 
     def __init__(self, tree: trees.Tree) -> None:
@@ -68,8 +69,10 @@ class Stage:
         self.mirrored_files = {}
         self.directories = {}  # the mirrored directories: {relative path: stat result}
         self.fallback_directory = None  # the file descriptor of the stage's parent, if that is not the tree
-        self.outer = -1  # a private, locked directory; the stage is its subdirectory "d", whose mode may change
-        self.top_stat = os.fstat(tree.fd)  # `close` restores the tree's times from this
+        # A private, locked directory. The stage is its subdirectory "d", so it stays private even if its own mode
+        # changes.
+        self.private_fd = -1
+        self.tree_stat = os.fstat(tree.fd)  # `close` restores the tree's times from this
         try:
             self.name = self._make(tree.fd)
         except OSError as error:
@@ -77,24 +80,24 @@ class Stage:
                 raise
             self.fallback_directory = os.open(tempfile.gettempdir(), os.O_RDONLY | os.O_DIRECTORY)
             self.name = self._make(self.fallback_directory)
-        os.mkdir("d", 0o700, dir_fd=self.outer)
-        self.fd = os.open("d", _ENTER, dir_fd=self.outer)
+        os.mkdir("d", 0o700, dir_fd=self.private_fd)
+        self.fd = os.open("d", _OPEN_DIRECTORY, dir_fd=self.private_fd)
         parent_path = tree.path if self.fallback_directory is None else tempfile.gettempdir()
         self.path = files.descriptor_path(self.fd, os.path.join(parent_path, self.name, "d"))
         self.directories["."] = None
 
     def _make(self, directory_fd: int) -> str:
-        """Create and lock the private directory `self.outer` in the directory `directory_fd`, and return its name."""
+        """Create a private directory in `directory_fd`, open and lock it as `self.private_fd`, and return its name."""
         while True:
             name = PREFIX + os.urandom(6).hex()
-            self.outer = directories.make_private(name, directory_fd)
+            self.private_fd = directories.make_private(name, directory_fd)
             try:
-                fcntl.flock(self.outer, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                fcntl.flock(self.private_fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except OSError:
                 pass  # a file system without locks
-            if os.fstat(self.outer).st_nlink:
+            if os.fstat(self.private_fd).st_nlink:
                 return name
-            os.close(self.outer)  # another run removed it as abandoned before it was locked
+            os.close(self.private_fd)  # another run removed it as abandoned before it was locked
 
     def __enter__(self) -> "Stage":
         return self
@@ -107,46 +110,48 @@ class Stage:
         directory_fd = self.tree.fd if self.fallback_directory is None else self.fallback_directory
         try:
             _remove(self.name, directory_fd)
-            os.utime(self.tree.fd, ns=(self.top_stat.st_atime_ns, self.top_stat.st_mtime_ns))
+            os.utime(self.tree.fd, ns=(self.tree_stat.st_atime_ns, self.tree_stat.st_mtime_ns))
         except OSError:
             pass  # the next run removes it
-        for fd in (self.fd, self.outer, self.fallback_directory):
+        for fd in (self.fd, self.private_fd, self.fallback_directory):
             if fd is not None:
                 os.close(fd)
 
     # Mirroring
 
-    def mirror(self, path: str, whole: bool = False) -> None:
+    def mirror(self, path: str, include_file: bool = False) -> None:
         """Recreate in the stage the directories and symlinks that lead to `path`, which is relative to the tree.
 
-        If `whole` is true, an existing file at `path` is mirrored too, as an empty file with the same times. Raises
-        OSError.
+        If `include_file` is true, an existing file at `path` is mirrored too, as an empty file with the same times.
+        Raises OSError.
         """
-        open_directories, trail = [os.dup(self.tree.fd)], []
+        open_directories, walked_parts = [os.dup(self.tree.fd)], []
         parts, links = _parts(path), 0
         try:
             while parts:
                 part = parts.pop(0)
                 if part == "..":
-                    if not trail:
+                    if not walked_parts:
                         raise OSError(errno.EXDEV, "%s points outside it" % path)
                     os.close(open_directories.pop())
-                    trail.pop()
+                    walked_parts.pop()
                     continue
                 file_stat = files.lstat(part, open_directories[-1])
                 if file_stat is None:
                     return
-                inner = os.path.join(*trail, part)
+                relative_path = os.path.join(*walked_parts, part)
                 if stat.S_ISDIR(file_stat.st_mode):
-                    open_directories.append(os.open(part, _ENTER, dir_fd=open_directories[-1]))
-                    trail.append(part)
-                    self._mirror_directory(inner)
+                    open_directories.append(os.open(part, _OPEN_DIRECTORY, dir_fd=open_directories[-1]))
+                    walked_parts.append(part)
+                    self._mirror_directory(relative_path)
                     continue
-                if not stat.S_ISLNK(file_stat.st_mode) or (whole and not parts):
-                    if parts or whole:
-                        self._add_placeholder(inner, file_stat)
+                if not stat.S_ISLNK(file_stat.st_mode) or (include_file and not parts):
+                    if parts or include_file:
+                        self._add_placeholder(relative_path, file_stat)
                     return
-                link_target = self._mirror_link(part, open_directories[-1], inner, len(trail), bool(parts))
+                link_target = self._mirror_link(
+                    part, open_directories[-1], relative_path, len(walked_parts), bool(parts)
+                )
                 links += 1
                 if link_target is None or links > trees.MAX_LINKS:
                     return
@@ -155,21 +160,21 @@ class Stage:
             for fd in open_directories:
                 os.close(fd)
 
-    def _mirror_directory(self, inner: str) -> None:
-        if inner not in self.directories:
-            os.mkdir(inner, 0o700, dir_fd=self.fd)
-            self.directories[inner] = None
+    def _mirror_directory(self, relative_path: str) -> None:
+        if relative_path not in self.directories:
+            os.mkdir(relative_path, 0o700, dir_fd=self.fd)
+            self.directories[relative_path] = None
 
-    def _add_placeholder(self, inner: str, file_stat: object) -> None:
+    def _add_placeholder(self, relative_path: str, file_stat: object) -> None:
         """Create an empty file in the stage that stands for a file in the tree, and has the same times."""
         try:
-            os.close(os.open(inner, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600, dir_fd=self.fd))
+            os.close(os.open(relative_path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600, dir_fd=self.fd))
         except FileExistsError:
             return
-        os.utime(inner, ns=(file_stat.st_atime_ns, file_stat.st_mtime_ns), dir_fd=self.fd)
-        self._remember_mirrored(inner)
+        os.utime(relative_path, ns=(file_stat.st_atime_ns, file_stat.st_mtime_ns), dir_fd=self.fd)
+        self._remember_mirrored(relative_path)
 
-    def _mirror_link(self, name: str, directory_fd: int, inner: str, depth: int, is_traversed: bool) -> object:
+    def _mirror_link(self, name: str, directory_fd: int, relative_path: str, depth: int, is_traversed: bool) -> object:
         """Recreate a symlink of the tree in the stage, and return its target.
 
         A link that points outside the tree is not mirrored. If the path continues through that link (`is_traversed`),
@@ -184,14 +189,14 @@ class Stage:
         )  # `a/..` could lead anywhere if the program turns `a` into a symlink
         if os.path.isabs(link_target) or not self.tree.stays(link_target, depth):
             if is_traversed:
-                raise OSError(errno.EXDEV, "its link %s points outside it" % inner)
+                raise OSError(errno.EXDEV, "its link %s points outside it" % relative_path)
             return None
         try:
-            os.symlink(link_target, inner, dir_fd=self.fd)
+            os.symlink(link_target, relative_path, dir_fd=self.fd)
         except FileExistsError:
             pass
         else:
-            self._remember_mirrored(inner)
+            self._remember_mirrored(relative_path)
         return link_target
 
     def mirror_file(self, path: str) -> None:
@@ -228,25 +233,25 @@ class Stage:
             return False
         return True
 
-    def _remember_mirrored(self, inner: str) -> None:
-        file_stat = os.lstat(inner, dir_fd=self.fd)
+    def _remember_mirrored(self, relative_path: str) -> None:
+        file_stat = os.lstat(relative_path, dir_fd=self.fd)
         self.mirrored_files[file_stat.st_dev, file_stat.st_ino] = _fingerprint(file_stat)
 
-    def copy_attributes(self, occupied: bool = False) -> None:
+    def copy_attributes(self, keep_nonempty: bool = False) -> None:
         """Copy the attributes of the tree's directories to their mirrors, because new files inherit from them.
 
-        If `occupied` is true, the mirror of a non-empty directory gets a placeholder file. Some tar options treat empty
-        directories differently.
+        If `keep_nonempty` is true, the mirror of a non-empty directory gets a placeholder file. Some tar options treat
+        empty directories differently.
         """
-        for inner in sorted(self.directories, key=len, reverse=True):
-            with trees.Subdirectory(self.tree, inner) as real:
+        for relative_path in sorted(self.directories, key=len, reverse=True):
+            with trees.Subdirectory(self.tree, relative_path) as real:
                 file_stat = os.fstat(real)
-                copy = os.open(inner, _ENTER, dir_fd=self.fd)
+                copy = os.open(relative_path, _OPEN_DIRECTORY, dir_fd=self.fd)
                 try:
-                    if occupied and inner != "." and os.listdir(real):
-                        self._add_placeholder(os.path.join(inner, PREFIX), file_stat)
+                    if keep_nonempty and relative_path != "." and os.listdir(real):
+                        self._add_placeholder(os.path.join(relative_path, PREFIX), file_stat)
                     files.copy_attributes(real, copy, file_stat)
-                    self.directories[inner] = os.fstat(copy)
+                    self.directories[relative_path] = os.fstat(copy)
                 finally:
                     os.close(copy)
 
@@ -260,54 +265,53 @@ class Stage:
         for visit in (self._check, self._merge):
             self._walk(self.fd, self.tree.fd, ".", visit)
 
-    def _walk(self, source: int, target: int, inner: str, visit: object) -> None:
-        """Call `visit` for each entry that the program wrote in one directory of the stage.
+    def _walk(self, source: int, target: int, relative_path: str, visit: object) -> None:
+        """Call `visit` for each entry that the program wrote in the stage's directory `relative_path`.
 
-        `source` and `target` are the file descriptors of that directory in the stage and in the tree. `inner` is its
-        relative path.
+        `source` and `target` are the file descriptors of that directory in the stage and in the tree.
         """
-        now = os.fstat(source)
+        mirror_stat = os.fstat(source)
         if visit == self._merge and os.geteuid() != 0:
-            os.fchmod(source, 0o700)  # the archive's mode may forbid moving files out of it
+            os.fchmod(source, 0o700)  # the program may have made this directory read-only
         for name in sorted(os.listdir(source)):
             file_stat = os.lstat(name, dir_fd=source)
             if self.mirrored_files.get((file_stat.st_dev, file_stat.st_ino)) == _fingerprint(file_stat):
                 continue
-            visit(name, file_stat, source, target, os.path.normpath(os.path.join(inner, name)))
+            visit(name, file_stat, source, target, os.path.normpath(os.path.join(relative_path, name)))
         if visit == self._merge:
-            self._apply_attribute_changes(now, target, inner)
+            self._apply_attribute_changes(mirror_stat, target, relative_path)
 
-    def _descend(self, name: str, source: int, target: int, inner: str, visit: object) -> None:
-        inner_source = os.open(name, _ENTER, dir_fd=source)
+    def _descend(self, name: str, source: int, target: int, relative_path: str, visit: object) -> None:
+        inner_source = os.open(name, _OPEN_DIRECTORY, dir_fd=source)
         try:
-            inner_target = os.open(name, _ENTER, dir_fd=target)
+            inner_target = os.open(name, _OPEN_DIRECTORY, dir_fd=target)
             try:
-                self._walk(inner_source, inner_target, inner, visit)
+                self._walk(inner_source, inner_target, relative_path, visit)
             finally:
                 os.close(inner_target)
         finally:
             os.close(inner_source)
 
-    def _check(self, name: str, file_stat: object, source: int, target: int, inner: str) -> None:
+    def _check(self, name: str, file_stat: object, source: int, target: int, relative_path: str) -> None:
         """Raise OSError if a file would replace a directory that is not empty."""
         existing = files.lstat(name, target)
         if existing is None or not stat.S_ISDIR(existing.st_mode):
             return
         if stat.S_ISDIR(file_stat.st_mode):
-            self._descend(name, source, target, inner, self._check)
+            self._descend(name, source, target, relative_path, self._check)
             return
-        fd = os.open(name, _ENTER, dir_fd=target)
+        fd = os.open(name, _OPEN_DIRECTORY, dir_fd=target)
         try:
             if os.listdir(fd):
-                raise OSError(errno.EISDIR, "%s is a non-empty directory" % inner)
+                raise OSError(errno.EISDIR, "%s is a non-empty directory" % relative_path)
         finally:
             os.close(fd)
 
-    def _merge(self, name: str, file_stat: object, source: int, target: int, inner: str) -> None:
+    def _merge(self, name: str, file_stat: object, source: int, target: int, relative_path: str) -> None:
         existing = files.lstat(name, target)
         if existing is not None and stat.S_ISDIR(existing.st_mode):
             if stat.S_ISDIR(file_stat.st_mode):
-                self._descend(name, source, target, inner, self._merge)
+                self._descend(name, source, target, relative_path, self._merge)
                 return
             os.rmdir(name, dir_fd=target)
         elif existing is not None and stat.S_ISDIR(file_stat.st_mode):
@@ -339,20 +343,20 @@ class Stage:
             os.chown(temporary, file_stat.st_uid, file_stat.st_gid, dir_fd=target, follow_symlinks=False)
         os.rename(temporary, name, src_dir_fd=target, dst_dir_fd=target)
 
-    def _apply_attribute_changes(self, now: object, target: int, inner: str) -> None:
-        """Apply to a tree directory the attribute changes that the program made to its mirror."""
-        before = self.directories.get(inner)
+    def _apply_attribute_changes(self, mirror_stat: object, target: int, relative_path: str) -> None:
+        """If the program changed a mirror's owner, mode or times, make the same change to the real directory."""
+        before = self.directories.get(relative_path)
         if before is None:
             return
-        if (before.st_uid, before.st_gid) != (now.st_uid, now.st_gid):
-            os.fchown(target, now.st_uid, now.st_gid)
-        if before.st_mode != now.st_mode:
-            os.fchmod(target, stat.S_IMODE(now.st_mode))
-        if before.st_mtime_ns != now.st_mtime_ns:
-            if inner == ".":
-                self.top_stat = now
+        if (before.st_uid, before.st_gid) != (mirror_stat.st_uid, mirror_stat.st_gid):
+            os.fchown(target, mirror_stat.st_uid, mirror_stat.st_gid)
+        if before.st_mode != mirror_stat.st_mode:
+            os.fchmod(target, stat.S_IMODE(mirror_stat.st_mode))
+        if before.st_mtime_ns != mirror_stat.st_mtime_ns:
+            if relative_path == ".":
+                self.tree_stat = mirror_stat
             try:
-                os.utime(target, ns=(now.st_atime_ns, now.st_mtime_ns))
+                os.utime(target, ns=(mirror_stat.st_atime_ns, mirror_stat.st_mtime_ns))
             except PermissionError:
                 pass
 
@@ -381,7 +385,7 @@ def _rename(name: str, file_stat: object, source: int, target: int) -> None:
     if not stat.S_ISDIR(file_stat.st_mode) or mode & 0o200 or os.geteuid() == 0:
         os.rename(name, name, src_dir_fd=source, dst_dir_fd=target)
         return
-    fd = os.open(name, _ENTER, dir_fd=source)
+    fd = os.open(name, _OPEN_DIRECTORY, dir_fd=source)
     try:
         os.fchmod(fd, mode | 0o200)
         os.rename(name, name, src_dir_fd=source, dst_dir_fd=target)

@@ -8,7 +8,7 @@ from pyplay.remote.module_utils import files
 
 MAX_LINKS = 40
 """A path with more symlinks than this counts as a loop, as it does in Linux."""
-_ENTER = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
+_OPEN_DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 
 
 def remove(path: str, directory: object = None) -> None:
@@ -29,7 +29,7 @@ def _remove(name: str, directory_fd: int) -> None:
         os.unlink(name, dir_fd=directory_fd)
         return
     try:
-        inner = os.open(name, _ENTER, dir_fd=directory_fd)
+        inner = os.open(name, _OPEN_DIRECTORY, dir_fd=directory_fd)
     except PermissionError:
         os.rmdir(name, dir_fd=directory_fd)  # an empty directory can be removed without read permission
         return
@@ -83,7 +83,7 @@ class Tree:
                     os.close(open_directories.pop())
                     continue
                 try:
-                    open_directories.append(os.open(part, _ENTER, dir_fd=open_directories[-1]))
+                    open_directories.append(os.open(part, _OPEN_DIRECTORY, dir_fd=open_directories[-1]))
                     continue
                 except OSError as error:
                     if error.errno not in (errno.ELOOP, errno.ENOTDIR):
@@ -149,7 +149,7 @@ class Subdirectory:
         if isinstance(parent, Tree):
             self.fd = parent.enter(path)
         else:
-            self.fd = os.open(path, _ENTER, dir_fd=parent)
+            self.fd = os.open(path, _OPEN_DIRECTORY, dir_fd=parent)
 
     def __enter__(self) -> int:
         return self.fd

@@ -1,7 +1,7 @@
 """Convert a plugin's exceptions, exits and timeouts into errors that name its file and line.
 
-This code runs inside the plugin's process. A *step* is one call into the plugin, such as "its setup"; its name appears
-in the error message.
+This code runs inside the plugin's process. A *step* is one call into the plugin. The `step` argument describes that
+call for error messages: "its setup" gives "the plugin failed in its setup".
 """
 
 from __future__ import annotations

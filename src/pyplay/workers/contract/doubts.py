@@ -1,8 +1,8 @@
 """The extra information that the engine sends to workers about the uncertain parts of a plan.
 
 A `Round` is the engine's request to run one task on some hosts. While a plan is made, a `PlanRound` is sent instead.
-During an apply, an `OpenRound` is sent for hosts whose plan is *open-ended*. Such a plan has a step that may add tasks
-or variables that could not be predicted.
+During an apply, an `OpenEndedRound` is sent for hosts whose plan is *open-ended*. Such a plan has a step that may add
+tasks or variables that could not be predicted.
 """
 
 from __future__ import annotations
@@ -44,12 +44,12 @@ ANY_VARIABLE = "*"
 
 
 @dataclass(frozen=True, slots=True)
-class OpenRound(Round):
+class OpenEndedRound(Round):
     """A round that is sent during an apply, for a host whose plan is open-ended.
 
-    `unseen` means that the task is not part of the plan. `variables` names the variables that may differ from the plan.
-    `ANY_VARIABLE` in that set stands for all variables.
+    `unplanned` means that the task is not part of the plan. `variables` names the variables that may differ from the
+    plan. `ANY_VARIABLE` in that set stands for all variables.
     """
 
-    unseen: bool = False
+    unplanned: bool = False
     variables: frozenset[str] = frozenset()

@@ -116,7 +116,7 @@ class TaskResult:
     private: bool = False
     name: str = ""  # the task's name, rendered
     register: str | None = None
-    projected: dict[str, Any] | None = None  # the variables computed by a `register` mapping
+    register_vars: dict[str, Any] | None = None  # the variables computed by a `register` mapping
     delegate: str | None = None  # the inventory name of the delegate, if the task was delegated
     delegate_address: str | None = None  # the delegate's ansible_host, if it has one
     store: dict[str, dict[str, dict[str, Any]]] = field(default_factory=dict[str, dict[str, dict[str, Any]]])
@@ -140,5 +140,5 @@ class TaskResult:
     def without_requests(self) -> TaskResult:
         """Return a copy without the values that only the engine acts on."""
         return replace(
-            self, store={}, projected=None, includes=(), add_hosts=(), add_groups=(), stats=(), steps=(), notes=None
+            self, store={}, register_vars=None, includes=(), add_hosts=(), add_groups=(), stats=(), steps=(), notes=None
         )

@@ -51,16 +51,16 @@ def _end_the_run() -> bool:
 class ControllerTerminal:
     """The controller's real terminal. Reads standard input, and writes to standard output.
 
-    If `aside` is set, it writes to standard error instead, which keeps machine-readable output clean.
+    If `use_stderr` is set, it writes to standard error instead, which keeps machine-readable output clean.
     """
 
-    def __init__(self, *, aside: bool = False) -> None:
-        self._aside = aside
+    def __init__(self, *, use_stderr: bool = False) -> None:
+        self._use_stderr = use_stderr
 
     def _write(self, text: str) -> None:
-        if self._aside:
+        if self._use_stderr:
             sys.stdout.flush()  # earlier output must appear first
-        stream = sys.stderr if self._aside else sys.stdout
+        stream = sys.stderr if self._use_stderr else sys.stdout
         stream.write(text)
         stream.flush()
 
@@ -77,7 +77,7 @@ class ControllerTerminal:
         self._write(text + "\n")
 
     def ask(self, text: str, *, echo: bool) -> str | None:
-        """Show `text` and return the line typed. Input is on the same line if `text` ends with a space.
+        """Show `text` and return the line typed. If `text` ends with a space, the user types on the same line.
 
         If standard input is not a terminal, return its next line, or None at its end. Raises KeyboardInterrupt for
         Ctrl+C.
@@ -139,7 +139,7 @@ def _format_prompt(text: str) -> str:
 
 
 def _read_key(deadline: float | None) -> str | None:
-    """Return the next character typed, None when `deadline` (monotonic) has passed or the input has ended."""
+    """Return the next character typed. Return None if the input ends or the monotonic `deadline` passes."""
     timeout = None if deadline is None else max(0.0, deadline - time.monotonic())
     ready, _, _ = select.select([0], [], [], timeout)
     if not ready:

@@ -23,7 +23,7 @@ from pyplay.plan.values import differences, is_known, to_stored
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.workers.contract import outcome
-from pyplay.workers.contract.doubts import OpenRound
+from pyplay.workers.contract.doubts import OpenEndedRound
 from pyplay.workers.planning.examine import Finding, Terms, examine
 from pyplay.workers.planning.exemption import PlanExemption
 from pyplay.workers.planning.ledger import late_intents
@@ -66,16 +66,16 @@ class ApplyMode(RunMode):
 
     def __init__(self, plan: Plan, options: ApplyOptions) -> None:
         self._plan, self._options = plan, options
-        self._open_rounds: dict[tuple[str, int], OpenRound] = {}
+        self._open_ended_rounds: dict[tuple[str, int], OpenEndedRound] = {}
 
     @cached_property
     def _approvals(self) -> Approvals:
         return Approvals(self._plan)
 
     def begin(self, work: Round) -> None:
-        """If `work` is an `OpenRound`, remember it. It says how far its task may deviate from the plan."""
-        if isinstance(work, OpenRound):
-            self._open_rounds.update({(host, work.task_id): work for host in work.hosts})
+        """If `work` is an `OpenEndedRound`, remember it. It says how far its task may deviate from the plan."""
+        if isinstance(work, OpenEndedRound):
+            self._open_ended_rounds.update({(host, work.task_id): work for host in work.hosts})
 
     @cached_property
     def _lifecycle_addresses(self) -> set[str]:
@@ -89,10 +89,10 @@ class ApplyMode(RunMode):
         """Return a run of `task` on `host` that is checked against the plan."""
         item = partial(_AppliedLifecycleItem, mode=self) if task.lifecycle or self._replaces(task) else AppliedItem
         item = partial(item, approvals=self._approvals, apply_options=self._options)
-        work = self._open_rounds.get((host, task.id))
+        work = self._open_ended_rounds.get((host, task.id))
         if work is None:
             return RecordedTask(context, task, host, gate, item)
-        exemption = PlanExemption(() if self._options.strict else work.variables, unseen=work.unseen)
+        exemption = PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)
         if task.lifecycle:
             item = partial(item, mode=_TriggerMode(self, exemption))
         return _OpenTask(context, task, host, gate, partial(item, exemption=exemption), exemption=exemption)

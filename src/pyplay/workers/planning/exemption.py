@@ -2,7 +2,7 @@
 
 A task is exempt if it is not part of the plan, for example because it comes from an include that could not be resolved.
 A task is also exempt if it reads a variable that an exempt task has set. `engine.planning.unplanned` tracks those tasks
-and variables, and sends them to the worker in an `OpenRound`.
+and variables, and sends them to the worker in an `OpenEndedRound`.
 """
 
 from __future__ import annotations
@@ -21,13 +21,13 @@ if TYPE_CHECKING:
 class PlanExemption:
     """Decides whether one task is exempt from the plan's checks.
 
-    If `unseen` is set, the task is not part of the plan and is exempt at once. Otherwise it becomes exempt when it
+    If `unplanned` is set, the task is not part of the plan and is exempt at once. Otherwise it becomes exempt when it
     reads one of `variables`.
     """
 
-    def __init__(self, variables: Collection[str] = (), *, unseen: bool = False) -> None:
+    def __init__(self, variables: Collection[str] = (), *, unplanned: bool = False) -> None:
         self._variables = variables
-        self.granted = unseen or ANY_VARIABLE in variables
+        self.granted = unplanned or ANY_VARIABLE in variables
 
     def watching(self, base: Templar) -> Templar:
         """Return a templar like `base` that grants the exemption when one of the variables is read."""

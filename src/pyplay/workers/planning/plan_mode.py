@@ -193,7 +193,7 @@ class _PlannedTask(RecordedTask):
         )
         if unknown is None:
             return await super()._with_projections(finished, result)
-        return replace(finished, projected=dict.fromkeys(self._templates, unknown.derived(defined=True)))
+        return replace(finished, register_vars=dict.fromkeys(self._templates, unknown.derived(defined=True)))
 
     async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
         """Return the task's result.
@@ -206,11 +206,11 @@ class _PlannedTask(RecordedTask):
         predicted = (
             result[PREDICTED_RESULT_KEY] if PREDICTED_RESULT_KEY in result else self._predicted_loop_result(result)
         )
-        projected = {finished.register: predicted} if finished.register else finished.projected
+        register_vars = {finished.register: predicted} if finished.register else finished.register_vars
         if self._failure_vars:  # ansible_failed_task and ansible_failed_result stay set after the rescue
-            projected = self._failure_vars | (projected or {})
+            register_vars = self._failure_vars | (register_vars or {})
         plain = {**outcome.without_internal_keys(result), MAY_NOT_CHANGE: predicted["changed"] is not True}
-        return replace(finished, register=None, projected=projected, result=plain)
+        return replace(finished, register=None, register_vars=register_vars, result=plain)
 
     def _trim_result(self, result: dict[str, Any]) -> dict[str, Any]:
         """Return the part of `result` that the controller uses. A plan shows steps instead of results."""

@@ -1,6 +1,6 @@
 """Adapt a user's become plugin to the `BecomeMethod` interface of `connection.become`.
 
-The plugin's code runs in a separate process, wrapped in the class `_Guest`. The worker asks that process to build the
+The plugin runs in a separate process, where a `_PluginWrapper` holds it. The worker asks that process to build the
 command line and to recognize password prompts in the output.
 """
 
@@ -28,7 +28,8 @@ if TYPE_CHECKING:
 
     from pyplay.workers.plugins.plugin_code import PluginCode
 
-_RAW_TERMINAL = "test -t 0 && stty raw -echo -iexten; "  # run0 and machinectl insert their own terminal
+# run0 and machinectl run the command in a new terminal. Make that terminal raw, so that data passes through unchanged.
+_RAW_TERMINAL = "test -t 0 && stty raw -echo -iexten; "
 _PLAIN_USER = re.compile(r"[\w.@][\w.@+\\-]*\$?")
 _WANTS_TERMINAL = re.compile(rb"(?i)(must have|no|not) (a )?(tty|terminal)|(tty|terminal) is required|from a terminal")
 _CHECK_SECONDS = 5  # short, because the event loop waits while a plugin checks output
@@ -47,9 +48,9 @@ def with_become_plugin(
         "become_pass": options.become_password,
     }
     values = read_options(plugin, sources, keywords)
-    general = {"user": become.user, "pass": become.password, "exe": become.exe, "flags": become.flags}
+    standard_options = {"user": become.user, "pass": become.password, "exe": become.exe, "flags": become.flags}
     # fill in the options that the plugin does not document
-    values = {f"become_{name}": value for name, value in general.items()} | values
+    values = {f"become_{name}": value for name, value in standard_options.items()} | values
     user = str(values.get("become_user") or become.user)
     if not _PLAIN_USER.fullmatch(user):  # plugins put it into a shell line unquoted
         message = f"{sources.host}: become_user is not a valid user name: {user!r}"
@@ -87,7 +88,7 @@ class _PluginMethod:
         code, seconds = configured.plugin, configured.seconds
         inner = for_login_shell([DEFAULT_SHELL, "-c", f"{_RAW_TERMINAL}exec {shlex.join(argv)}"])[-1]
         with self._as_become_error():
-            self._process = PluginProcess(code.file, code.plugin_env, lambda _: _Guest(code), session=True)
+            self._process = PluginProcess(code.file, code.plugin_env, lambda _: _PluginWrapper(code), session=True)
             arguments = configured.values, inner, seconds
             self._line, self.pty = self._process.call("build_become_command", "build", *arguments, seconds=seconds)
 
@@ -122,7 +123,7 @@ class _PluginMethod:
             raise BecomeError(self.name, self._become.user, f"{reason} ({diagnostic.origin})") from error
 
 
-class _Guest:
+class _PluginWrapper:
     """Holds the plugin object inside the plugin's process. The worker calls these methods by name."""
 
     def __init__(self, code: PluginCode) -> None:

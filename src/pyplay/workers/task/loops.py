@@ -7,7 +7,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.playbook.fields import NAMES, invalid_name, is_variable_name
+from pyplay.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
 from pyplay.playbook.model import LoopControl
 from pyplay.source.prefixes import short_name
 from pyplay.source.text import TemplateKey, origin_of
@@ -127,7 +127,9 @@ def _variable_name(control: LoopControl, templar: Templar, raw: Any, keyword: st
     name = resolve_keyword(templar, raw, keyword)
     if not is_variable_name(name):
         origin = origin_of(raw) or control.origin
-        raise PlaybookError.of("loop-variable", f"Invalid '{keyword}': {invalid_name(name)}", origin, help=NAMES)
+        raise PlaybookError.of(
+            "loop-variable", f"Invalid '{keyword}': {invalid_name(name)}", origin, help=VARIABLE_NAME_RULES
+        )
     return str(name)
 
 

@@ -361,12 +361,12 @@ class TaskRun:
         if finished.looped:
             task_value["loop_result"] = outcome.without_internal_keys(result)
         templar = self._base.with_vars({**self._loop_state.overlay, TASK: task_value})
-        projected, errors = await self._context.evaluator.run(project, templar, self._templates)
+        register_vars, errors = await self._context.evaluator.run(project, templar, self._templates)
         if errors:
             result.pop("skipped", None)
             result.update(failed=True, msg="; ".join(errors))
             finished = replace(finished, failed=True, skipped=False, ignored=self._is_ignored(unreachable=False))
-        return replace(finished, projected=projected)
+        return replace(finished, register_vars=register_vars)
 
     def _with_requests(self, finished: TaskResult) -> TaskResult:
         """Return the result with the requests of add_host, group_by and set_stats attached."""

@@ -276,7 +276,7 @@ class LifecycleItem(RecordedItem):
         values = (
             {action_result.register: outcome.without_internal_keys(action_result.result)}
             if action_result.register
-            else action_result.projected or {}
+            else action_result.register_vars or {}
         )
         self._loop_state.store.merge(action_result.store)
         self._loop_state.store.merge({"set_facts": {self._host: values}})
