@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import field
 from typing import Any
 
@@ -95,7 +96,8 @@ def _aggregate(old: Any, new: Any) -> Any:
     if isinstance(old, list) and isinstance(new, list):
         return [*old, *new]
     if isinstance(old, (int, float)) and isinstance(new, (int, float)):
-        return old + new
+        with suppress(OverflowError):  # a host may report an integer that is too large for a float
+            return old + new
     if isinstance(old, str) and isinstance(new, str):
         return old + new
     return new

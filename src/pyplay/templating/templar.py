@@ -21,6 +21,7 @@ from pyplay.templating import conditional, errors, lookup_call, text_files
 from pyplay.templating.atoms import ATOMS, AtomList
 from pyplay.templating.context import VarsView
 from pyplay.templating.defined import defined_members
+from pyplay.templating.integers import MAY_HOLD_INTEGERS, check_integers
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.lookups.search import find_file, search_directories
 from pyplay.templating.omit import OMIT
@@ -382,6 +383,8 @@ class Templar:
         stack.append(entry)
         try:
             value = compiled.run(self)
+            if value.__class__ in MAY_HOLD_INTEGERS:
+                check_integers(value, template)
         except UndefinedUse as error:
             value = error.undefined
         except PyplayError as error:

@@ -215,3 +215,17 @@ def test_a_long_string_is_not_parsed_as_the_list_of_a_loop(pyplay: CommandLine) 
     - {assert: {that: item is string, quiet: true}, with_items: '{{ lied.stdout }}', no_log: true}
     """
     assert pyplay.play(tasks).code == 0
+
+
+def test_a_huge_number_fails_only_the_tasks_that_compute_with_it(pyplay: CommandLine) -> None:
+    answers(pyplay, huge=10**4299, large=10**400)
+    tasks = """
+    - {evil: , register: lied}
+    - {debug: , name: "{{ lied.huge * 1024 }}"}
+    - {debug: , loop: ["{{ lied.huge * 1024 }}"], ignore_errors: true}
+    - {debug: , loop: "{{ [{'a': lied.huge * 1024}] }}", ignore_errors: true}
+    - {set_stats: {data: {sum: "{{ item }}"}}, loop: [1.5, "{{ lied.large }}"]}
+    """
+    done = pyplay.play(tasks)
+    assert done.code == 0, done.out + done.err
+    assert done.out.count("a number of more than 14000 bits") == 3

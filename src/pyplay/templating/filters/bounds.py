@@ -6,14 +6,13 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.source.blocking import require_thread
 from pyplay.templating.filters.errors import FilterError
+from pyplay.templating.integers import MAX_INT_BITS
 
 if TYPE_CHECKING:
     from collections.abc import Collection
 
 MAX_DEPTH = 100
 """The maximum nesting depth, the same as for task results. Templates and reporters walk data recursively."""
-MAX_INT_BITS = 14_000
-"""The maximum size of an integer. Python refuses to convert one of more than 4,300 digits to text."""
 MAX_JSON_VALUES, MAX_YAML_VALUES = 5_000_000, 1_000_000
 """The most values in a text. While it is parsed, one takes about 70 bytes in JSON and 600 in YAML."""
 _MANY_VALUES = 10_000  # more than this take too long for the event loop
