@@ -1,8 +1,8 @@
 """Parse the module name and arguments of a task, in every syntax that Ansible accepts.
 
 The task parser calls `read_action`. Free-form text is stored as the argument `_raw_params` (`RAW`). A single template
-that supplies all options is stored as `_variable_params` (`VARIABLE`). Errors are recorded in `space`, the state that
-the parsers share.
+that supplies all options is stored as `_variable_params` (`VARIABLE`). Errors are recorded in `workspace`, the state
+that the parsers share.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ class ActionUse:
     is_long_form: bool = False
 
 
-def read_action(space: Workspace, raw: SourceMap, key: str) -> ActionUse | None:
+def read_action(workspace: Workspace, raw: SourceMap, key: str) -> ActionUse | None:
     """Return the module named by `key` in the task `raw`, or record an error and return None.
 
     Accepts `module: …`, `action: module key=value`, `action: {module: …}`, the same with `local_action`, and `args`.
@@ -55,7 +55,7 @@ def read_action(space: Workspace, raw: SourceMap, key: str) -> ActionUse | None:
     value, origin = raw[key], raw.key_origins.get(key) or raw.origin
     local = key == "local_action"
     if is_long_form := local or key == "action":
-        split = _split_action(space, key, value, origin)
+        split = _split_action(workspace, key, value, origin)
         if split is None:
             return None
         name, value = split
@@ -65,12 +65,12 @@ def read_action(space: Workspace, raw: SourceMap, key: str) -> ActionUse | None:
     use = ActionUse(
         name=name if is_template(name) else str(name), origin=origin, local=local, is_long_form=is_long_form
     )
-    if not _add_module_value(space, use, value) or not _add_args_keyword(space, use, raw):
+    if not _add_module_value(workspace, use, value) or not _add_args_keyword(workspace, use, raw):
         return None
     return use
 
 
-def _split_action(space: Workspace, key: str, value: Any, origin: Origin | None) -> tuple[str, Any] | None:
+def _split_action(workspace: Workspace, key: str, value: Any, origin: Origin | None) -> tuple[str, Any] | None:
     """Split the value of `action` or `local_action` into the module name and its arguments.
 
     If the value is invalid, record an error and return None.
@@ -79,7 +79,7 @@ def _split_action(space: Workspace, key: str, value: Any, origin: Origin | None)
         name, rest = _first_word(str(value).strip())
         return Trusted(name, origin_of(value)), Trusted(rest, origin_of(value))
     if is_map(value) and isinstance(module := value.get("module"), str):
-        space.deprecate("action-mapping", origin_of(value) or origin, key=key)
+        workspace.deprecate("action-mapping", origin_of(value) or origin, key=key)
         mapping: dict[str, Any] = value
         origins = value.key_origins if isinstance(value, SourceMap) else {}
         rest = SourceMap({k: v for k, v in mapping.items() if k != "module"}, origin_of(value), origins)
@@ -89,7 +89,7 @@ def _split_action(space: Workspace, key: str, value: Any, origin: Origin | None)
         if text:
             rest.update({k: v for k, v in parse_kv(Trusted(text, origin_of(module))).items() if k not in rest})
         return name, rest
-    space.error(
+    workspace.error(
         "bad-value", f"'{key}' takes a module name and its arguments, not {describe(value)}", origin,
         hint="use the module name as the key: 'module: {option: value}'",
     )  # fmt: skip
@@ -125,7 +125,7 @@ def _merge_args(options: SourceMap) -> None:
                 options.key_origins[key] = origins[key]
 
 
-def _add_module_value(space: Workspace, use: ActionUse, value: Any) -> bool:
+def _add_module_value(workspace: Workspace, use: ActionUse, value: Any) -> bool:
     """Add the arguments written under the module's name to `use`. Return whether they are valid."""
     if value is None or value == "":
         return True
@@ -134,28 +134,28 @@ def _add_module_value(space: Workspace, use: ActionUse, value: Any) -> bool:
         return True
     if not isinstance(value, str):
         if is_list(value):
-            space.error(
+            workspace.error(
                 "bad-arguments", f"module '{use.name}' takes a mapping of options, not a list",
                 origin_of(value) or use.origin, hint="write 'option: value' lines without '-'",
             )  # fmt: skip
             return False
         value = Trusted(str(value).lower() if isinstance(value, bool) else str(value), use.origin)
-    return _add_text(space, use, value)
+    return _add_text(workspace, use, value)
 
 
-def _add_text(space: Workspace, use: ActionUse, text: str) -> bool:
+def _add_text(workspace: Workspace, use: ActionUse, text: str) -> bool:
     """Add arguments that are given as one string, such as `src=a dest=b`. Return whether they are valid."""
     is_free_form = builtin.takes_free_form(use.name)
     stripped = str(text).strip()
     if not is_free_form and is_one_template(stripped):
-        _add_template(space, use, text)
+        _add_template(workspace, use, text)
         return True
     count_before = len(use.args)
-    with space.recording_errors():
+    with workspace.recording_errors():
         options = builtin.RAW_OPTIONS if builtin.takes_command_line(use.name) else None
         parsed = parse_kv(text, raw_options=options)
         if RAW in parsed and not is_free_form and builtin.is_builtin(use.name) and not is_template(parsed[RAW]):
-            space.warn(
+            workspace.warn(
                 "free-form", f"module '{use.name}' takes no free-form arguments: the task will fail",
                 origin_of(text) or use.origin,
                 label=f"'{parsed[RAW]}' is not an option", length=len(stripped) if "\n" not in stripped else 0,
@@ -166,7 +166,7 @@ def _add_text(space: Workspace, use: ActionUse, text: str) -> bool:
     return len(use.args) > count_before
 
 
-def _add_args_keyword(space: Workspace, use: ActionUse, raw: SourceMap) -> bool:
+def _add_args_keyword(workspace: Workspace, use: ActionUse, raw: SourceMap) -> bool:
     """Add the task's `args` to `use`. Arguments under the module's key take precedence."""
     value = raw.get("args")
     if value is None:
@@ -177,18 +177,18 @@ def _add_args_keyword(space: Workspace, use: ActionUse, raw: SourceMap) -> bool:
         _add_options(use, {k: v for k, v in mapping.items() if k not in use.args}, origins)
         return True
     if is_template(value):
-        _add_template(space, use, value)
+        _add_template(workspace, use, value)
         return True
     origin = origin_of(value) or raw.key_origins.get("args")
-    space.error("bad-value", f"'args' takes a mapping, not {describe(value)}", origin, hint=key_hint(value))
+    workspace.error("bad-value", f"'args' takes a mapping, not {describe(value)}", origin, hint=key_hint(value))
     return False
 
 
-def _add_template(space: Workspace, use: ActionUse, template: str) -> None:
+def _add_template(workspace: Workspace, use: ActionUse, template: str) -> None:
     """Accept one template that supplies all options, and warn if a host's facts could override its variables."""
     use.args.setdefault(VARIABLE, template)
-    if space.settings.inject_facts_as_vars:
-        space.warn(
+    if workspace.settings.inject_facts_as_vars:
+        workspace.warn(
             "template-args",
             "using one template for all of a task's options is unsafe: a host's fact could override the variable",
             origin_of(template) or use.origin,
@@ -204,37 +204,37 @@ def _add_options(use: ActionUse, options: Mapping[Any, Any], origins: Mapping[An
             use.origins[str(name)] = origin
 
 
-def check_names(space: Workspace, use: ActionUse, short: str) -> None:
+def check_names(workspace: Workspace, use: ActionUse, short: str) -> None:
     """Record an error for each reserved argument name, and warn about reserved fact names."""
     for name in use.args:
         if name.startswith("_ansible_"):
             message = f"'{name}' is not allowed: names that start with '_ansible_' are reserved"
-            space.error("reserved-name", message, use.origins.get(name) or use.origin, length=len(name))
+            workspace.error("reserved-name", message, use.origins.get(name) or use.origin, length=len(name))
     if short == "set_fact":
         for name in use.args:
             if name in RESERVED:
-                space.services.warn(reserved_variable(name, use.origins.get(name)))
+                workspace.services.warn(reserved_variable(name, use.origins.get(name)))
 
 
-def check_options(space: Workspace, use: ActionUse, valid_names: tuple[str, ...]) -> None:
+def check_options(workspace: Workspace, use: ActionUse, valid_names: tuple[str, ...]) -> None:
     """Record an error for each unknown option of an include or import."""
     for name in use.args:
         if name not in valid_names and name not in (RAW, VARIABLE):
             origin, length = text_place.name_place(name, use.args, use.origins)
-            space.error(
+            workspace.error(
                 "unknown-option", f"'{use.name}' has no option '{name}'", origin or use.origin,
                 length=length, hint=did_you_mean(name, valid_names) or "variables go under 'vars'",
             )  # fmt: skip
 
 
-def check_meta(space: Workspace, use: ActionUse) -> None:
+def check_meta(workspace: Workspace, use: ActionUse) -> None:
     """Record an error if the `meta` action is unknown."""
     action = use.args.get(RAW)
     if is_template(action):
         return
     if action not in builtin.META_ACTIONS:
         choices = builtin.META_ACTIONS
-        space.error(
+        workspace.error(
             "unknown-meta", f"unknown meta action '{action}'" if action else "'meta' needs an action",
             origin_of(action) or use.origin, length=len(str(action or "")),
             hint=did_you_mean(str(action), choices) or f"choose from {', '.join(choices)}",

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 GROUP_PREFIX = "group/"
 
 
-def check_defaults(space: Workspace, levels: Iterable[Any], context: Context | None) -> None:
+def check_defaults(workspace: Workspace, levels: Iterable[Any], context: Context | None) -> None:
     """Record an error for each name in `module_defaults` that is neither a module nor a group of modules.
 
     `levels` holds the mappings in the keyword's value. A role that is parsed later may supply a module, so an unknown
@@ -28,11 +28,11 @@ def check_defaults(space: Workspace, levels: Iterable[Any], context: Context | N
     for level in levels:
         if is_map(level):
             for key in level:
-                _check_name(space, level, key, context)
+                _check_name(workspace, level, key, context)
 
 
 def _check_name(
-    space: Workspace, level: dict[Any, Any], key: Any, context: Context | None, *, at_end: bool = False
+    workspace: Workspace, level: dict[Any, Any], key: Any, context: Context | None, *, at_end: bool = False
 ) -> None:
     name = str(key)
     if "{{" in name or builtin.is_builtin(name):
@@ -42,14 +42,14 @@ def _check_name(
     collections = context.fields.get("collections", ()) if context is not None else ()
     try:
         if name.startswith(GROUP_PREFIX):
-            space.services.check_group(name.removeprefix(GROUP_PREFIX))
+            workspace.services.check_group(name.removeprefix(GROUP_PREFIX))
         else:
-            space.services.route_module(name, collections, roles)
+            workspace.services.route_module(name, collections, roles)
     except PlaybookError as error:
         if not at_end and error.diagnostics[0].code == "unknown-module":
-            space.defer_check(partial(_check_name, space, level, key, context, at_end=True))
+            workspace.defer_check(partial(_check_name, workspace, level, key, context, at_end=True))
             return
         origins = level.key_origins if isinstance(level, SourceMap) else {}
         for diagnostic in error.diagnostics:
             origin = origins.get(key) or origin_of(level)
-            space.error(diagnostic.code, diagnostic.message, origin, length=len(name), hint=diagnostic.help)
+            workspace.error(diagnostic.code, diagnostic.message, origin, length=len(name), hint=diagnostic.help)

@@ -37,8 +37,8 @@ class ImportRole(Protocol):
 class StaticImports:
     """Replaces each import_tasks and import_role with the tasks that it imports."""
 
-    def __init__(self, space: Workspace, parse_list: ParseList, import_role: ImportRole) -> None:
-        self.space, self.parse_list, self.import_role = space, parse_list, import_role
+    def __init__(self, workspace: Workspace, parse_list: ParseList, import_role: ImportRole) -> None:
+        self.workspace, self.parse_list, self.import_role = workspace, parse_list, import_role
 
     def expand(
         self, short: str, raw: SourceMap, use: ActionUse, values: dict[str, Any], context: Context
@@ -57,65 +57,67 @@ class StaticImports:
     def _check_keywords(self, raw: SourceMap, use: ActionUse) -> None:
         for key in map(str, raw):
             if key == "loop" or key.startswith(keywords.LOOP_PREFIX):
-                self.space.error(
+                self.workspace.error(
                     "loop-on-import", f"'{use.name}' is expanded at parse time, so it cannot loop with '{key}'",
                     raw.key_origins.get(key), length=len(key), hint=f"use '{use.name.replace('import', 'include')}'",
                 )  # fmt: skip
             elif (row := keywords.KEYWORDS.get(key)) and not (row.inherited or row.on_import):
-                self.space.warn(
+                self.workspace.warn(
                     "no-effect", f"'{key}' has no effect on '{use.name}'", raw.key_origins.get(key), length=len(key),
                     hint="an import is not a task itself: put the keyword on the imported tasks",
                 )  # fmt: skip
 
     def _expand_tasks(self, use: ActionUse, context: Context, variables: Any) -> list[Task | Block]:
-        check_options(self.space, use, ("file",))
+        check_options(self.workspace, use, ("file",))
         raw_name = use.args.get("file", use.args.get(RAW))
         name = self._render_target(raw_name, use, context)
         if name is None:
             return []
-        path = find_tasks_file(self.space, name, context, static=True)
+        path = find_tasks_file(self.workspace, name, context, static=True)
         if path is None:
             report_missing_tasks_file(
-                self.space, name, context, use.origins.get(RAW) or use.origins.get("file") or use.origin
+                self.workspace, name, context, use.origins.get(RAW) or use.origins.get("file") or use.origin
             )
             return []
         origin = use.origins.get(RAW) or use.origins.get("file") or use.origin
         if (cycle := context.trail.find_cycle(path, origin)) is not None:
             self._report_cycle(cycle, use)
             return []
-        with self.space.recording_errors():
+        with self.workspace.recording_errors():
             inner = context.enter_file(path, name, origin, arguments=variables)
-            return self.parse_list(self.space.read(path), inner, path, None)
+            return self.parse_list(self.workspace.read(path), inner, path, None)
         return []
 
     def _expand_role(
         self, raw: SourceMap, use: ActionUse, values: dict[str, Any], context: Context
     ) -> list[Task | Block]:
-        check_options(self.space, use, tuple(name for name in builtin.ROLE_OPTIONS if name != "apply"))
+        check_options(self.workspace, use, tuple(name for name in builtin.ROLE_OPTIONS if name != "apply"))
         options = dict(use.args)
         name = self._render_target(options.pop("name", None) or options.pop("role", None), use, context)
         if name is None:
             return []
         for option in ("tasks_from", "vars_from", "defaults_from", "handlers_from"):
             if is_template(options.get(option)):
-                with self.space.recording_errors():
-                    options[option] = self.space.render_name(
-                        options[option], context.static_variables(self.space.extra_vars)
+                with self.workspace.recording_errors():
+                    options[option] = self.workspace.render_name(
+                        options[option], context.static_variables(self.workspace.extra_vars)
                     )
         return list(self.import_role(name, options, values, context, use.origin or raw.origin))
 
     def _render_target(self, raw_name: Any, use: ActionUse, context: Context) -> str | None:
         """Return the rendered import target, or record an error and return None."""
         if not isinstance(raw_name, str) or not raw_name.strip():
-            self.space.error("no-target", f"'{use.name}' does not say what to import", use.origin, length=len(use.name))
+            self.workspace.error(
+                "no-target", f"'{use.name}' does not say what to import", use.origin, length=len(use.name)
+            )
             return None
-        with self.space.recording_errors():
-            name = self.space.render_name(raw_name, context.static_variables(self.space.extra_vars))
+        with self.workspace.recording_errors():
+            name = self.workspace.render_name(raw_name, context.static_variables(self.workspace.extra_vars))
             return str(name).strip()
         return None
 
     def _report_cycle(self, cycle: Cycle, use: ActionUse) -> None:
-        self.space.error(
+        self.workspace.error(
             "import-cycle", f"these files import each other: {format_cycle(cycle.names)}",
             use.origin, length=len(use.name),
             hint="use 'include_tasks' for an import that depends on a condition",

@@ -45,27 +45,27 @@ class PlaybookLoader:
         extra_vars: Mapping[str, Any] | None = None,
         vault: VaultSecrets | None = None,
     ) -> None:
-        self._space = Workspace(settings, services, extra_vars=extra_vars or {}, vault=vault)
-        self._roles = RoleParser(self._space)
+        self._workspace = Workspace(settings, services, extra_vars=extra_vars or {}, vault=vault)
+        self._roles = RoleParser(self._workspace)
         self._tasks = self._roles.tasks
-        self._plays = PlayParser(self._space, self._tasks, self._roles)
-        self.tasks: dict[int, Task] = self._space.tasks
-        self.rescues = self._space.rescues
-        self.roles: dict[int, Role] = self._space.roles
-        self.plays: dict[int, Play] = self._space.plays
+        self._plays = PlayParser(self._workspace, self._tasks, self._roles)
+        self.tasks: dict[int, Task] = self._workspace.tasks
+        self.rescues = self._workspace.rescues
+        self.roles: dict[int, Role] = self._workspace.roles
+        self.plays: dict[int, Play] = self._workspace.plays
 
     def load_playbook(self, path: str) -> list[Play]:
         """Return the plays of the playbook at `path`, with imports expanded.
 
         Raises PlaybookError with every error found.
         """
-        with self._space.collecting_errors():
+        with self._workspace.collecting_errors():
             return self._plays.parse_file(outside.named_by_user(outside.abspath(path)))
         return []
 
     def read_file(self, path: str) -> Any:
         """Return the contents of the YAML file at `path`. Each file is parsed only once. Raises PlaybookError."""
-        return self._space.read(path)
+        return self._workspace.read(path)
 
     def load_text(self, text: str, name: str, *, basedir: str | None = None) -> list[Play]:
         """Return the plays in `text`. Raises PlaybookError with every error found.
@@ -73,14 +73,14 @@ class PlaybookLoader:
         `name` stands for the file name in messages. Relative paths are resolved from `basedir`, which defaults to the
         working directory.
         """
-        with self._space.collecting_errors():
-            raw = yaml.load_text(text, name, vault=self._space.vault, on_warning=self._space.services.warn)
+        with self._workspace.collecting_errors():
+            raw = yaml.load_text(text, name, vault=self._workspace.vault, on_warning=self._workspace.services.warn)
             return self._plays.parse_plays(raw, name, basedir=basedir or outside.getcwd())
         return []
 
     def load_plays(self, raw: Any, path: str) -> list[Play]:
         """Return the plays in `raw`, the already parsed YAML of the file at `path`. Raises PlaybookError."""
-        with self._space.collecting_errors():
+        with self._workspace.collecting_errors():
             return self._plays.parse_plays(raw, path)
         return []
 
@@ -114,26 +114,28 @@ class PlaybookLoader:
             apply: The rendered form of `parent.apply`.
             key: If the include has a loop, the `[key]` suffix that identifies the item (see `addresses.py`).
         """
-        space = self._space
-        with space.collecting_errors():
+        workspace = self._workspace
+        with workspace.collecting_errors():
             context = self._include_context(parent, handler=handler, params=params, apply=apply, key=key)
-            file = find_tasks_file(space, path, context, static=False)
+            file = find_tasks_file(workspace, path, context, static=False)
             if file is None:
-                report_missing_tasks_file(space, path, context, parent.arg_origins.get("_raw_params") or parent.origin)
+                report_missing_tasks_file(
+                    workspace, path, context, parent.arg_origins.get("_raw_params") or parent.origin
+                )
                 return []
             if self._is_endless(context, parent):
                 return []
             inner = context.enter_file(file, path, parent.origin, dynamic=True)
-            return [Block(tasks=self._tasks.parse_list(space.read(file), inner, file, None), role=inner.role)]
+            return [Block(tasks=self._tasks.parse_list(workspace.read(file), inner, file, None), role=inner.role)]
         return []
 
     def find_tasks(self, path: str, parent: Task, *, handler: bool = False) -> str | None:
         """Resolve `path` for the include task `parent`; return None if there is no such file."""
-        return find_tasks_file(self._space, path, self._include_context(parent, handler=handler), static=False)
+        return find_tasks_file(self._workspace, path, self._include_context(parent, handler=handler), static=False)
 
     def searched_tasks(self, path: str, parent: Task, *, handler: bool = False) -> list[str]:
         """Return the locations searched for the file `path` of the include task `parent`, in order."""
-        return searched_for_tasks(self._space, path, self._include_context(parent, handler=handler), static=False)
+        return searched_for_tasks(self._workspace, path, self._include_context(parent, handler=handler), static=False)
 
     def load_role(
         self,
@@ -153,7 +155,7 @@ class PlaybookLoader:
         handlers. Raises PlaybookError.
         """
         results: list[tuple[Role, list[Block]]] = []
-        with self._space.collecting_errors():
+        with self._workspace.collecting_errors():
             context = self._include_context(parent, handler=handler, params=params, apply=apply, key=key)
             variables = {**parent.vars, **(params or {})}
             use = self._roles.use_from_options(name, options, {}, variables, parent.origin, public=False)
@@ -170,7 +172,7 @@ class PlaybookLoader:
         cycle = context.trail.find_endless_cycle()
         if cycle is None:
             return False
-        self._space.error(
+        self._workspace.error(
             "include-cycle", f"these files include each other endlessly: {format_cycle(cycle.names)}", parent.origin,
             hint="add a 'when' condition to one of the includes to stop the recursion",
             notes=cycle_notes(cycle.names, cycle.origins),
@@ -194,8 +196,8 @@ class PlaybookLoader:
         if isinstance(raw, SourceMap):
             if apply is not None:
                 raw = SourceMap(apply, raw.origin, raw.key_origins)
-            values = read_keywords(self._space, raw, "block", context)
+            values = read_keywords(self._workspace, raw, "block", context)
             context = context.inherit(values, values.get("vars"))
-        merging = self._space.settings.hash_behaviour == "merge"
+        merging = self._workspace.settings.hash_behaviour == "merge"
         context = context.with_params(parent.vars, params or {}, merging=merging)
         return replace(context, handler=True) if handler else context

@@ -35,12 +35,12 @@ KINDS = ("play", "block", "task", "handler", "role")
 
 
 def read_keywords(
-    space: Workspace, raw: SourceMap, kind: str, context: Context | None = None, *, tags_later: bool = False
+    workspace: Workspace, raw: SourceMap, kind: str, context: Context | None = None, *, tags_later: bool = False
 ) -> dict[str, Any]:
     """Return the keywords of the YAML mapping `raw` by name, converted to the form that the model stores.
 
     Keys without a value and keys that are not keywords of `kind` are ignored. Lists of tasks and roles are returned
-    unparsed. Errors are recorded in `space`.
+    unparsed. Errors are recorded in `workspace`.
 
     Templates in tags are rendered with the variables that are available in `context` at parse time. If `tags_later` is
     true, they are left unrendered.
@@ -55,22 +55,22 @@ def read_keywords(
         if row.takes in _NESTED_TYPES:
             values[row.name] = value
             continue
-        parsed = read_field(space, row, value, raw.key_origins.get(key), defer_errors=kind != keywords.PLAY)
+        parsed = read_field(workspace, row, value, raw.key_origins.get(key), defer_errors=kind != keywords.PLAY)
         if parsed is None:
             continue
         if row.takes is keywords.Takes.TAGS and not tags_later and any(map(is_template, parsed)):
-            parsed = _render_tags(space, parsed, context)
+            parsed = _render_tags(workspace, parsed, context)
         if row.name == "module_defaults":
-            check_defaults(space, parsed, context)
+            check_defaults(workspace, parsed, context)
         values[row.name] = parsed
     if _DEPENDS_ON in values.get("vars", ()):
-        _add_depends_on(space, values, kind)
+        _add_depends_on(workspace, values, kind)
     if LIFECYCLE_VARIABLE in values.get("vars", ()):
-        add_lifecycle(space, values, kind)
+        add_lifecycle(workspace, values, kind)
     return values
 
 
-def add_lifecycle(space: Workspace, values: dict[str, Any], kind: str) -> None:
+def add_lifecycle(workspace: Workspace, values: dict[str, Any], kind: str) -> None:
     """Treat the variable `pyplay_lifecycle` as the `lifecycle` keyword.
 
     This spelling lets a playbook also run under ansible-core, which would reject the keyword.
@@ -78,35 +78,37 @@ def add_lifecycle(space: Workspace, values: dict[str, Any], kind: str) -> None:
     rules = values["vars"][LIFECYCLE_VARIABLE]
     if kind == keywords.PLAY:
         message = f"'{LIFECYCLE_VARIABLE}' has no meaning on a play"
-        space.error("bad-lifecycle", message, origin_of(rules), hint="write it on a task, block or role")
+        workspace.error("bad-lifecycle", message, origin_of(rules), hint="write it on a task, block or role")
     else:
         values["lifecycle"] = (*values.get("lifecycle", ()), rules)
 
 
-def _add_depends_on(space: Workspace, values: dict[str, Any], kind: str) -> None:
+def _add_depends_on(workspace: Workspace, values: dict[str, Any], kind: str) -> None:
     """Treat the variable `pyplay_depends_on` as the `depends_on` keyword, which ansible-core would reject."""
     raw_names = values["vars"][_DEPENDS_ON]
     origin = origin_of(raw_names) or origin_of(values["vars"])
     if kind in (keywords.PLAY, keywords.HANDLER):
         hint = "write it on a task, block or role"
-        space.error("bad-value", f"'{_DEPENDS_ON}' has no meaning on a {kind}", origin, hint=hint)
-    elif raw_names is not None and (parsed := read_field(space, keywords.KEYWORDS["depends_on"], raw_names, origin)):
+        workspace.error("bad-value", f"'{_DEPENDS_ON}' has no meaning on a {kind}", origin, hint=hint)
+    elif raw_names is not None and (
+        parsed := read_field(workspace, keywords.KEYWORDS["depends_on"], raw_names, origin)
+    ):
         values["depends_on"] = (*values.get("depends_on", ()), *parsed)
 
 
-def _render_tags(space: Workspace, tags: tuple[Any, ...], context: Context | None) -> tuple[Any, ...]:
-    variables: Mapping[str, Any] = context.static_variables(space.extra_vars) if context else space.extra_vars
+def _render_tags(workspace: Workspace, tags: tuple[Any, ...], context: Context | None) -> tuple[Any, ...]:
+    variables: Mapping[str, Any] = context.static_variables(workspace.extra_vars) if context else workspace.extra_vars
     rendered: list[Any] = []
     for tag in tags:
-        with space.recording_errors():
-            value = space.render_name(tag, variables)
+        with workspace.recording_errors():
+            value = workspace.render_name(tag, variables)
             parts: list[Any] = value if is_list(value) else [value]
             rendered += [text for part in parts for text in (word.strip() for word in str(part).split(",")) if text]
     return tuple(rendered)
 
 
 def report_unknown_keyword(
-    space: Workspace, raw: SourceMap, key: Any, kind: str, *, known: Collection[str] = ()
+    workspace: Workspace, raw: SourceMap, key: Any, kind: str, *, known: Collection[str] = ()
 ) -> None:
     """Record an error for `key`, which is not a keyword of `kind`.
 
@@ -126,7 +128,7 @@ def report_unknown_keyword(
         message = f"unknown keyword '{text}' on a {kind}"
         match = nearest(text, _keywords_accepting(table, raw[key]))
         hint = f"did you mean '{match}'?" if match else f"run `pyplay doc -t keyword` to list the keywords of a {kind}"
-    space.error("unknown-keyword", message, origin, length=len(text), hint=hint)
+    workspace.error("unknown-keyword", message, origin, length=len(text), hint=hint)
 
 
 def _keywords_accepting(table: Collection[str], value: Any) -> Collection[str]:
@@ -148,12 +150,12 @@ def _keywords_accepting(table: Collection[str], value: Any) -> Collection[str]:
     return candidates
 
 
-def check_keys(space: Workspace, raw: SourceMap, kind: str) -> None:
+def check_keys(workspace: Workspace, raw: SourceMap, kind: str) -> None:
     """Record an error for each key of `raw` that is not a keyword of `kind`."""
     table, synonyms = keywords.keywords_of(kind), keywords.SYNONYMS[kind]
     for key in raw:
         if key not in table and key not in synonyms:
-            report_unknown_keyword(space, raw, key, kind)
+            report_unknown_keyword(workspace, raw, key, kind)
 
 
 def _item_hint(item: Any) -> str:
@@ -169,7 +171,9 @@ def _list_hint(value: Any) -> str:
     return f"write: - {line.removeprefix('-')}" if line else "start each item with '- '"
 
 
-def as_items(space: Workspace, value: Any, what: str, origin: Origin | None) -> list[tuple[SourceMap, Origin | None]]:
+def as_items(
+    workspace: Workspace, value: Any, what: str, origin: Origin | None
+) -> list[tuple[SourceMap, Origin | None]]:
     """Return the mappings in the list `value`, each with its origin. Record an error for anything else.
 
     `what` names the list in error messages.
@@ -177,7 +181,7 @@ def as_items(space: Workspace, value: Any, what: str, origin: Origin | None) -> 
     if value is None:
         return []
     if not is_list(value):
-        space.error(
+        workspace.error(
             "not-a-list", f"'{what}' takes a list, not {describe(value)}", origin_of(value) or origin,
             hint=_list_hint(value),
         )  # fmt: skip
@@ -191,10 +195,12 @@ def as_items(space: Workspace, value: Any, what: str, origin: Origin | None) -> 
             plain: dict[Any, Any] = item
             mappings.append((SourceMap(plain, origin_of(value)), origin_of(value)))
         elif item is None:
-            space.warn("empty-item", f"an item of '{what}' is empty", origin_of(value) or origin, hint="remove its '-'")
+            workspace.warn(
+                "empty-item", f"an item of '{what}' is empty", origin_of(value) or origin, hint="remove its '-'"
+            )
         else:
             hint = _item_hint(item) if what != "plays" else "a playbook is a list of plays"
-            space.error(
+            workspace.error(
                 "not-a-mapping", f"an item of '{what}' must be a mapping, not {describe(item)}",
                 origin_of(item) or origin_of(value) or origin, hint=hint,
                 length=len(item) if isinstance(item, str) and "\n" not in item else 0,

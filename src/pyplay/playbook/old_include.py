@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 _INCLUDE_OPTIONS = ("file", "apply", RAW, VARIABLE)
 
 
-def rewrite(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | None:
+def rewrite(workspace: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | None:
     """Rewrite the legacy `include` task `raw` as import_tasks or include_tasks, with a warning.
 
     Returns None if the task names no file.
@@ -34,7 +34,7 @@ def rewrite(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | Non
         return None
     loops = any(key == "loop" or key.startswith(keywords.LOOP_PREFIX) for key in map(str, raw))
     name = "include_tasks" if loops or is_template(target) else "import_tasks"
-    _warn(space, use, name)
+    _warn(workspace, use, name)
     dropped_keys = ("include", "ansible.builtin.include", "ansible.legacy.include", "action", "args")
     fields: dict[Any, Any] = {key: value for key, value in raw.items() if key not in dropped_keys}
     inline = {key: value for key, value in use.args.items() if key not in _INCLUDE_OPTIONS}
@@ -52,8 +52,8 @@ def rewrite(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | Non
     return SourceMap(fields, raw.origin, origins)
 
 
-def _warn(space: Workspace, use: ActionUse, name: str) -> None:
-    space.warn(
+def _warn(workspace: Workspace, use: ActionUse, name: str) -> None:
+    workspace.warn(
         "removed-include", f"'{use.name}' has been removed; treating it as '{name}' (compat = 2.18)", use.origin,
         length=len(use.name), hint=f"write '{name}'",
     )  # fmt: skip

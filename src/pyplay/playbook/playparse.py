@@ -57,8 +57,8 @@ _EMPTY: Mapping[str, Any] = {}
 class PlayParser:
     """Parses playbooks, delegating the contents of plays to `tasks` and `roles`."""
 
-    def __init__(self, space: Workspace, tasks: TaskParser, roles: RoleParser) -> None:
-        self.space, self.tasks, self.roles = space, tasks, roles
+    def __init__(self, workspace: Workspace, tasks: TaskParser, roles: RoleParser) -> None:
+        self.workspace, self.tasks, self.roles = workspace, tasks, roles
         self._playbooks = AddressScope()
 
     def parse_file(
@@ -69,8 +69,8 @@ class PlayParser:
 
         If the playbook is imported, `values` holds the `when` and `tags` of the imports, and `variables` their `vars`.
         """
-        with self.space.recording_errors():
-            raw = self.space.read(path)
+        with self.workspace.recording_errors():
+            raw = self.workspace.read(path)
             return self.parse_plays(raw, path, values=values, variables=variables, chain=chain, addresses=addresses)
         return []
 
@@ -85,23 +85,23 @@ class PlayParser:
         start = origin_of(raw) or Origin(path, 1, 1)
         if not is_list(raw):
             what = "an empty file" if raw is None else describe(raw)
-            self.space.error(
+            self.workspace.error(
                 "not-a-playbook", f"a playbook is a list of plays, not {what}", start,
                 hint="start each play with '- hosts: …'",
             )  # fmt: skip
             return []
         if not raw:
-            self.space.error("not-a-playbook", "this playbook contains no plays", start, hint="add '- hosts: …'")
+            self.workspace.error("not-a-playbook", "this playbook contains no plays", start, hint="add '- hosts: …'")
         # A `basedir` is passed only for plays that are not from a file. The caller has then already decided whether to
         # load plugins from that directory.
         if basedir:
-            self.space.collections.add_base_directory(basedir)
+            self.workspace.collections.add_base_directory(basedir)
         else:
             basedir = os.path.dirname(outside.abspath(path))  # noqa: PTH120  # symlinks are not resolved
-            self.space.add_playbook(basedir)
+            self.workspace.add_playbook(basedir)
         addresses = addresses or self._playbooks.enter(os.path.basename(path))  # noqa: PTH119  # str, not Path
         plays: list[Play] = []
-        for item, _ in as_items(self.space, raw, "plays", start):
+        for item, _ in as_items(self.workspace, raw, "plays", start):
             key = next((k for k in item if short_name(str(k)) in ("import_playbook", "include")), None)
             if key is not None and short_name(str(key)) == "include":
                 self._report_old_include(item, key)
@@ -114,11 +114,11 @@ class PlayParser:
     def _report_old_include(self, raw: SourceMap, key: str) -> None:
         """Report the removed play-level `include`: an error, or a warning if legacy spellings are accepted."""
         origin, hint = raw.key_origins.get(key) or raw.origin, "write 'import_playbook'"
-        if self.space.accepts_legacy_syntax:
+        if self.workspace.accepts_legacy_syntax:
             message = f"'{key}' has been removed; treating it as 'import_playbook' (compat = 2.18)"
-            self.space.warn("removed-include", message, origin, length=len(key), hint=hint)
+            self.workspace.warn("removed-include", message, origin, length=len(key), hint=hint)
         else:
-            self.space.error("removed-include", f"'{key}' has been removed", origin, length=len(key), hint=hint)
+            self.workspace.error("removed-include", f"'{key}' has been removed", origin, length=len(key), hint=hint)
 
     def _import_playbook(  # noqa: PLR0917  # the arguments are passed on to `parse_file`
         self, raw: SourceMap, key: str, path: str, values: Mapping[str, Any], variables: Mapping[str, Any],
@@ -128,32 +128,32 @@ class PlayParser:
             if other == key or other in keywords.ON_IMPORT_PLAYBOOK:
                 continue
             if other in keywords.keywords_of(keywords.BLOCK):
-                self.space.warn(
+                self.workspace.warn(
                     "no-effect", f"'{other}' has no effect on '{key}'", raw.key_origins.get(other), length=len(other),
                     hint="put it on the imported plays",
                 )  # fmt: skip
             else:
-                report_unknown_keyword(self.space, raw, other, "import_playbook", known=keywords.ON_IMPORT_PLAYBOOK)
-        own = read_keywords(self.space, raw, keywords.BLOCK)
+                report_unknown_keyword(self.workspace, raw, other, "import_playbook", known=keywords.ON_IMPORT_PLAYBOOK)
+        own = read_keywords(self.workspace, raw, keywords.BLOCK)
         if LIFECYCLE_VARIABLE in own.get("vars", ()):
-            add_lifecycle(self.space, own, keywords.PLAY)  # records an error, because plays have no lifecycle
+            add_lifecycle(self.workspace, own, keywords.PLAY)  # records an error, because plays have no lifecycle
         raw_name = raw[key]
         origin = origin_of(raw_name) or raw.key_origins.get(key) or raw.origin
         if not isinstance(raw_name, str) or not raw_name.strip():
-            self.space.error("no-target", "'import_playbook' does not say what to import", origin)
+            self.workspace.error("no-target", "'import_playbook' does not say what to import", origin)
             return []
         import_vars: dict[str, Any] = {**variables, **(own.get("vars") or {})}
-        with self.space.recording_errors():
+        with self.workspace.recording_errors():
             name = self._file_name(raw_name, import_vars, path)
-            target = find_playbook(self.space, name, os.path.dirname(path))  # noqa: PTH120
-            if not self.space.find_file(target):
-                self.space.error(
+            target = find_playbook(self.workspace, name, os.path.dirname(path))  # noqa: PTH120
+            if not self.workspace.find_file(target):
+                self.workspace.error(
                     "missing-file", f"playbook '{name}' not found", origin, length=len(raw_name),
                     hint=similar_file(target), notes=[f"searched: {target}"],
                 )  # fmt: skip
                 return []
             if (cycle := chain.find_cycle(target, origin)) is not None:
-                self.space.error(
+                self.workspace.error(
                     "import-cycle", f"these playbooks import each other: {format_cycle(cycle.names)}", origin,
                     notes=cycle_notes(cycle.names, cycle.origins),
                 )  # fmt: skip
@@ -167,8 +167,8 @@ class PlayParser:
         return []
 
     def _file_name(self, raw_name: str, variables: Mapping[str, Any], path: str) -> str:
-        scope = {"playbook_dir": os.path.dirname(path), **variables, **self.space.extra_vars}  # noqa: PTH120
-        return str(self.space.render_name(raw_name, scope)).strip()
+        scope = {"playbook_dir": os.path.dirname(path), **variables, **self.workspace.extra_vars}  # noqa: PTH120
+        return str(self.workspace.render_name(raw_name, scope)).strip()
 
     # one play
 
@@ -182,21 +182,21 @@ class PlayParser:
         *,
         addresses: AddressScope,
     ) -> Play:
-        check_keys(self.space, raw, keywords.PLAY)
-        bare = Play(id=self.space.new_id(), path=path, basedir=basedir, origin=raw.origin or Origin(path))
+        check_keys(self.workspace, raw, keywords.PLAY)
+        bare = Play(id=self.workspace.new_id(), path=path, basedir=basedir, origin=raw.origin or Origin(path))
         start = Context(play=self._with_vars_for_tags(bare, raw, variables), file=path, trail=TrailLink(path))
-        own = read_keywords(self.space, raw, keywords.PLAY, start)
+        own = read_keywords(self.workspace, raw, keywords.PLAY, start)
         for name in ("when", "tags"):
             if name in values:
                 own[name] = accumulate(values[name], own.get(name, ()))
         if "user" in raw and "remote_user" in raw:
-            self.space.error(
+            self.workspace.error(
                 "two-users", "both 'remote_user' and its old name 'user' are set", raw.key_origins.get("user"),
                 length=4, hint="remove one of them",
             )  # fmt: skip
         if owner := owner_of(path):
             own["collections"] = (owner, *(name for name in own.get("collections", ()) if name != owner))
-        play = self.space.plays[bare.id] = replace(
+        play = self.workspace.plays[bare.id] = replace(
             self._with_vars(bare, _merge_vars(own.get("vars"), variables), own.get("vars_files", ())),
             address=addresses.add(own.get("name") or ",".join(own.get("hosts", ()))),
             hosts=self._parse_hosts(raw, own),
@@ -226,9 +226,9 @@ class PlayParser:
     def _with_vars(self, play: Play, variables: Mapping[str, Any], files: tuple[Any, ...]) -> Play:
         if not files:
             return replace(play, vars=variables)
-        scope = {**variables, "playbook_dir": play.basedir, **self.space.extra_vars}
+        scope = {**variables, "playbook_dir": play.basedir, **self.workspace.extra_vars}
         return replace(
-            play, vars=variables, vars_files=files, file_vars=FileVars(self.space, files, play.basedir, scope)
+            play, vars=variables, vars_files=files, file_vars=FileVars(self.workspace, files, play.basedir, scope)
         )
 
     def _parse_sections(self, play: Play, raw: SourceMap, context: Context) -> None:
@@ -253,7 +253,7 @@ class PlayParser:
                 if key in keywords.keywords_of(keywords.TASK) and key not in keywords.keywords_of(keywords.PLAY)
             ]
             hint = "this looks like a task: put it under 'tasks' of a play" if task_keywords else "add 'hosts: …' to it"
-            self.space.error("no-hosts", "this play has no 'hosts'", raw.origin, hint=hint)
+            self.workspace.error("no-hosts", "this play has no 'hosts'", raw.origin, hint=hint)
             return ()
         if raw["hosts"] is not None and "hosts" not in own:
             return ()  # invalid; already reported
@@ -261,14 +261,14 @@ class PlayParser:
         raw_hosts = raw["hosts"] if is_list(raw["hosts"]) else [raw["hosts"]]
         for pattern in raw_hosts:
             if not isinstance(pattern, str) and raw["hosts"] is not None:
-                self.space.error(
+                self.workspace.error(
                     "bad-value", f"'hosts' takes host patterns, not {describe(pattern)}",
                     origin_of(pattern) or raw.key_origins.get("hosts"),
                     hint="quote names that YAML would read as a number or a boolean",
                 )  # fmt: skip
                 return ()
         if not any(str(pattern).strip() for pattern in patterns):
-            self.space.error(
+            self.workspace.error(
                 "no-hosts",
                 "'hosts' is empty",
                 raw.key_origins.get("hosts"),
@@ -279,7 +279,7 @@ class PlayParser:
 
     def _check_order(self, order: Any, raw: SourceMap) -> None:
         if order is not None and not is_template(order) and order not in ORDERS:
-            self.space.error(
+            self.workspace.error(
                 "bad-value", f"'order' takes {', '.join(ORDERS)}, not '{order}'", raw.key_origins.get("order"),
                 length=5, hint=did_you_mean(str(order), ORDERS),
             )  # fmt: skip
@@ -289,13 +289,13 @@ class PlayParser:
         for prompt in prompts:
             if not is_map(prompt) or not is_variable_name(prompt.get("name")):
                 origin = origin_of(prompt) or raw.key_origins.get("vars_prompt")
-                self.space.error("bad-value", "each item of 'vars_prompt' needs a 'name'", origin)
+                self.workspace.error("bad-value", "each item of 'vars_prompt' needs a 'name'", origin)
                 continue
             options: dict[Any, Any] = prompt
             origins = prompt.key_origins if isinstance(prompt, SourceMap) else {}
             for key in options:
                 if key not in keywords.VARS_PROMPT:
-                    self.space.error(
+                    self.workspace.error(
                         "unknown-option", f"'vars_prompt' has no option '{key}'", origins.get(key),
                         length=len(str(key)),
                         hint=did_you_mean(str(key), keywords.VARS_PROMPT),
@@ -311,11 +311,11 @@ class PlayParser:
     def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
         """Create and register a task for `play` that is not written in any file."""
         task = Task(
-            id=self.space.new_id(), play_id=play.id, action=action, resolved_action=action, origin=play.origin,
+            id=self.workspace.new_id(), play_id=play.id, action=action, resolved_action=action, origin=play.origin,
             args=args, search_dirs=(play.basedir,),
             address=AddressScope(play.address).add(f"(implicit {short_name(action)})"), **fields,
         )  # fmt: skip
-        self.space.tasks[task.id] = task
+        self.workspace.tasks[task.id] = task
         return task
 
 

@@ -66,9 +66,9 @@ class _RoleLocation:
 class RoleParser:
     """Builds roles. The attribute `tasks` is the parser for their tasks."""
 
-    def __init__(self, space: Workspace) -> None:
-        self.space = space
-        self.tasks = TaskParser(space, self.import_role)
+    def __init__(self, workspace: Workspace) -> None:
+        self.workspace = workspace
+        self.tasks = TaskParser(workspace, self.import_role)
         self._metas: dict[str, Mapping[str, Any]] = {}
 
     # ways to reference a role
@@ -111,7 +111,7 @@ class RoleParser:
         if raw is None:
             return []
         if not is_list(raw):
-            self.space.error(
+            self.workspace.error(
                 "not-a-list", f"'{what}' takes a list, not {describe(raw)}", origin_of(raw) or origin,
                 hint="start each role with '- '",
             )  # fmt: skip
@@ -131,17 +131,17 @@ class RoleParser:
                 public=self._is_public_by_default(default=True),
             )  # fmt: skip
         if not isinstance(item, SourceMap):
-            self.space.error("not-a-role", f"an item of '{what}' must name a role, not {describe(item)}", origin)
+            self.workspace.error("not-a-role", f"an item of '{what}' must name a role, not {describe(item)}", origin)
             return None
         key = next((key for key in ("role", "name") if isinstance(item.get(key), str)), None)
         if key is None:
-            self.space.error(
+            self.workspace.error(
                 "no-role", f"an item of '{what}' does not name a role", item.origin, hint="write 'role: NAME'"
             )
             return None
         table = keywords.keywords_of(keywords.ROLE)
         entry = SourceMap({k: v for k, v in item.items() if k != "name"}, item.origin, item.key_origins)
-        values = read_keywords(self.space, entry, keywords.ROLE, context)
+        values = read_keywords(self.workspace, entry, keywords.ROLE, context)
         params = {k: v for k, v in item.items() if k not in table and k not in ("role", "name")}
         self._warn_about_lifecycle_param(item)
         name, origin = self._render(item[key], context), origin_of(item[key]) or item.origin
@@ -154,7 +154,7 @@ class RoleParser:
         """Warn if a role entry has a `lifecycle` key. As in Ansible, it is just a role parameter and sets no rules."""
         for key in ("lifecycle", LIFECYCLE_VARIABLE):
             if isinstance(rules := entry.get(key), SourceMap) and any(name in rules for name in keywords.LIFECYCLE):
-                self.space.warn(
+                self.workspace.warn(
                     "bad-lifecycle", f"'{key}' is only a role parameter here, and sets no rules",
                     entry.key_origins.get(key), length=len(key), hint=f"write `vars: {{{LIFECYCLE_VARIABLE}: ...}}`",
                 )  # fmt: skip
@@ -164,13 +164,13 @@ class RoleParser:
 
         The setting `private_role_vars` decides if the user has set it. Otherwise `default` applies.
         """
-        settings = self.space.settings
+        settings = self.workspace.settings
         return not settings.private_role_vars if "private_role_vars" in settings.origins else default
 
     def _render(self, raw: str, context: Context) -> str:
         if is_template(raw):
-            with self.space.recording_errors():
-                return str(self.space.render_name(raw, context.static_variables(self.space.extra_vars)))
+            with self.workspace.recording_errors():
+                return str(self.workspace.render_name(raw, context.static_variables(self.workspace.extra_vars)))
         return str(raw)
 
     # making a role
@@ -182,7 +182,7 @@ class RoleParser:
         imports and includes, where `context` already contains the keywords and variables of `use`.
         """
         sibling_dir = os.path.dirname(parents[0].path) if parents else None  # noqa: PTH120  # str, not Path
-        location = find_role(self.space, use.name, context, sibling_dir=sibling_dir)
+        location = find_role(self.workspace, use.name, context, sibling_dir=sibling_dir)
         if location is None:
             self._report_missing_role(use, context, sibling_dir)
             return None
@@ -191,7 +191,7 @@ class RoleParser:
             return None
         meta, home = self._meta(path), _RoleLocation(_short_name(fqcn), path)
         role = Role(
-            id=self.space.new_id(), name=home.name, fqcn=fqcn, path=path,
+            id=self.workspace.new_id(), name=home.name, fqcn=fqcn, path=path,
             entry=use.tasks_from, identity=_identity(path, use), params=use.params, parents=parents,
             public=use.public, origin=use.origin,
             allow_duplicates=self._allows_duplicates(use, meta, context), collections=_collections(meta, fqcn),
@@ -199,8 +199,8 @@ class RoleParser:
             defaults=self._read_variables(home, "defaults", use.defaults_from, use),
             vars=self._read_variables(home, "vars", use.vars_from, use),
         )  # fmt: skip
-        self.space.roles[role.id] = role
-        self.space.services.add_role(path)
+        self.workspace.roles[role.id] = role
+        self.workspace.services.add_role(path)
         context = context.with_addresses(_address_scope(use, fqcn, context))
         inner = replace(context, role_conditions=0) if resolved else context.inherit_entry(use.values, use.variables)
         entry_context = inner if resolved else context.inherit_entry(use.values)
@@ -211,10 +211,10 @@ class RoleParser:
         return role
 
     def _report_missing_role(self, use: RoleUse, context: Context, sibling_dir: str | None) -> None:
-        places = searched_for_role(self.space, use.name, context, sibling_dir)
+        places = searched_for_role(self.workspace, use.name, context, sibling_dir)
         names = {name for place in places if outside.is_dir(place) for name in outside.listdir(place)}
         match = nearest(use.name, names)
-        self.space.error(
+        self.workspace.error(
             "missing-role", f"role '{use.name}' not found", use.origin, length=len(use.name),
             hint=f"did you mean '{match}'?" if match else _install_hint(use.name),
             notes=[f"searched: {', '.join(places)}"],
@@ -230,7 +230,7 @@ class RoleParser:
             return False
         cycle = chain[repeat_index::-1]
         names = [*(role.name for role in cycle), use.name]
-        self.space.error(
+        self.workspace.error(
             "role-cycle", f"these roles depend on each other: {format_cycle(names)}", use.origin, length=len(use.name),
             hint="remove one of the dependencies, or use 'include_role' with a condition",
             notes=cycle_notes(names, [*(role.origin for role in cycle[1:]), use.origin]),
@@ -250,17 +250,17 @@ class RoleParser:
 
     def _read_meta(self, path: str) -> Mapping[str, Any]:
         meta: dict[str, Any] = {}
-        with self.space.recording_errors():
-            if file := role_file(self.space, path, "meta", "main"):
-                raw = self.space.read(file)
+        with self.workspace.recording_errors():
+            if file := role_file(self.workspace, path, "meta", "main"):
+                raw = self.workspace.read(file)
                 if is_map(raw):
                     meta.update(raw)
                 elif raw is not None:
-                    self.space.error(
+                    self.workspace.error(
                         "bad-meta", f"a role's meta must be a mapping, not {describe(raw)}", origin_of(raw)
                     )
-            if file := role_file(self.space, path, "meta", "argument_specs"):
-                raw = self.space.read(file)
+            if file := role_file(self.workspace, path, "meta", "argument_specs"):
+                raw = self.workspace.read(file)
                 if is_map(raw):
                     meta["argument_specs"] = raw.get("argument_specs") or {}
             self._check_specs(meta.get("argument_specs"))
@@ -270,11 +270,11 @@ class RoleParser:
         """Record an error unless `specs` maps entry points to specifications."""
         if specs is not None and not is_map(specs):
             message = f"'argument_specs' must be a mapping of entry points, not {describe(specs)}"
-            self.space.error("bad-meta", message, origin_of(specs), hint="write 'main: {options: …}' below it")
+            self.workspace.error("bad-meta", message, origin_of(specs), hint="write 'main: {options: …}' below it")
         for entry, spec in specs.items() if is_map(specs) else ():
             if spec is not None and not is_map(spec):
                 message = f"the specification of '{entry}' must be a mapping, not {describe(spec)}"
-                self.space.error("bad-meta", message, origin_of(spec), hint="write 'options: …' below it")
+                self.workspace.error("bad-meta", message, origin_of(spec), hint="write 'options: …' below it")
 
     def _read_variables(self, role: _RoleLocation, kind: str, name: str, use: RoleUse) -> Mapping[str, Any]:
         """Return the role's defaults or vars, depending on `kind`.
@@ -285,20 +285,20 @@ class RoleParser:
         directory = os.path.join(role.path, kind, name)  # noqa: PTH118  # str, not Path
         files = sorted(_variable_files(directory)) if outside.is_dir(directory) else []
         if not files:
-            file = role_file(self.space, role.path, kind, name)
+            file = role_file(self.workspace, role.path, kind, name)
             if file is None and name != "main":
                 self._report_missing_file(role, kind, name, use)
             files = [file] if file else []
         for file in files:
-            with self.space.recording_errors():
-                raw = self.space.read(file)
+            with self.workspace.recording_errors():
+                raw = self.workspace.read(file)
                 if isinstance(raw, SourceMap):
                     for warning in reserved_variables(raw):
-                        self.space.services.warn(warning)
+                        self.workspace.services.warn(warning)
                     merged.update(raw)
                     merged.add_origins(raw)
                 elif raw is not None:
-                    self.space.error(
+                    self.workspace.error(
                         "not-a-mapping", f"a variable file must contain a mapping, not {describe(raw)}", origin_of(raw)
                     )
         return merged
@@ -308,7 +308,7 @@ class RoleParser:
         others = outside.listdir(directory) if outside.is_dir(directory) else []
         names = [os.path.splitext(other)[0] for other in others]  # noqa: PTH122  # str, not Path
         match = nearest(name, names)
-        self.space.error(
+        self.workspace.error(
             "missing-role-file", f"role '{role.name}' has no {kind} '{name}'", use.origin,
             hint=f"did you mean '{match}'?" if match else "", notes=[f"searched: {directory}"],
         )  # fmt: skip
@@ -319,18 +319,18 @@ class RoleParser:
         return tuple(dependency for use in uses if (dependency := self.make(use, context, parents)) is not None)
 
     def _parse_handlers(self, role: Role, use: RoleUse, context: Context) -> list[Block]:
-        file = role_file(self.space, role.path, "handlers", use.handlers_from)
+        file = role_file(self.workspace, role.path, "handlers", use.handlers_from)
         if file is None:
             if use.handlers_from != "main":
                 self._report_missing_file(role, "handlers", use.handlers_from, use)
             return []
         inner = context.enter_role(role, file).as_handler()
-        with self.space.recording_errors():
-            return [Block(tasks=self.tasks.parse_list(self.space.read(file), inner, file, None), role=role)]
+        with self.workspace.recording_errors():
+            return [Block(tasks=self.tasks.parse_list(self.workspace.read(file), inner, file, None), role=role)]
         return []
 
     def _parse_tasks(self, role: Role, use: RoleUse, meta: Mapping[str, Any], context: Context) -> list[Block]:
-        file = role_file(self.space, role.path, "tasks", use.tasks_from)
+        file = role_file(self.workspace, role.path, "tasks", use.tasks_from)
         if file is None and use.tasks_from != "main":
             self._report_missing_file(role, "tasks", use.tasks_from, use)
         inner = context.enter_role(role, file or os.path.join(role.path, "tasks", "main.yml"))  # noqa: PTH118
@@ -338,8 +338,8 @@ class RoleParser:
         if use.validate:
             items += self._make_validation_tasks(role, use, meta, inner)
         if file is not None:
-            with self.space.recording_errors():
-                items += self.tasks.parse_list(self.space.read(file), inner, file, None)
+            with self.workspace.recording_errors():
+                items += self.tasks.parse_list(self.workspace.read(file), inner, file, None)
         end = self._make_meta_task(role, inner, "role_complete")
         return [Block(tasks=items, role=role), Block(tasks=[end], role=role, ends_role=True)]
 
@@ -378,11 +378,11 @@ class RoleParser:
         origin = role.origin or context.play.origin
         fields["lifecycle"] = None  # inherited lifecycle rules do not apply to generated tasks
         task = Task(
-            id=self.space.new_id(), play_id=context.play.id, action=action, resolved_action=action, origin=origin,
+            id=self.workspace.new_id(), play_id=context.play.id, action=action, resolved_action=action, origin=origin,
             args=args, address=context.addresses.add(f"(implicit {short_name(action)})"),
             **{**context.fields, **fields},
         )  # fmt: skip
-        self.space.tasks[task.id] = task
+        self.workspace.tasks[task.id] = task
         return task
 
 

@@ -37,17 +37,17 @@ _KINDS = {BUILTIN_PREFIX + kind: kind for kind in (TaskKind.META, TaskKind.INCLU
 class TaskParser:
     """Parses task lists. `contexts` holds the context of each dynamic include, by task id."""
 
-    def __init__(self, space: Workspace, import_role: ImportRole) -> None:
-        self.space = space
+    def __init__(self, workspace: Workspace, import_role: ImportRole) -> None:
+        self.workspace = workspace
         self.contexts: dict[int, Context] = {}
-        self.imports = StaticImports(space, self.parse_list, import_role)
+        self.imports = StaticImports(workspace, self.parse_list, import_role)
 
     def parse_list(
         self, raw: Any, context: Context, what: str = "tasks", origin: Origin | None = None
     ) -> list[Task | Block]:
         """Return the tasks and blocks in the list `raw`, recording any errors. `what` names the list in messages."""
         items: list[Task | Block] = []
-        for item, _ in as_items(self.space, raw, what, origin or Origin(context.file)):
+        for item, _ in as_items(self.workspace, raw, what, origin or Origin(context.file)):
             if "block" in item or "rescue" in item or "always" in item:
                 if context.handler and what in BLOCK_KEYS:
                     self._report_block_as_handler(item)
@@ -58,17 +58,17 @@ class TaskParser:
         return items
 
     def _parse_block(self, raw: SourceMap, context: Context) -> Block:
-        check_keys(self.space, raw, keywords.BLOCK)
-        values = read_keywords(self.space, raw, keywords.BLOCK, context)
+        check_keys(self.workspace, raw, keywords.BLOCK)
+        values = read_keywords(self.workspace, raw, keywords.BLOCK, context)
         if "block" not in raw:
             key = next(key for key in BLOCK_KEYS if key in raw)
-            self.space.warn(
+            self.workspace.warn(
                 "no-block", f"'{key}' needs a 'block'", raw.key_origins.get(key), length=len(key),
                 hint="put the tasks that it applies to under 'block'",
             )  # fmt: skip
         inner = context.inherit(values, values.get("vars"))
         lists = {key: self.parse_list(raw.get(key), inner, key, raw.key_origins.get(key)) for key in BLOCK_KEYS}
-        self.space.rescues.extend(lists["rescue"])
+        self.workspace.rescues.extend(lists["rescue"])
         return Block(
             tasks=lists["block"], rescue=lists["rescue"], always=lists["always"], name=values.get("name"),
             implicit=False, role=context.role, origin=raw.origin,
@@ -81,15 +81,15 @@ class TaskParser:
         key = self._action_key(raw, kind)
         if key is None:
             return []
-        use = read_action(self.space, raw, key)
-        values = read_keywords(self.space, raw, kind, context)
+        use = read_action(self.workspace, raw, key)
+        values = read_keywords(self.workspace, raw, kind, context)
         if use is None:
             return []
         resolved = self._resolve(use, values, context)
         if resolved is None:
             return []
         short = short_name(resolved)
-        check_names(self.space, use, short)
+        check_names(self.workspace, use, short)
         if context.handler and short in ("import_role", "include_role"):
             self._report_role_as_handler(use)
             return []
@@ -97,21 +97,23 @@ class TaskParser:
             return self.imports.expand(short, raw, use, values, context)
         if (
             short == "include"
-            and self.space.accepts_legacy_syntax
-            and (rewritten := old_include.rewrite(self.space, raw, use)) is not None
+            and self.workspace.accepts_legacy_syntax
+            and (rewritten := old_include.rewrite(self.workspace, raw, use)) is not None
         ):
             return self._parse_task(rewritten, context)
         if short in ("import_playbook", "include"):
             self._report_unsupported(use, short)
             return []
-        if self.space.services.is_overridden(use.name) and builtin.is_builtin(resolved):
+        if self.workspace.services.is_overridden(use.name) and builtin.is_builtin(resolved):
             resolved = OVERRIDE_PREFIX + short_name(use.name)
         task = self._make_task(raw, use, resolved, values, context)
         self._check_module(task, use)
-        if not resolved.startswith(BUILTIN_PREFIX) and "{{" not in resolved and self.space.services.runs_once(task):
-            task = self.space.tasks[task.id] = replace(task, run_once=True)
+        if not resolved.startswith(BUILTIN_PREFIX) and "{{" not in resolved and self.workspace.services.runs_once(task):
+            task = self.workspace.tasks[task.id] = replace(task, run_once=True)
         if resolved in MODULES:
-            self.space.deprecate("module", use.origin, length=len(use.name), name=use.name, instead=MODULES[resolved])
+            self.workspace.deprecate(
+                "module", use.origin, length=len(use.name), name=use.name, instead=MODULES[resolved]
+            )
         return [task]
 
     def _resolve(self, use: ActionUse, values: dict[str, Any], context: Context) -> str | None:
@@ -125,16 +127,16 @@ class TaskParser:
             return default_name
         roles = [role.path for role in (context.role, *context.role.parents)] if context.role else []
         try:
-            name, notices = self.space.services.route_module(use.name, collections, roles)
+            name, notices = self.workspace.services.route_module(use.name, collections, roles)
         except PlaybookError as error:
             errors = [diagnostic for diagnostic in error.diagnostics if diagnostic.code != "unknown-module"]
             for diagnostic in errors:
-                self.space.error(
+                self.workspace.error(
                     diagnostic.code, diagnostic.message, use.origin, hint=diagnostic.help, length=len(use.name)
                 )
             return None if errors else default_name
         for notice in notices:
-            self.space.warn(
+            self.workspace.warn(
                 notice.code, notice.message, use.origin,
                 hint=notice.help, length=len(use.name), severity=notice.severity,
             )  # fmt: skip
@@ -157,7 +159,7 @@ class TaskParser:
             names = self._likely_modules(names, kind, has_long_form=bool(long_forms))
         for key in candidates:
             if key not in names:
-                report_unknown_keyword(self.space, raw, key, kind)
+                report_unknown_keyword(self.workspace, raw, key, kind)
         action_keys = long_forms + names
         if len(action_keys) > 1:
             self._report_two_actions(raw, action_keys)
@@ -179,7 +181,7 @@ class TaskParser:
 
     def _report_two_actions(self, raw: SourceMap, names: list[str]) -> None:
         first, second = names[0], names[1]
-        self.space.error(
+        self.workspace.error(
             "two-actions", f"a task can run only one module, but this one names '{first}' and '{second}'",
             raw.key_origins.get(second) or raw.origin, length=len(second), label="the second one",
             hint="split it into two tasks: start the second with '- '",
@@ -187,13 +189,13 @@ class TaskParser:
         )  # fmt: skip
 
     def _report_no_action(self, raw: SourceMap) -> None:
-        self.space.error(
+        self.workspace.error(
             "no-action", "this task names no module", raw.origin,
             hint="add a module and its options, such as 'ansible.builtin.debug:'",
         )  # fmt: skip
 
     def _report_role_as_handler(self, use: ActionUse) -> None:
-        self.space.error(
+        self.workspace.error(
             "role-as-handler", f"'{use.name}' cannot be used as a handler", use.origin, length=len(use.name),
             hint="use 'include_tasks' with a task file, or run the role from a task",
         )  # fmt: skip
@@ -203,26 +205,26 @@ class TaskParser:
 
         ansible-core rejects it, too.
         """
-        self.space.error(
+        self.workspace.error(
             "block-as-handler", "a block cannot be notified as a handler", raw.origin,
             hint="write its tasks as handlers that listen to one topic, or use 'include_tasks' with a task file",
         )  # fmt: skip
 
     def _report_flush_as_handler(self, use: ActionUse) -> None:
-        self.space.error(
+        self.workspace.error(
             "flush-as-handler", "'meta: flush_handlers' cannot be used as a handler", use.origin, length=len(use.name),
             hint="flush from a task; handlers notified by other handlers run in the same flush",
         )  # fmt: skip
 
     def _report_unsupported(self, use: ActionUse, short: str) -> None:
         if short == "include":
-            self.space.error(
+            self.workspace.error(
                 "removed-include", "'include' has been removed", use.origin, length=len(use.name),
                 hint="use 'include_tasks' (loaded at run time) or 'import_tasks' (loaded at parse time)",
                 notes=[_COMPAT_NOTE],
             )  # fmt: skip
             return
-        self.space.error(
+        self.workspace.error(
             "misplaced-import", "a playbook cannot be imported by a task", use.origin, length=len(use.name),
             hint="put 'import_playbook' at the same level as the plays, or use 'import_tasks' for a list of tasks",
         )  # fmt: skip
@@ -239,9 +241,9 @@ class TaskParser:
             fields["delegate_to"] = Trusted(LOCALHOST, use.origin)
         self._parse_loop(raw, fields)
         kind = _KINDS.get(resolved, TaskKind.HANDLER if context.handler else TaskKind.TASK)
-        task_id, fields["args"] = self.space.new_id(), use.args
+        task_id, fields["args"] = self.workspace.new_id(), use.args
         if kind is TaskKind.META:
-            check_meta(self.space, use)
+            check_meta(self.workspace, use)
             if context.handler and use.args.get(RAW) == "flush_handlers":
                 self._report_flush_as_handler(use)
         elif resolved in _KINDS:
@@ -255,9 +257,9 @@ class TaskParser:
             from pyplay.playbook.lifecycle.parse import parse_rules  # noqa: PLC0415  # rarely needed
 
             fields["lifecycle"] = parse_rules(
-                self.space, fields, resolved, context, self.parse_list, own=values.get("lifecycle", ())
+                self.workspace, fields, resolved, context, self.parse_list, own=values.get("lifecycle", ())
             )
-        task = self.space.tasks[task_id] = Task(
+        task = self.workspace.tasks[task_id] = Task(
             id=task_id, play_id=context.play.id, action=use.name, resolved_action=resolved, kind=kind,
             origin=raw.origin or use.origin or Origin(context.file), arg_origins=use.origins, **fields,
         )  # fmt: skip
@@ -272,11 +274,11 @@ class TaskParser:
             return context.addresses.add(fields.get("name") or f"({short_name(action)})", *arguments)
         origin = origin_of(own_id) or origin
         if not isinstance(own_id, str | int) or is_template(own_id):
-            self.space.error(
+            self.workspace.error(
                 "bad-value", "an id must be a plain string", origin, hint="use a fixed name, without a template"
             )
         elif f"id:{own_id}" in context.addresses:
-            self.space.error(
+            self.workspace.error(
                 "duplicate-id", f"an earlier task already has the id '{own_id}'", origin,
                 length=len(str(own_id)), hint="give each task of a play or file its own id",
             )  # fmt: skip
@@ -285,13 +287,13 @@ class TaskParser:
     def _parse_loop(self, raw: SourceMap, fields: dict[str, Any]) -> None:
         loops = [key for key in map(str, raw) if (key == "loop" or key.startswith(keywords.LOOP_PREFIX))]
         if len(loops) > 1:
-            self.space.error(
+            self.workspace.error(
                 "two-loops", f"a task can have only one loop, but this one has '{loops[0]}' and '{loops[1]}'",
                 raw.key_origins.get(loops[1]) or raw.origin, length=len(loops[1]),
                 hint="keep one of them, or loop over their product",
             )  # fmt: skip
         elif loops and raw[loops[0]] is None:
-            self.space.error(
+            self.workspace.error(
                 "empty-loop", f"'{loops[0]}' has no value", raw.key_origins.get(loops[0]), length=len(loops[0]),
                 hint="provide a list; write [] for an empty one",
             )  # fmt: skip
@@ -301,20 +303,24 @@ class TaskParser:
             self._check_lookup(fields["loop_with"], raw.key_origins.get(loops[0]))
 
     def _check_lookup(self, name: str | None, origin: Origin | None) -> None:
-        if name is None or self.space.services.find_lookup(name):
+        if name is None or self.workspace.services.find_lookup(name):
             return
-        lookups = self.space.services.known_lookups()
-        self.space.error(
+        lookups = self.workspace.services.known_lookups()
+        self.workspace.error(
             "unknown-lookup", f"unknown lookup '{name}'", origin, length=len(name) + len(keywords.LOOP_PREFIX),
             hint=did_you_mean(name, lookups),
         )  # fmt: skip
 
     def _parse_include(self, raw: SourceMap, use: ActionUse, context: Context, *, of_role: bool) -> dict[str, Any]:
         """Check a dynamic include, and return its attributes `args` and `apply`."""
-        check_options(self.space, use, builtin.ROLE_OPTIONS if of_role else builtin.INCLUDE_TASKS_OPTIONS)
+        check_options(self.workspace, use, builtin.ROLE_OPTIONS if of_role else builtin.INCLUDE_TASKS_OPTIONS)
         for key in raw:
             if (row := keywords.keywords_of(keywords.TASK).get(key)) and not row.on_include:
-                report = self.space.error if self.space.settings.invalid_task_attribute_failed else self.space.warn
+                report = (
+                    self.workspace.error
+                    if self.workspace.settings.invalid_task_attribute_failed
+                    else self.workspace.warn
+                )
                 report(
                     "keyword-on-include", f"'{key}' has no meaning on '{use.name}' itself", raw.key_origins.get(key),
                     length=len(key), hint=f"put it under 'apply', or use '{use.name.replace('include', 'import')}'",
@@ -326,52 +332,52 @@ class TaskParser:
             args.setdefault(target_keys[1], args.pop(target_keys[0]))
         if target_keys[1] not in args and VARIABLE not in args:
             what = "role" if of_role else "file"
-            self.space.error("no-target", f"'{use.name}' names no {what}", use.origin, length=len(use.name))
+            self.workspace.error("no-target", f"'{use.name}' names no {what}", use.origin, length=len(use.name))
         return {"args": args, "apply": apply}
 
     def _parse_apply(self, raw: Any, context: Context) -> SourceMap | None:
         if raw is None:
             return None
         if not isinstance(raw, SourceMap):
-            self.space.error("bad-value", "'apply' takes a mapping of keywords", origin_of(raw))
+            self.workspace.error("bad-value", "'apply' takes a mapping of keywords", origin_of(raw))
             return None
         known = [key for key in keywords.keywords_of(keywords.BLOCK) if key not in BLOCK_KEYS]
         for key in raw:
             if key not in known:
-                report_unknown_keyword(self.space, raw, key, keywords.BLOCK, known=known)
-        read_keywords(self.space, raw, keywords.BLOCK, context, tags_later=True)
+                report_unknown_keyword(self.workspace, raw, key, keywords.BLOCK, known=known)
+        read_keywords(self.workspace, raw, keywords.BLOCK, context, tags_later=True)
         return raw
 
     def _check_module(self, task: Task, use: ActionUse) -> None:
         """If the task's module does not exist, report that and suggest a similar module or keyword."""
         if "{{" in task.action:
             return
-        answer = self.space.services.find_module(task.action, task)
+        answer = self.workspace.services.find_module(task.action, task)
         if answer is True:
             return
         hint = answer or "install the collection that provides it, or put it in library/"
         if full_name := builtin.nearest_full_name(task.action):
             hint = f"did you mean '{full_name}'?"
         elif not answer or task.action.count(".") < 2:
-            module_names = {*builtin.BUILTIN, *self.space.services.known_modules()}
+            module_names = {*builtin.BUILTIN, *self.workspace.services.known_modules()}
             match = nearest(task.action, module_names)
             if (
                 match is None
                 and not use.is_long_form
                 and (keyword := nearest(task.action, keywords.keywords_of(keywords.TASK)))
             ):
-                self.space.error(
+                self.workspace.error(
                     "unknown-keyword", f"'{task.action}' is neither a keyword nor a module", use.origin,
                     length=len(task.action), hint=f"did you mean '{keyword}'?",
                 )  # fmt: skip
                 return
             hint = f"did you mean '{match}'?" if match else hint
         if use.is_long_form:
-            self.space.warn(
+            self.workspace.warn(
                 "unknown-module", f"module '{task.action}' not found: the task will fail", use.origin,
                 length=len(task.action), hint=hint,
             )  # fmt: skip
             return
-        self.space.error(
+        self.workspace.error(
             "unknown-module", f"module '{task.action}' not found", use.origin, length=len(task.action), hint=hint
         )

@@ -27,8 +27,10 @@ class FileVars(Mapping[str, Any]):
     needs host variables is skipped.
     """
 
-    def __init__(self, space: Workspace, entries: tuple[Any, ...], basedir: str, variables: Mapping[str, Any]) -> None:
-        self._space, self._entries, self._basedir = space, entries, basedir
+    def __init__(
+        self, workspace: Workspace, entries: tuple[Any, ...], basedir: str, variables: Mapping[str, Any]
+    ) -> None:
+        self._workspace, self._entries, self._basedir = workspace, entries, basedir
         self._variables = variables
         self._merged: dict[str, Any] | None = None
 
@@ -51,7 +53,7 @@ class FileVars(Mapping[str, Any]):
             self._merged = {}
             for entry in self._entries:
                 path = self._path(choices(entry))
-                value = self._space.read(path) if path is not None else None
+                value = self._workspace.read(path) if path is not None else None
                 if is_map(value):  # other types are reported when the play starts
                     self._merged.update(value)
         return self._merged
@@ -59,10 +61,10 @@ class FileVars(Mapping[str, Any]):
     def _path(self, names: list[Any]) -> str | None:
         for raw in names:
             try:
-                name = str(self._space.render_name(raw, self._variables))
+                name = str(self._workspace.render_name(raw, self._variables))
             except AuthorError:
                 continue
-            if path := self._space.first_existing(places(name, self._basedir)):
+            if path := self._workspace.first_existing(places(name, self._basedir)):
                 return path
         return None
 

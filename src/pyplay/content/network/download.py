@@ -1,7 +1,7 @@
 """Downloads that resume after an interruption, even in a later run of pyplay.
 
-Next to a partial file, `NAME.resume` records its URL and the server's *validator* (an ETag or modification time). The
-download resumes only if the validator shows that the content has not changed.
+A partial download `NAME` has a companion file, `NAME.resume`. The companion holds the URL and the server's *validator*
+(an ETag or modification time). The download resumes only if the validator shows that the content has not changed.
 Source: RFC 9110, sections 8.8 (validators), 13.1.5 (If-Range) and 14.
 """
 

@@ -41,7 +41,7 @@ _TASK_ONLY_FIELDS = frozenset(row.field for row in TASK_FIELDS if row.task_only)
 
 
 def parse_rules(
-    space: Workspace,
+    workspace: Workspace,
     fields: Mapping[str, Any],
     action: str,
     context: Context,
@@ -65,7 +65,7 @@ def parse_rules(
     inherited = {name: value for name, value in outer_fields.items() if name not in _TASK_ONLY_FIELDS}
     inner = replace(context, fields=inherited, handler=False, addresses=AddressScope(fields["address"]))
     inner = inner.inherit({}, fields.get("vars"))
-    reader = _RuleReader(space, fields["args"], lambda raw, origin: parse_tasks(raw, inner, "actions", origin))
+    reader = _RuleReader(workspace, fields["args"], lambda raw, origin: parse_tasks(raw, inner, "actions", origin))
     raw_rules: dict[str, tuple[Any, Origin | None]] = {}
     for raw in fields.get("lifecycle", ()):
         rules = reader.mapping(raw, "lifecycle", LIFECYCLE, (), Origin(context.file)) or SourceMap()
@@ -76,7 +76,7 @@ def parse_rules(
     for name in () if traits_of(action).may_manage else _RESOURCE_RULES:
         if values.pop(name, None) and name in own_names:
             hint = f"put it on the task that manages the resource, or on a {DATA} task"
-            space.error(
+            workspace.error(
                 "bad-lifecycle", f"'{name}' has no effect: {action} manages no resource", places[name], hint=hint
             )
     return Rules(**values, places=places, own=own_names)
@@ -84,9 +84,12 @@ def parse_rules(
 
 class _RuleReader:
     def __init__(
-        self, space: Workspace, args: Mapping[str, Any], parse_tasks: Callable[[Any, Origin | None], list[Task | Block]]
+        self,
+        workspace: Workspace,
+        args: Mapping[str, Any],
+        parse_tasks: Callable[[Any, Origin | None], list[Task | Block]],
     ) -> None:
-        self._space, self._args, self._parse_tasks = space, args, parse_tasks
+        self._workspace, self._args, self._parse_tasks = workspace, args, parse_tasks
 
     def rule(self, name: str, value: Any, origin: Origin | None) -> Any:
         """Validate the rule `name`, and return its value in the form that `Rules` stores."""
@@ -203,7 +206,7 @@ class _RuleReader:
 
     def _report(self, message: str, value: Any, origin: Origin | None, hint: str) -> None:
         length = len(value) if isinstance(value, str) else 0
-        self._space.error("bad-lifecycle", message, origin_of(value) or origin, hint=hint, length=length)
+        self._workspace.error("bad-lifecycle", message, origin_of(value) or origin, hint=hint, length=length)
 
 
 def _entries(value: Any) -> list[Any]:
