@@ -14,7 +14,7 @@ from hosts import builder, drive, local_options
 from pyplay.connection.open import Connector
 from pyplay.diagnostics.errors import PyplayError, RunnerError
 from pyplay.shipping.client import MAX_RENEWALS, RunnerClient
-from pyplay.shipping.session import LIMITS, LanePlace, SessionLimits
+from pyplay.shipping.session import LIMITS, MAX_FRAMES_PER_SECOND, LanePlace, SessionLimits
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -147,3 +147,9 @@ def test_a_stream_of_empty_pieces_ends(tmp_path: Path) -> None:
     limits = SessionLimits(tiny_pieces=100)
     with pytest.raises(RunnerError, match="STREAM of call 1"):
         call_it(tmp_path, "called()\nwhile True: out(frame(STREAM, 1))", limits=limits, sink=lambda _: None)
+
+
+def test_a_flood_of_frames_is_read_slowly(tmp_path: Path) -> None:
+    begin = time.monotonic()
+    call_it(tmp_path, f"called()\nout(frame(OUT, 1) * 30_000)\nout({DONE})\nsys.exit()")
+    assert time.monotonic() - begin > 10_000 / MAX_FRAMES_PER_SECOND

@@ -36,6 +36,8 @@ EXTRA_BLOB_REQUESTS = 16  # a call may make two requests per blob, plus this man
 MAX_ATTACHED_BLOB = 1 << 16
 MAX_OUTPUT = 1 << 28
 MIN_FRAME_COST = 64  # an output frame counts as at least this many bytes, since storing it takes memory
+MANY_FRAMES = 500  # in one read; only a flood has more
+MAX_FRAMES_PER_SECOND = 50_000
 MAX_STDERR = 1 << 24  # bytes that a Runner may write to standard error, which is only for fatal errors
 
 Blob = bytes | str  # content, or the path of a local file
@@ -328,7 +330,8 @@ class RunnerSession:
             self._receive(rest)
             while data := await self._process.read(1 << 18):
                 self._last_received = self._loop.time()
-                self._receive(data)
+                if (frames := self._receive(data)) > MANY_FRAMES:  # leave the event loop to other hosts
+                    await asyncio.sleep(frames / MAX_FRAMES_PER_SECOND)
         except PyplayError as error:
             self._abandon(error)
             return
@@ -357,8 +360,11 @@ class RunnerSession:
                     self._abandon(RunnerError(f"the Runner wrote more than {MAX_STDERR} bytes to standard error"))
                     return
 
-    def _receive(self, data: bytes) -> None:
+    def _receive(self, data: bytes) -> int:
+        """Handle the frames that `data` completes, and return their number."""
+        count = 0
         for frame in self._splitter.feed(data):
+            count += 1
             call = self._calls.get(frame.call)
             if call is not None and not call.answer.done():
                 try:
@@ -369,6 +375,7 @@ class RunnerSession:
                 self._unanswered_pings -= 1
             else:
                 self._discard(frame)
+        return count
 
     def _discard(self, frame: Frame) -> None:
         """Discard a frame for an abandoned call. Raises RunnerError if there was no such call."""
