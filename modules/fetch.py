@@ -42,7 +42,7 @@ OPTIONS = {
 
 def read_pieces(path):
     """Yield a file's content in pieces."""
-    with open(path, "rb", buffering=0) as stream:
+    with files.open_to_read(path) as stream:
         for block in iter(lambda: stream.read(channel.PIECE), b""):
             yield block
 

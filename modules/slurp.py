@@ -2,6 +2,8 @@
 
 import base64
 
+from pyplay.remote.module_utils import files
+
 OPTIONS = {
     "options": {
         "src": {"type": "path", "required": True, "aliases": ["path"], "doc": "The file to read."},
@@ -24,8 +26,7 @@ def run(module):
     """Read the file."""
     path = module.args["src"]
     try:
-        with open(path, "rb") as stream:
-            data = stream.read()
+        data = files.read_bytes(path)
     except FileNotFoundError:
         module.fail("File not found: %s" % path, lacks=("path", path))
     except IsADirectoryError:

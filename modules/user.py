@@ -384,7 +384,8 @@ def ensure_ssh_key(account, result):
     result.update(ssh_public_key=None, ssh_fingerprint="")
     if os.path.exists(path + ".pub"):
         result["ssh_public_key"] = public_key(account, path + ".pub")
-    if os.path.exists(path):
+    # ssh-keygen would wait for ever on a pipe that the user has put there
+    if os.path.isfile(path) and (os.path.isfile(path + ".pub") or not os.path.exists(path + ".pub")):
         rc, out, err = account.module.run_command(["ssh-keygen", "-l", "-f", path])
         result["ssh_fingerprint"] = out.strip() if rc == 0 else err.strip()
 

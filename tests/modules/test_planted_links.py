@@ -91,3 +91,15 @@ def test_without_proc_a_name_is_not_looked_up_in_the_current_directory(
     program = [sys.executable, "-P", Path(__file__).parents[2] / "modules" / f"{name}.py"]
     subprocess.run([*without_proc, *program], input=json.dumps(args), text=True, cwd=home, check=True)
     assert [(home / path).stat().st_uid for path in ("keys", "../root/keys")] == [0, NOBODY]
+
+
+@pytest.mark.parametrize("device", [None, "/dev/zero"], ids=["pipe", "device"])
+def test_reading_a_pipe_or_a_device_fails_at_once(module: RunModule, home: Path, device: str | None) -> None:
+    planted = home / "planted"
+    if device:
+        planted.symlink_to(device)
+    else:
+        os.mkfifo(planted)
+    assert "a pipe or a device" in module("slurp", src=planted)["msg"]
+    assert "a pipe or a device" in module("fetch", src=planted, dest="x")["msg"]
+    assert module("slurp", src=os.devnull)["content"] == ""

@@ -28,9 +28,28 @@ _PROC_FD = "/proc/self/fd/"  # a path in this directory refers to the open file 
 _CANNOT_RENAME = (errno.EACCES, errno.EPERM, errno.EROFS, errno.EBUSY, errno.EXDEV, errno.ETXTBSY)
 
 
+def open_to_read(path: str) -> object:
+    """Open a file for reading bytes, unbuffered. Raises OSError, also for a pipe or a character device.
+
+    Whoever owns the directory could put one there, and the task would never end.
+    """
+    try:
+        stream = open(path, "rb", buffering=0, opener=lambda name, flags: os.open(name, flags | os.O_NONBLOCK))  # noqa: SIM115
+    except BlockingIOError:  # a file server holds a lease, which it has to give up within a time limit
+        stream = open(path, "rb", buffering=0)  # noqa: SIM115
+    status = os.fstat(stream.fileno())
+    if stat.S_ISFIFO(status.st_mode) or (
+        stat.S_ISCHR(status.st_mode) and status.st_rdev != os.stat(os.devnull).st_rdev
+    ):
+        stream.close()
+        raise OSError(errno.EINVAL, "it is a pipe or a device, not a file", path)
+    os.set_blocking(stream.fileno(), True)
+    return stream
+
+
 def checksum(path: str, algorithm: str = "sha1") -> str:
     """Return the hex digest of a file's content. Raises OSError, or ValueError for an unknown algorithm."""
-    with open(path, "rb", buffering=0) as stream:
+    with open_to_read(path) as stream:
         digest = _new_digest(algorithm, os.fstat(stream.fileno()).st_size)
         for block in iter(lambda: stream.read(CHUNK), b""):
             digest.update(block)
@@ -538,7 +557,7 @@ def _apply_context(path: str, context: tuple, changes: Changes, check: bool, dis
 
 def read_bytes(path: str) -> bytes:
     """Return a file's content; raises OSError."""
-    with open(path, "rb") as stream:
+    with open_to_read(path) as stream:
         return stream.read()
 
 
