@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import shutil
 import subprocess
+import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -63,19 +64,14 @@ def verify_signatures(
         raise ContentError.of(
             "signatures", message, help="write a number or `all`; add a leading + to require at least one signature"
         )
-    scratch = directory.with_name(f"{directory.name}.signatures")
-    scratch.mkdir()
-    signature_files = [
-        _fetch_signature(location, scratch / str(number), web) for number, location in enumerate(locations)
-    ]
-    signature_files += [
-        _write_signature(signature, scratch / f"served{number}") for number, signature in enumerate(served)
-    ]
-    if not signature_files and not keys.required.startswith("+"):
+    if not locations and not served and not keys.required.startswith("+"):
         return
-    failures = [_run_gpg(signature, directory / MANIFEST, keys) for signature in signature_files]
+    with tempfile.TemporaryDirectory() as scratch:
+        files = [_fetch_signature(place, Path(scratch, str(number)), web) for number, place in enumerate(locations)]
+        files += [_write_signature(text, Path(scratch, f"served{number}")) for number, text in enumerate(served)]
+        failures = [_run_gpg(file, directory / MANIFEST, keys) for file in files]
     valid_count = sum(not failure for failure in failures)
-    required_count = max(len(signature_files), 1) if count == "all" else int(count)
+    required_count = max(len(files), 1) if count == "all" else int(count)
     if valid_count < required_count:
         reason = "; ".join(sorted({failure for failure in failures if failure})) or "there are no more"
         message = f"{name} has {valid_count} valid signatures, but needs {required_count}: {reason}"

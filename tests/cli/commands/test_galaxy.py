@@ -9,8 +9,11 @@ import sys
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+import click
 import pytest
 from install_project import COLLECTIONS, Project, role_archive
+
+from pyplay.cli.commands import galaxy
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -71,6 +74,24 @@ def test_verify_compares_with_the_server(project: Project, ours: Words) -> None:
     assert (directory / "MANIFEST.json").is_file()
     ours("collection", "verify", "acme.base", "--offline")
     assert "differs from the server's copy" in ours("collection", "verify", "acme.base", code=1)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("words", [[], ["--offline"]])
+def test_verify_checks_the_given_signatures(ours: Words, words: list[str]) -> None:
+    ours("collection", "install", "acme.base")
+    words = ["collection", "verify", "acme.base", "--signature", "absent.asc", "--keyring", "ring", *words]
+    assert "absent.asc cannot be read" in ours(*words, code=1)
+
+
+@pytest.mark.parametrize(
+    ("group", "names"),
+    [(galaxy.collection, ["list", "build", "init"]), (galaxy.role, ["list", "info", "remove", "init"])],
+)
+def test_commands_that_contact_no_server_say_so(group: click.Group, names: list[str]) -> None:
+    for name in names:
+        helps = {option.name: option.help for option in group.commands[name].params if isinstance(option, click.Option)}
+        assert all(str(helps[key]).startswith("No effect") for key in ("server", "token", "ignore_certs", "timeout"))
 
 
 def test_roles_are_installed_listed_and_removed(ours: Words) -> None:

@@ -27,6 +27,7 @@ from pyplay.content.metadata import read_collection
 from pyplay.content.names import ContentKind, Requirement
 from pyplay.content.pack import build_collection
 from pyplay.content.requirements import parse_collection, parse_role, read_requirements, validate_requirement
+from pyplay.content.signatures import SignatureOptions, verify_signatures
 from pyplay.content.skeleton import new_collection, new_role
 from pyplay.diagnostics.render import escape
 from pyplay.startup.dataclass import replace
@@ -43,6 +44,13 @@ _SERVER = (
     o.option("--token", "--api-key", metavar="TOKEN", default="", help="The token for this server."),
     o.option("-c", "--ignore-certs", is_flag=True, help="Do not verify TLS certificates."),
     o.option("--timeout", type=click.IntRange(min=1), metavar="SECONDS", help="How long to wait for a server."),
+)
+_NO_SERVER = "No effect: no server is contacted."
+_UNUSED_SERVER = (  # ansible-galaxy accepts these with every command
+    o.option("-s", "--server", metavar="URL", help=_NO_SERVER),
+    o.option("--token", "--api-key", metavar="TOKEN", help=_NO_SERVER),
+    o.option("-c", "--ignore-certs", is_flag=True, help=_NO_SERVER),
+    o.option("--timeout", type=click.IntRange(min=1), metavar="SECONDS", help=_NO_SERVER),
 )
 _CACHE = (
     o.option("--clear-response-cache", is_flag=True, help="No effect: server responses are not cached."),
@@ -170,12 +178,16 @@ def install_roles(names: tuple[str, ...], **flags: Any) -> int:
 @_NAMES
 def install_collections(names: tuple[str, ...], **flags: Any) -> int:
     """Install collections."""
-    requirements = _read_requirements(names, flags["requirements"], ContentKind.COLLECTION)
-    selected = [
-        replace(requirement, signatures=(*requirement.signatures, *flags["signatures"]))
-        for requirement in requirements if requirement.kind is ContentKind.COLLECTION
-    ]  # fmt: skip
-    return _install(selected, flags)
+    return _install(_read_collections(names, flags), flags)
+
+
+def _read_collections(names: tuple[str, ...], flags: Mapping[str, Any]) -> list[Requirement]:
+    """Return the required collections, each with the signatures of `--signature`."""
+    return [
+        replace(requirement, signatures=(*requirement.signatures, *flags.get("signatures", ())))
+        for requirement in _read_requirements(names, flags["requirements"], ContentKind.COLLECTION)
+        if requirement.kind is ContentKind.COLLECTION
+    ]
 
 
 def _read_requirements(names: tuple[str, ...], file: str | None, kind: ContentKind) -> list[Requirement]:
@@ -225,16 +237,19 @@ def _environment(flags: Mapping[str, Any]) -> InstallEnvironment:
     )
 
 
-def _fetch_context(environment: InstallEnvironment, flags: Mapping[str, Any], *, force: bool = False) -> FetchContext:
+def _signature_options(environment: InstallEnvironment, flags: Mapping[str, Any]) -> SignatureOptions:
     keys = environment.signature_options(flags.get("keyring"), disabled=flags.get("disable_gpg_verify", False))
-    keys = replace(
+    return replace(
         keys, required=flags.get("required") or keys.required,
         ignored=frozenset(flags.get("ignored") or keys.ignored),
     )  # fmt: skip
+
+
+def _fetch_context(environment: InstallEnvironment, flags: Mapping[str, Any], *, force: bool = False) -> FetchContext:
     offline = flags.get("offline", False)
     options = InstallOptions(
         force=force, upgrade=flags.get("upgrade", False), dependencies=not flags.get("no_deps", False),
-        pre=flags.get("pre", False), offline=offline, keys=keys,
+        pre=flags.get("pre", False), offline=offline, keys=_signature_options(environment, flags),
     )  # fmt: skip
     return FetchContext(
         environment.sources(flags.get("server"), offline=offline, print_line=_print_line),
@@ -253,14 +268,13 @@ def _fetch_context(environment: InstallEnvironment, flags: Mapping[str, Any], *,
 @_NAMES
 def download(names: tuple[str, ...], **flags: Any) -> int:
     """Download collections and their dependencies, with a requirements.yml that installs them from there."""
-    requirements = _read_requirements(names, flags["requirements"], ContentKind.COLLECTION)
+    requirements = _read_collections(names, flags)
     target = Path(flags["path"]).expanduser().absolute()
     target.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
         selector = CollectionSelector(_fetch_context(_environment(flags), flags), Path(scratch), {}, {})
-        selected = [requirement for requirement in requirements if requirement.kind is ContentKind.COLLECTION]
         lines: list[dict[str, str]] = []
-        for staged in selector.choose(selected)[0]:
+        for staged in selector.choose(requirements)[0]:
             locked = staged.locked
             archive = f"{locked.name.replace('.', '-')}-{locked.version}.tar.gz"
             if staged.archive is not None:
@@ -279,7 +293,7 @@ def _dump_yaml(data: Any) -> str:
 @collection.command("list", cls=o.Command, context_settings=HELP)
 @_PATH
 @_FORMAT
-@o.shared(_SERVER, o.COMMON)
+@o.shared(_UNUSED_SERVER, o.COMMON)
 @click.argument("name", required=False)
 def list_collections(name: str | None, path: str | None, form: str, **_flags: Any) -> int:
     """List the collections that are installed."""
@@ -316,7 +330,7 @@ def _format_table(root: str, rows: Mapping[str, str]) -> str:
 
 @role.command("list", cls=o.Command, context_settings=HELP)
 @_ROLES_PATH
-@o.shared(_SERVER, o.COMMON)
+@o.shared(_UNUSED_SERVER, o.COMMON)
 @click.argument("name", required=False)
 def list_roles(name: str | None, path: str | None, **_flags: Any) -> int:
     """List the roles that are installed."""
@@ -334,8 +348,8 @@ def list_roles(name: str | None, path: str | None, **_flags: Any) -> int:
 
 @role.command("info", cls=o.Command, context_settings=HELP)
 @_ROLES_PATH
-@o.option("--offline", is_flag=True, help="No effect: no server is contacted.")
-@o.shared(_SERVER, o.COMMON)
+@o.option("--offline", is_flag=True, help=_NO_SERVER)
+@o.shared(_UNUSED_SERVER, o.COMMON)
 @_NAMES
 def info_of_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     """Show the version and location of installed roles."""
@@ -347,7 +361,7 @@ def info_of_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> in
 
 @role.command("remove", cls=o.Command, context_settings=HELP)
 @_ROLES_PATH
-@o.shared(_SERVER, o.COMMON)
+@o.shared(_UNUSED_SERVER, o.COMMON)
 @_NAMES
 def remove_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     """Remove roles that are installed."""
@@ -365,16 +379,12 @@ def remove_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int
 @_PATH
 @_REQUIREMENTS
 @o.option("-i", "--ignore-errors", is_flag=True, help="Continue after a failure.")
-@o.option("--offline", is_flag=True, help="Verify against local checksums only.")
+@o.option("--offline", is_flag=True, help="Do not compare with the server's copy.")
 @o.shared(_SERVER, _SIGNATURES, o.COMMON)
 @_NAMES
 def verify(names: tuple[str, ...], **flags: Any) -> int:
     """Verify collections against their own checksums and against their server."""
-    requirements = [
-        requirement
-        for requirement in _read_requirements(names, flags["requirements"], ContentKind.COLLECTION)
-        if requirement.kind is ContentKind.COLLECTION
-    ]
+    requirements = _read_collections(names, flags)
     environment, code = _environment(flags), 0
     for requirement in requirements:
         try:
@@ -394,8 +404,12 @@ def verify(names: tuple[str, ...], **flags: Any) -> int:
 def _find_problems(requirement: Requirement, environment: InstallEnvironment, flags: Mapping[str, Any]) -> list[str]:
     installed_copy = installed.find(requirement.name, ContentKind.COLLECTION, environment.collections(flags["path"]))
     problems = installed.verify(installed_copy)
-    if problems or flags["offline"]:
+    if problems:
         return problems
+    if flags["offline"]:
+        keys, web = _signature_options(environment, flags), environment.web()
+        verify_signatures(requirement.name, installed_copy.path, requirement.signatures, (), keys=keys, web=web)
+        return []
     with tempfile.TemporaryDirectory() as scratch:
         selector = CollectionSelector(_fetch_context(environment, {**flags, "no_deps": True}), Path(scratch), {}, {})
         exact = replace(requirement, version=f"=={installed_copy.version}")
@@ -406,7 +420,7 @@ def _find_problems(requirement: Requirement, environment: InstallEnvironment, fl
 @collection.command("build", cls=o.Command, context_settings=HELP)
 @o.option("--output-path", metavar="DIR", default=".", help="Directory for the archive.")
 @o.option("-f", "--force", is_flag=True, help="Replace an existing archive.")
-@o.shared(_SERVER, o.COMMON)
+@o.shared(_UNUSED_SERVER, o.COMMON)
 @click.argument("directories", nargs=-1, metavar="[DIRECTORY]...")
 def build(directories: tuple[str, ...], *, output_path: str, force: bool, **_flags: Any) -> int:
     """Pack collections."""
@@ -420,8 +434,8 @@ def build(directories: tuple[str, ...], *, output_path: str, force: bool, **_fla
 def _make_init_command(make: Callable[..., Path], kind: str) -> Callable[..., int]:
     @o.option("--init-path", metavar="DIR", default=".", help="Directory to create it in.")
     @o.option("-f", "--force", is_flag=True, help="Overwrite existing files.")
-    @o.option("--offline", is_flag=True, help="No effect: no server is contacted.")
-    @o.shared(_SERVER, o.COMMON)
+    @o.option("--offline", is_flag=True, help=_NO_SERVER)
+    @o.shared(_UNUSED_SERVER, o.COMMON)
     @click.argument("name")
     def init(name: str, *, init_path: str, force: bool, **_flags: Any) -> int:
         directory = make(name, Path(init_path).expanduser().absolute(), force=force)
