@@ -55,6 +55,12 @@ def test_flush_cache_forgets_facts(cached: CommandLine) -> None:
     assert not list((cached.root / "facts").iterdir())
 
 
+@pytest.mark.parametrize("words", [["inventory", "--list"], ["graph", "look.yml"], ["look.yml", "--list-hosts"]])
+def test_flush_cache_works_without_a_run(cached: CommandLine, words: list[str]) -> None:
+    assert cached(*words, "-i", "hosts", "--flush-cache").code == 0
+    assert not list((cached.root / "facts").iterdir())
+
+
 def test_clear_facts_forgets_the_facts_of_the_plays_hosts(cached: CommandLine) -> None:
     cached.write({"clear.yml": "- hosts: a\n  gather_facts: false\n  tasks: [{meta: clear_facts}]\n"})
     assert cached("-i", "hosts", "-c", "local", "clear.yml").code == 0

@@ -62,3 +62,10 @@ def test_the_help_lists_the_commands_of_a_group_on_one_line(pyplay: Any) -> None
     assert "Plan and apply: plan, show, apply, graph" in [
         " ".join(line.split()) for line in pyplay("--help").out.splitlines()
     ]
+
+
+@pytest.mark.parametrize("command", ["plan", "apply"])
+@pytest.mark.parametrize("option", ["--check", "--step"])
+def test_a_refused_option_is_not_in_the_help(pyplay: Any, command: str, option: str) -> None:
+    assert option not in pyplay(command, "--help").out
+    assert f"{option} cannot be used with a plan" in pyplay(command, option, "site.yml").err

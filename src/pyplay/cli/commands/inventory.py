@@ -41,7 +41,10 @@ def command(**params: Any) -> int:
     actions = [name for name in ("as_list", "host", "graph") if params[name]]
     if len(actions) != 1:
         raise OptionsError.of("no-action", "specify one of --list, --host NAME or --graph")
-    text = _format_inventory(Session(params), params)
+    session = Session(params)
+    if params["flush_cache"]:
+        session.open_fact_cache()
+    text = _format_inventory(session, params)
     if params["output"]:
         Path(params["output"]).write_text(text)
     else:

@@ -27,14 +27,19 @@ TARGET = (
         "--target", multiple=True, metavar="ADDRESS", help="Only this task, block or role:NAME, and its dependencies."
     ),
 )
+_REFUSED = (  # parsed only so that `check_options` can say what to do instead
+    o.option("-C", "--check", is_flag=True, hidden=True),
+    o.option("--step", is_flag=True, hidden=True),
+)
 PLANNING_OPTIONS = (
     LEDGER,
     PRUNE,
     o.INVENTORY,
     TAGS,
     TARGET,
-    o.RUN,
+    o.RUN[1:],  # without --check
     PLAYBOOK,
+    _REFUSED,
     o.CONNECTION,
     o.BECOME,
     o.VAULT,

@@ -25,8 +25,8 @@ PLAYBOOK = (
         "--parallelism", type=o.PositiveInt(), metavar="N", help="Maximum concurrent tasks under the graph strategy."
     ),
     o.option("--start-at-task", metavar="NAME", help="Start at the task with this name."),
-    o.option("--step", is_flag=True, help="Ask before each task."),
 )
+_STEP = (o.option("--step", is_flag=True, help="Ask before each task."),)
 LISTING_OPTIONS = (
     o.option("--list-hosts", is_flag=True, help="List each play's hosts and exit."),
     o.option("--list-tasks", is_flag=True, help="List the tasks that would run and exit."),
@@ -42,7 +42,7 @@ _COMMANDS = "\n".join(f"  {title + ':':<24}{', '.join(names)}" for title, names 
     epilog=f"\b\nCommands (to run a playbook with one of these names, write ./NAME):\n{_COMMANDS}\n\n"
     "Run `pyplay help` for more.",
 )
-@o.shared(o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, LISTING_OPTIONS, o.COMMON)
+@o.shared(o.INVENTORY, TAGS, o.RUN, PLAYBOOK, _STEP, o.CONNECTION, o.BECOME, o.VAULT, LISTING_OPTIONS, o.COMMON)
 @version_option
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
 def command(**params: Any) -> int:
@@ -86,5 +86,7 @@ def load_playbooks(session: Session, *, run: bool) -> list[tuple[str, list[Play]
 def _print_listing(session: Any, params: dict[str, Any], plays: Any) -> int:
     from pyplay.cli.running.listing import listing_text  # noqa: PLC0415  # only needed for listings
 
+    if params["flush_cache"]:
+        session.open_fact_cache()
     session.screen.write(listing_text(session, params, plays))
     return 0

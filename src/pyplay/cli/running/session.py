@@ -44,6 +44,7 @@ if TYPE_CHECKING:
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.templating.plugins.user_plugins import UserPlugins
     from pyplay.templating.plugins.vars_plugins import VarsPlugins
+    from pyplay.variables.fact_cache import FactCache
     from pyplay.variables.store import Store
 
 _DISPLAY_SKIPPED_VARIABLE = "ansible_display_skipped_hosts"
@@ -224,14 +225,19 @@ class Session:
     @cached_property
     def store(self) -> Store:
         """The controller's variable store, backed by the fact cache."""
+        from pyplay.variables.store import Store  # noqa: PLC0415  # listings have no facts
+
+        return Store(self.inventory, cache=self.open_fact_cache(), merging=self.settings.hash_behaviour == "merge")
+
+    def open_fact_cache(self) -> FactCache | None:
+        """Return the fact cache, if there is one. With `--flush-cache`, the inventory's hosts are removed from it."""
         from pyplay.variables.fact_cache import fact_cache  # noqa: PLC0415  # listings have no facts
-        from pyplay.variables.store import Store  # noqa: PLC0415
 
         cache = fact_cache(self.settings, self.warn, self.plugins)
         if cache is not None and self.options.flush_cache:
             for host in (*self.inventory.hosts, *LOCALHOST_NAMES):
                 cache.remove(host)
-        return Store(self.inventory, cache=cache, merging=self.settings.hash_behaviour == "merge")
+        return cache
 
     @cached_property
     def directories(self) -> list[str]:
