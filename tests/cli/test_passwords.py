@@ -66,6 +66,7 @@ def test_a_login_password(files: CommandLine, words: list[str], length: int) -> 
         ("broken", "the password script broken exited with status 3"),
         ("empty", "the password from empty is empty"),
         ("absent", "cannot read the password file absent: No such file"),
+        ("empty", "must hold only the password"),
         ("noexec", "remove its execute permission"),
         (".", "cannot read the password file ."),
     ],

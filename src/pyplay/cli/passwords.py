@@ -10,6 +10,8 @@ import click
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.paths import is_file
 
+_FILE_HINT = "the file must hold only the password, or be a program that prints only the password"
+
 
 # `ask` is positional because callers pass the value of an option, never a bare True or False.
 def read_password(ask: bool, file: str | None, prompt: str) -> str | None:  # noqa: FBT001
@@ -40,7 +42,9 @@ def _read_password_file(name: str) -> str:
             raise AuthorError.of("password-file", message, help=_hint(path)) from error
     if not password:
         message = f"the password from {'standard input' if name == '-' else name} is empty"
-        raise AuthorError.of("password-file", message, help="put the password on the first line")
+        raise AuthorError.of(
+            "password-file", message, help="put the password on the first line" if name == "-" else _FILE_HINT
+        )
     return password
 
 
@@ -63,4 +67,4 @@ def _run_password_program(path: str) -> str:
 def _hint(path: str) -> str:
     if os.access(path, os.X_OK) and is_file(path):
         return "if the file is not a program, remove its execute permission: chmod -x"
-    return "put the password on the first line"
+    return _FILE_HINT
