@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files, textfile
+from pyplay.remote.module_utils import files, fragments, textfile
 
 OPTIONS = {
     "options": {
@@ -33,28 +33,23 @@ OPTIONS = {
 
 
 def join_fragments(module, directory):
-    """Return the joined fragments. Each fragment and each delimiter ends with a newline."""
+    """Return the joined fragments in `directory`."""
     args = module.args
-    delimiter = None
-    if args["delimiter"] is not None:
-        delimiter = args["delimiter"].encode("utf-8").decode("unicode_escape").encode("latin-1")
     try:
         name_pattern = re.compile(args["regexp"]) if args["regexp"] else None
     except re.error as error:
         module.fail("Invalid Regexp: %s" % error)
-    data = b""
+    pieces = []
     for name in sorted(os.listdir(directory)):
         path = os.path.join(directory, name)
         if (name_pattern and not name_pattern.search(name)) or (args["ignore_hidden"] and name.startswith(".")):
             continue
-        if not os.path.isfile(path):
-            continue
-        if data and not data.endswith(b"\n"):
-            data += b"\n"
-        if data and delimiter is not None:
-            data += delimiter if delimiter.endswith(b"\n") else delimiter + b"\n"
-        data += files.read_bytes(path)
-    return data
+        if os.path.isfile(path):
+            pieces.append(files.read_bytes(path))
+    try:
+        return fragments.join(pieces, args["delimiter"] or "")
+    except ValueError as error:
+        return module.fail(str(error))
 
 
 def run(module):

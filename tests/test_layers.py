@@ -43,6 +43,7 @@ FROM_REMOTE = {
     "remote.bootstrap",
     "remote.module_utils.options",
     "remote.module_utils.core_version",
+    "remote.module_utils.fragments",
     "remote.module_utils.no_log",
 }  # pure code that both sides share
 

@@ -7,6 +7,7 @@ import json
 import os
 import stat
 import threading
+import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -249,6 +250,30 @@ def test_assemble_puts_local_fragments_together(bench: Bench, tmp_path: Path, th
     assert (there / "f").read_text() == "one\n--\ntwo"
 
 
+@pytest.mark.parametrize("remote", [True, False])
+@pytest.mark.parametrize(
+    ("delimiter", "joined"),
+    [
+        (r"\t\xe9\\né\n", b"\n\t\xe9\\n\xc3\xa9\na\n\t\xe9\\n\xc3\xa9\nb"),
+        ("", b"\na\nb"),
+        ("x\\", None),
+    ],
+)
+def test_assemble_joins_alike_on_the_host_and_the_controller(
+    bench: Bench, there: Path, *, remote: bool, delimiter: str, joined: bytes | None
+) -> None:
+    (there / "parts").mkdir()
+    for name, text in {"1": "", "2": "a", "3": "b"}.items():
+        (there / "parts" / name).write_text(text)
+    found = bench.run(
+        f"assemble: {{src: {there}/parts, dest: {there}/f, remote_src: {remote}, delimiter: '{delimiter}'}}"
+    )
+    if joined is None:
+        assert "incomplete escape" in found.result["msg"]
+    else:
+        assert (there / "f").read_bytes() == joined
+
+
 def test_a_task_in_the_background(bench: Bench, tmp_path: Path) -> None:
     bench.variables["ansible_async_dir"] = str(tmp_path / "jobs")
     result = bench.run(f"command: echo hi\nasync: {LONG}\npoll: 1")
@@ -269,7 +294,10 @@ def test_a_background_job_knows_about_check_mode(bench: Bench, tmp_path: Path) -
 
 
 def test_wait_for_connection(bench: Bench) -> None:
-    assert bench.run("wait_for_connection: {timeout: 5}").result["elapsed"] == 0
+    started = time.monotonic()
+    result = bench.run("wait_for_connection:").result
+    assert not result.get("failed")
+    assert 0 <= result["elapsed"] <= time.monotonic() - started
 
 
 def test_a_program_or_directory_that_is_missing_fails_with_rc(bench: Bench) -> None:

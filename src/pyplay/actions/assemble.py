@@ -11,6 +11,7 @@ from pyplay.actions.base import ActionFailed
 from pyplay.actions.copy import put_content
 from pyplay.actions.files import Content, read_bytes, search
 from pyplay.actions.options import boolean, text
+from pyplay.remote.module_utils.fragments import join
 from pyplay.source import outside
 
 if TYPE_CHECKING:
@@ -69,21 +70,15 @@ def _join_fragments(call: ActionCall, folder: str) -> bytes:
         pattern = re.compile(regexp) if regexp else None
     except re.error as error:
         raise ActionFailed(f"Invalid Regexp: {error}") from None
-    delimiter = (text(args, "delimiter") or "").replace("\\n", "\n").encode()
     include_hidden = not boolean(args, "ignore_hidden")
     decrypt = boolean(args, "decrypt", default=True)
     pieces: list[bytes] = []
     for name in sorted(outside.listdir(folder)):
         path = os.path.join(folder, name)  # noqa: PTH118  # plain strings
         is_selected = (pattern is None or pattern.search(name)) and (include_hidden or not name.startswith("."))
-        if not is_selected or not outside.is_file(path):
-            continue
-        if pieces:
-            if delimiter and not pieces[-1].endswith(b"\n"):
-                pieces.append(b"\n")
-            if delimiter:
-                pieces.append(delimiter if delimiter.endswith(b"\n") else delimiter + b"\n")
-            elif not pieces[-1].endswith(b"\n"):
-                pieces.append(b"\n")
-        pieces.append(read_bytes(call, path, decrypt=decrypt))
-    return b"".join(pieces)
+        if is_selected and outside.is_file(path):
+            pieces.append(read_bytes(call, path, decrypt=decrypt))
+    try:
+        return join(pieces, text(args, "delimiter") or "")
+    except ValueError as error:
+        raise ActionFailed(str(error)) from error
