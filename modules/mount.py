@@ -149,9 +149,27 @@ def has_same_source(args, mounted):
     match = re.match(r"(UUID|LABEL|PARTUUID|PARTLABEL)=\"?([^\"]*)", src)
     if match:
         src = "/dev/disk/by-%s/%s" % (match.group(1).lower(), match.group(2))
-    if os.path.isfile(src) or mounted["src"].startswith("/dev/loop"):
-        return True  # a file is mounted through a loop device, whose name does not identify the file
-    return os.path.realpath(src) == os.path.realpath(mounted["src"]) or src.rstrip("/") == mounted["src"].rstrip("/")
+    if os.path.realpath(src) == os.path.realpath(mounted["src"]) or src.rstrip("/") == mounted["src"].rstrip("/"):
+        return True
+    image = backing_file(mounted["src"])
+    if image is None:
+        return os.path.isfile(src)  # FUSE and mount helpers do not show which file they mounted
+    if match and not os.path.exists(src):
+        return True  # without udev, nothing shows which device has this UUID or label
+    if os.path.exists(src) and os.path.exists(image):
+        return os.path.samefile(src, image)
+    return image in (os.path.realpath(src), os.path.realpath(src) + " (deleted)")
+
+
+def backing_file(device):
+    """Return the file behind a loop device or one of its partitions, or None if it is unknown."""
+    match = re.match(r"/dev/(loop\d+)", device)
+    if not match:
+        return None
+    try:
+        return os.fsdecode(files.read_bytes("/sys/block/%s/loop/backing_file" % match.group(1))).rstrip("\n")
+    except OSError:
+        return None
 
 
 def run_or_fail(module, argv):

@@ -399,3 +399,22 @@ def test_root_copies_no_source_through_another_users_link(module: RunModule, tmp
     (tmp_path / "link").symlink_to(tmp_path / "private")
     os.lchown(tmp_path / "link", 65534, 65534)
     assert "does not follow" in module("synchronize", src=f"{tmp_path}/link/", dest=tmp_path / "out")["msg"]
+
+
+@needs("mkfs.ext2")
+@pytest.mark.skipif(not may_mount() or not Path("/dev/loop0").exists(), reason="there are no loop devices here")
+def test_a_loop_mount_is_compared_by_its_file(module: RunModule, tmp_path: Path) -> None:
+    for name in ("one", "two"):
+        subprocess.run(["mkfs.ext2", "-qF", tmp_path / name, "256k"], check=True, capture_output=True)
+    (tmp_path / "link").symlink_to("one")
+    given = {"path": tmp_path / "mnt", "fstype": "ext2", "state": "ephemeral"}
+    try:
+        assert module("mount", src=tmp_path / "one", **given)["changed"] is True
+        for name in ("one", "link"):
+            assert module("mount", src=tmp_path / name, **given)["changed"] is False
+        for other in (tmp_path / "two", "/dev/null"):
+            assert module("mount", src=other, check=True, **given)["changed"] is True
+        (tmp_path / "one").unlink()
+        assert module("mount", src=tmp_path / "one", **given)["changed"] is False
+    finally:
+        subprocess.run(["umount", tmp_path / "mnt"], check=False, capture_output=True)
