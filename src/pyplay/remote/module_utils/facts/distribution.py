@@ -2,7 +2,7 @@
 
 from pyplay.remote.module_utils.facts.root import Root, assignments
 
-# Maps the ID in os-release to (distribution, os_family).
+# Maps the ID in os-release to (distribution, os_family). An empty distribution stands for the NAME in os-release.
 KNOWN = {
     "debian": ("Debian", "Debian"),
     "ubuntu": ("Ubuntu", "Debian"),
@@ -45,7 +45,7 @@ KNOWN = {
 }
 
 _DEBIANS = ("debian", "ubuntu", "linuxmint", "raspbian", "kali", "devuan", "deepin", "uos", "parrot")
-_SUSES = ("sles", "sled", "sles_sap")  # and all IDs that begin with opensuse, sl-micro or sle-
+_SUSES = ("sles", "sled", "sles_sap", "suse")  # and all IDs that begin with opensuse, sl-micro or sle-
 
 # IDs that have their own release file: (kind of file, path)
 _FILES = {
@@ -146,7 +146,8 @@ def _name(root: Root, release: dict) -> tuple:
     if distribution_id == "linuxmint" and "LMDE" in name:
         return "Linux Mint Debian Edition", "Debian"
     if distribution_id in KNOWN:
-        return KNOWN[distribution_id]
+        known_name, family = KNOWN[distribution_id]
+        return known_name or name, family
     family = next((KNOWN[like][1] for like in release.get("ID_LIKE", "").split() if like in KNOWN), None)
     words = root.text("/etc/redhat-release", "").split()
     if words and family in (None, "RedHat"):
@@ -180,7 +181,7 @@ def _codename(root: Root, release: dict, name: str) -> str:
     """
     if name in ("SLES", "SLED", "SLES_SAP", "SLE Micro"):
         return release.get("VERSION_ID", "").partition(".")[2] or "0"
-    if name == "openSUSE Leap":
+    if name in ("openSUSE Leap", "openSUSE"):
         return release.get("VERSION_ID", "").partition(".")[2] or "0"
     if name in ("openSUSE Tumbleweed", "openSUSE MicroOS"):
         return ""
