@@ -145,6 +145,7 @@ results = [
     module.run_command(["printf", "%s", "a b"]),
     module.run_command("cat", data="fed"),
     module.run_command("echo $HOME | tr a-z A-Z", use_unsafe_shell=True, environ_update={"HOME": "/up"}),
+    module.run_command("echo quote # it's alone", use_unsafe_shell=True),
     module.run_command("sh -c 'echo out; echo err >&2; exit 3'"),
     module.run_command(["sh", "-c", "printf 'Password: '; sleep 30"], prompt_regex="Password:")[:1],
 ]
@@ -161,6 +162,7 @@ def test_programs_are_run(tmp_path: Path) -> None:
         [0, "a b", ""],
         [0, "fed\n", ""],
         [0, "/UP\n", ""],
+        [0, "quote\n", ""],
         [3, "out\n", "err\n"],
         [257],
     ]

@@ -607,7 +607,10 @@ class AnsibleModule(FileAttributes):
     def _clean_args(self, args):
         """Return a command line for display, with the values of options such as `--password` masked."""
         if isinstance(args, (str, bytes)):
-            argv = shlex.split(to_native(args))
+            try:
+                argv = shlex.split(to_native(args))
+            except ValueError:  # a shell allows a lone quote in a comment or a here-document
+                argv = to_native(args).split()
         else:
             argv = [to_native(word) for word in args if word is not None]
         printable, mask_next = [], False
