@@ -19,7 +19,7 @@ from pyplay.shipping.build import ModuleBuilder
 from pyplay.shipping.imports import Import, find_imports
 from pyplay.shipping.module_text import find_options, find_style
 from pyplay.shipping.payload import runner_payload
-from pyplay.shipping.prepared import strip_docs
+from pyplay.shipping.prepared import prepare_source, strip_docs
 from pyplay.shipping.search import ModuleSearch, builtin_directory
 
 if TYPE_CHECKING:
@@ -305,6 +305,14 @@ def test_only_comments_and_docstrings_are_stripped_from_a_source(path: Path) -> 
     assert shape(short) == shape(whole)
     assert short.count(b"\n") == whole.count(b"\n")
     assert not ast.get_docstring(ast.parse(short))
+
+
+@pytest.mark.parametrize(
+    ("source", "starts"), [(b'"""A process."""\n# run_command\n', False), (b"module.run_command([])\n", True)]
+)
+def test_only_code_shows_that_a_module_starts_programs(tmp_path: Path, source: bytes, *, starts: bool) -> None:
+    (tmp_path / "m.py").write_bytes(source)
+    assert prepare_source(str(tmp_path / "m.py"), source, source.hex(), "m.py", "").starts_programs is starts
 
 
 def _is_text(line: ast.stmt) -> bool:

@@ -17,14 +17,14 @@ from pyplay.shipping.imports import Import, scan_imports
 from pyplay.shipping.module_text import LITERAL, find_options
 from pyplay.startup.dataclass import dataclass
 
-FORMAT = 1
+FORMAT = 2
 """Increment this when the code below produces different output for the same source."""
 
 LEVEL = 7
 """The compression level. The maximum level would take three times as long and save only one percent."""
 
 _DOCS_AND_COMMENTS = re.compile(rb'^( *)r?"""(?:.|\n)*?"""$|^ *#.*$', re.MULTILINE)
-_STARTS_PROGRAMS = re.compile(r"\b(?:run_command|find_program|process)\b")
+_STARTS_PROGRAMS = re.compile(rb"\b(?:run_command|find_program|process)\b")
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +36,7 @@ class Prepared:
         code: The compressed bytecode, or b"" if it is not available.
         imports: The file's imports.
         options: Its `OPTIONS` table, if it has one.
-        starts_programs: Whether it seems to run other programs, judging by the words in its source.
+        starts_programs: Whether it seems to run other programs, judging by the words in its code.
     """
 
     packed: bytes
@@ -74,7 +74,7 @@ def prepare_source(file: str, source: bytes, digest: str, path: str, package: st
             zlib.compress(marshal.dumps(code_of(stripped, path)), LEVEL) if with_code else b"",
             [(imported.name, imported.member, imported.eager) for imported in scan_imports(text, package)],
             find_options(ast.parse(literal[0])) if literal else None,
-            _STARTS_PROGRAMS.search(text) is not None,
+            _STARTS_PROGRAMS.search(stripped) is not None,
         )
 
     fields = cached(file, f"{FORMAT} {digest} {path} {package}", make) or make(with_code=False)
