@@ -71,7 +71,7 @@ def run(module):
     args = module.args
     service = Script(module)
     state = args["state"]
-    status = {"enabled": _empty_result(), state: _empty_result()}
+    status = {"enabled": _empty_result(), state or "null": _empty_result()}  # ansible-core has the key "null" too
     if args["enabled"] is not None:
         report = status["enabled"]
         if args["runlevels"]:

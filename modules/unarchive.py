@@ -51,7 +51,6 @@ OPTIONS = {
         "io_buffer_size": {"type": "int", "default": 65536, "doc": "Bytes to read at a time."},
         "validate_certs": {"type": "bool", "default": True, "doc": "Check the server's certificate, for URLs."},
         "decrypt": {"type": "bool", "default": True, "doc": "Decrypt a vault-encrypted `src` on the controller."},
-        "_name": {"type": "str", "doc": "The archive's name."},
     },
     "mutually_exclusive": [["include", "exclude"]],
     "file_options": True,

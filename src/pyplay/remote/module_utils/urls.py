@@ -123,9 +123,7 @@ class _Redirects(urllib.request.HTTPRedirectHandler):
 
     def redirect_request(self, request, fp, code, message, headers, url):  # urllib's signature
         method = request.get_method()
-        if self.follow in ("none", "no", "false") or (
-            self.follow in ("safe", "urllib2") and method not in ("GET", "HEAD") and self.follow == "safe"
-        ):
+        if self.follow in ("none", "no", "false") or (self.follow == "safe" and method not in ("GET", "HEAD")):
             raise urllib.error.HTTPError(request.full_url, code, message, headers, fp)
         keeps_method = code in (307, 308)
         if not keeps_method and self.follow == "urllib2" and method not in ("GET", "HEAD", "POST"):

@@ -8,7 +8,7 @@ from ._utils import get_all_subclasses
 __all__ = ["get_all_subclasses", "get_distribution", "get_distribution_codename", "get_distribution_version",
            "get_platform_subclass"]  # fmt: skip
 
-_NAMES = {"Amzn": "Amazon", "Rhel": "Redhat", "Ol": "OracleLinux"}
+_NAMES = {"Amzn": "Amazon", "Rhel": "Redhat"}
 
 
 def get_distribution():
