@@ -42,10 +42,7 @@ _OPTIONS_FIXED_BY_PLAN = (
 def show_graphs(params: Mapping[str, Any]) -> int:
     """Write the graphs that `params` ask for, and return the exit code. Raises AuthorError."""
     if not params["plan"]:
-        session = _session(params)
-        if params["flush_cache"]:
-            session.open_fact_cache()
-        return _print_graphs(session, None)
+        return _print_graphs(_session(params), None)
     from pyplay.cli.planning import flow, snapshots  # noqa: PLC0415  # slow, and only needed for --plan
 
     proposal = flow.restore(params["plan"])

@@ -42,6 +42,7 @@ if TYPE_CHECKING:
     from pyplay.source.options import RunOptions
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
+    from pyplay.templating.plugins.cache_plugins import PluginCache
     from pyplay.templating.plugins.user_plugins import UserPlugins
     from pyplay.templating.plugins.vars_plugins import VarsPlugins
     from pyplay.variables.fact_cache import FactCache
@@ -229,7 +230,7 @@ class Session:
 
         return Store(self.inventory, cache=self.open_fact_cache(), merging=self.settings.hash_behaviour == "merge")
 
-    def open_fact_cache(self) -> FactCache | None:
+    def open_fact_cache(self) -> FactCache | PluginCache | None:
         """Return the fact cache, if there is one. With `--flush-cache`, the inventory's hosts are removed from it."""
         from pyplay.variables.fact_cache import fact_cache  # noqa: PLC0415  # listings have no facts
 
