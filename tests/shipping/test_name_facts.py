@@ -14,6 +14,7 @@ NAMES = [
 ]
 PATHS = ["../a", "/etc/a", " /a", "~/a", "~root", ".", "a/../../b", "$HOME", "1./etc/a", "a/. ./b", ["/a"], {"/a": 1}]
 PATHS += ["Host_vars", "fetched/db1", "vars/db/vault", "a vars/sidney", "/sid", "*", "db[12]", "x" * 300]
+PATHS += ["a ~", "a .", "a -rf", "'.''.'", '".""."']
 SYNTAX = ["a;b", "a|b", "a&b", "`a`", "a>b", "a<b", "a\nb", "a\\", "a file=b", "-oProxyCommand", "{a,b}", "\ud800"]
 
 

@@ -45,7 +45,7 @@ _NEVER_EMPTY = (
 )
 """Real systems always have these. An empty one would turn `{{ ansible_hostname }}/etc` into `/etc`."""
 _MAX_LENGTH = 255
-_NAME = late_pattern(r"[\w .,:+~@#!%^()'\"/\x80-\U0010ffff-]*")
+_NAME = late_pattern(r"(?:[\w .,:+~@#!%^()/\x80-\U0010ffff-]|(?<=\w)'(?=\w))*")
 """The characters of a name. None of them starts a command in a shell, is a wildcard, or sets an option of a lookup."""
 _HOST_NAME = late_pattern(r"[\w.:+@()-]*")
 _WORD_WITH_SLASH = late_pattern(
@@ -79,7 +79,8 @@ def _is_name(value: Any) -> bool:
     text = str(value)
     if isinstance(value, (dict, list)) or len(text) > _MAX_LENGTH or not text.isprintable():
         return False
-    if text.lstrip().startswith((".", "~", "-")) or ".." in text or not _NAME.fullmatch(text):
+    # In a command, each word is an argument of its own.
+    if any(word.startswith((".", "~", "-")) for word in text.split()) or ".." in text or not _NAME.fullmatch(text):
         return False
     if _VARS_DIRECTORY.search(text):  # as in "{{ ansible_distribution }}/{{ ansible_distribution_version }}.yml"
         return False
