@@ -229,3 +229,11 @@ def test_a_huge_number_fails_only_the_tasks_that_compute_with_it(pyplay: Command
     done = pyplay.play(tasks)
     assert done.code == 0, done.out + done.err
     assert done.out.count("a number of more than 14000 bits") == 3
+
+
+def test_a_plan_waits_for_a_host_only_until_the_timeout(pyplay: CommandLine) -> None:
+    site = "- {hosts: all, gather_facts: false, tasks: [{stat: {path: /}, timeout: 0.3}]}"
+    pyplay.write({"site.yml": site, "python": "#!/bin/sh\nexec sleep 20"})
+    (pyplay.root / "python").chmod(0o755)
+    done = pyplay("plan", "-i", "h,", "-c", "local", "site.yml", ANSIBLE_PYTHON_INTERPRETER=f"{pyplay.root}/python")
+    assert "Timed out after 0.3 second(s)" in done.out + done.err

@@ -137,7 +137,7 @@ class PlannedItem(ProbedItem):
                 return self._leave_undecided(self._doubt)
             result, _ = await self._call_catching_errors()  # read the file only to learn the variable names
             return self._leave_undecided(self._doubt, result.get("ansible_facts") or {})
-        result, final = await self._call_catching_errors()
+        result, final = await self._attempt()
         if final:
             return result
         if PREDICTED_RESULT_KEY not in result:
