@@ -82,6 +82,20 @@ def split_names(names):
     return [text for text in requirements if text]
 
 
+def without_working_directory(argv):
+    """Return a command like `argv` in which `python -m NAME` imports nothing from the working directory.
+
+    That directory may be /tmp, where any user can leave a `pip.py`.
+    """
+    if argv[1:2] != ["-m"] or not os.path.basename(argv[0]).startswith(("python", "pypy", "platform-python")):
+        return argv
+    start = (
+        "import sys; sys.path[:] = filter(None, sys.path); import runpy; "
+        "runpy.run_module(sys.argv.pop(1), run_name='__main__', alter_sys=True)"
+    )
+    return [argv[0], "-c", start] + argv[2:]
+
+
 def normalize_name(name):
     """Return a package's normalized name: `Foo_Bar` becomes `foo-bar`. Source: PEP 503."""
     return re.sub(r"[-_.]+", "-", name).lower()
@@ -162,7 +176,7 @@ class Pip:
                 self.module.fail("the pip executable %s was not found" % path, lacks=("program", path))
             self.command = [pip_path]
             return False
-        rc, _, _ = self.module.run_command([sys.executable, "-m", "pip", "--version"])
+        rc, _, _ = self.module.run_command(without_working_directory([sys.executable, "-m", "pip", "--version"]))
         program = None if rc == 0 else self.module.find_program("pip3") or self.module.find_program("pip")
         if rc != 0 and program is None:
             self.module.fail("pip is not installed for %s" % sys.executable, lacks=("program", "pip"))
@@ -186,7 +200,9 @@ class Pip:
 
     def run(self, argv):
         """Run a program that makes a change, and return its stdout. Fails if the program fails."""
-        rc, out, err = self.module.run_command(argv, cwd=self.cwd, environment={"PIP_DISABLE_PIP_VERSION_CHECK": "1"})
+        rc, out, err = self.module.run_command(
+            without_working_directory(argv), cwd=self.cwd, environment={"PIP_DISABLE_PIP_VERSION_CHECK": "1"}
+        )
         self.output.append((out, err))
         if rc != 0:
             lines = (err or out).strip().splitlines()
@@ -204,7 +220,8 @@ class Pip:
         if not os.path.exists(self.command[0]):
             return {}
         rc, out, err = self.module.run_command(
-            self.command + ["list", "--format=freeze", "--disable-pip-version-check"], cwd=self.cwd
+            without_working_directory(self.command + ["list", "--format=freeze", "--disable-pip-version-check"]),
+            cwd=self.cwd,
         )
         if rc != 0:
             self.module.fail("pip cannot list the packages: %s" % err.strip(), rc=rc)

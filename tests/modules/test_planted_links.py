@@ -103,3 +103,10 @@ def test_reading_a_pipe_or_a_device_fails_at_once(module: RunModule, home: Path,
     assert "a pipe or a device" in module("slurp", src=planted)["msg"]
     assert "a pipe or a device" in module("fetch", src=planted, dest="x")["msg"]
     assert module("slurp", src=os.devnull)["content"] == ""
+
+
+def test_pip_imports_nothing_from_its_working_directory(module: RunModule, home: Path) -> None:
+    (home / "venv.py").write_text("open('ran', 'w')")
+    command = f"{sys.executable} -m venv --help"
+    module("pip", name="a", chdir=home, virtualenv=home / "new", virtualenv_command=command)
+    assert not (home / "ran").exists()

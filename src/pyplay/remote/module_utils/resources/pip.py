@@ -81,7 +81,7 @@ class Packages(Survey):
         ]
         if projects or self.args["editable"] or any(word.startswith(("-q", "--quiet")) for word in argv):
             return None  # a dry run would write into the project's directory, or print nothing
-        rc, out, _ = self.module.run_command(argv, cwd=self.args["chdir"])
+        rc, out, _ = self.module.run_command(self.code["without_working_directory"](argv), cwd=self.args["chdir"])
         pairs = [
             word.rpartition("-") for word in " ".join(re.findall(r"^Would install (.*)", out, re.MULTILINE)).split()
         ]
