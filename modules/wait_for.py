@@ -152,7 +152,7 @@ class Wait:
         if self.pattern is None:
             return os.path.exists(path)
         try:
-            with open(path, "rb") as stream:
+            with files.open_to_read(path) as stream:
                 try:
                     with mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as view:
                         # A match is unusable once the map is closed, so search again in a copy of the matched bytes.

@@ -102,6 +102,7 @@ def test_reading_a_pipe_or_a_device_fails_at_once(module: RunModule, home: Path,
         os.mkfifo(planted)
     assert "a pipe or a device" in module("slurp", src=planted)["msg"]
     assert "a pipe or a device" in module("fetch", src=planted, dest="x")["msg"]
+    assert module("wait_for", path=planted, search_regex="a", timeout=0)["failed"]
     assert module("slurp", src=os.devnull)["content"] == ""
 
 
