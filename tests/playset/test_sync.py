@@ -165,7 +165,7 @@ def test_each_failure_has_its_reason(site):
     define(site, numbered(1, 2, 3), {"playbook": "app/{{ n }}.yml"})
     site.run("playset sync", 1)
     assert [(each["health"], each["reason"][:2], *each["hosts"].values()) for each in site.status().values()] == [
-        ("Degraded", "h1", "failed"), ("Degraded", "th", None), ("Unknown", "pl", "unreachable"),
+        ("Degraded", "h1", "failed"), ("Degraded", "mo", None), ("Unknown", "pl", "unreachable"),
     ]  # fmt: skip
 
 

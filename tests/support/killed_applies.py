@@ -66,7 +66,7 @@ def descendants(pid: int, depth: int = 0) -> list[tuple[int, int]]:
 
 def is_done(path: Path) -> bool:
     """Whether the task for `path` has done its work."""
-    return path.is_dir() or (path.exists() and path.read_text() == path.name)
+    return path.is_dir() or (path.is_file() and path.read_text() == path.name)
 
 
 def reset(host: Path) -> None:
