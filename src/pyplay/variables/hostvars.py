@@ -63,3 +63,8 @@ class HostVars(NameView):
 
     def __repr__(self) -> str:
         return f"<hostvars of {len(self)} hosts>"
+
+
+def names_only_a_group(hosts: object, name: str) -> bool:
+    """Whether the inventory behind the `hostvars` value `hosts` has a group called `name`, and no such host."""
+    return isinstance(hosts, HostVars) and name not in hosts and name in hosts._manager.inventory.groups  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # a public method would be visible in templates

@@ -200,6 +200,8 @@ def test_a_fact_gives_no_group_the_name_of_another_host(pyplay: CommandLine) -> 
         {"group_by": {"key": "{{ item }}"}, "loop": "{{ words }}", "ignore_errors": True},
         {"group_by": {"key": "a", "parents": "{{ words }}"}, "ignore_errors": True},
         {"group_by": {"key": "written"}},
+        {"add_host": {"name": "{{ words[-1] }}"}, "ignore_errors": True},
+        {"assert": {"that": "'Debian' not in hostvars"}},
         {"assert": {"that": "group_names == ['Debian', 'liar', 'written']"}},
     ]
     pyplay.write({"site.json": json.dumps([{"hosts": "liar", "gather_facts": False, "tasks": tasks}])})

@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import REQUEST_KEY, ActionRefused
 from pyplay.actions.options import Options, strings
 from pyplay.source.shapes import is_scope_name
+from pyplay.variables.hostvars import names_only_a_group
+from pyplay.variables.trust import resolve_tracking_data
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
@@ -56,6 +58,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
         raise ActionRefused("the host name is too long, or contains unprintable characters")
     _OPTIONS.check(args)
     name, variables = _split_port(str(raw_name))
+    await _refuse_group_name(call, name)
     secrets = call.templar.environment.secrets
     # The name contains a secret. Host names are masked only in the final output, so mask the whole name there.
     if secrets.mask(name) != secrets.mask_originals(name):
@@ -67,6 +70,15 @@ async def run(call: ActionCall) -> dict[str, Any]:
         REQUEST_KEY: "add_host",
         "add_host": {"host_name": name, "groups": list(dict.fromkeys(groups)), "host_vars": variables},
     }
+
+
+async def _refuse_group_name(call: ActionCall, name: str) -> None:
+    """Raise ActionRefused if data gave a new host the name of a group. The host would get that group's plays."""
+    if not names_only_a_group(call.templar.scope.get("hostvars"), name):
+        return
+    raws = [call.task.args.get(key, call.args[key]) for key in _NAME_OPTIONS if call.args.get(key)]
+    if (await call.render(resolve_tracking_data, raws[0], call.templar))[1]:
+        raise ActionRefused(f"the host name '{name}' comes from a result or a fact, and is the name of a group")
 
 
 def _split_port(text: str) -> tuple[str, dict[str, Any]]:
