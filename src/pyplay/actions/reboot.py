@@ -98,7 +98,8 @@ async def _command_output(call: ActionCall, command: str, seconds: float) -> str
     except TimeoutError:
         raise ActionFailed(f"{command}: no answer within {seconds:g} seconds", rebooted=False) from None
     if result["rc"]:
-        raise ActionFailed(f"{command}: {result['stderr'].strip()}", rebooted=False)
+        # ansible-core names this key `reboot` here, and `rebooted` in its other results.
+        raise ActionFailed(f"{command}: {result['stderr'].strip()}", reboot=False)
     return str(result["stdout"]).strip()
 
 
