@@ -85,7 +85,10 @@ def _encode_content(content: Any) -> bytes:
     """Return the `content` option as bytes. As in Ansible, mappings and lists become ASCII JSON."""
     if isinstance(content, bytes):
         return content
-    serialized = json.dumps(content) if isinstance(content, (dict, list, tuple)) else str(content)
+    try:
+        serialized = json.dumps(content) if isinstance(content, (dict, list, tuple)) else str(content)
+    except TypeError as error:
+        raise ActionFailed(f"content cannot be written as JSON: {error}; quote dates, or use to_yaml") from None
     return serialized.encode("utf-8", "surrogateescape")
 
 
