@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import json
 import time
 from pathlib import Path
@@ -122,9 +123,13 @@ WAYS: dict[str, Callable[[str], object]] = {
 def test_a_text_is_shown_in_linear_time(way: str, unit: str) -> None:
     def seconds(size: int) -> float:
         text = unit * (size // len(unit) + 1)
-        begin = time.process_time()
-        WAYS[way](text)
-        return time.process_time() - begin
+        gc.disable()  # a full collection of the test process can take a second
+        try:
+            begin = time.process_time()
+            WAYS[way](text)
+            return time.process_time() - begin
+        finally:
+            gc.enable()
 
     small = max(seconds(1 << 13), 0.004)
     assert seconds(1 << 16) < 8 * 6 * small, "eight times the text takes more than eight times as long, by far"
