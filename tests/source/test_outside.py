@@ -11,6 +11,7 @@ from pyplay.source import outside
 from pyplay.source.blocking import BlockingLookup, without_blocking
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
     from pathlib import Path
 
 
@@ -34,18 +35,25 @@ def test_a_pipe_is_read_only_if_a_user_named_it() -> None:
     os.close(near)
 
 
+@pytest.fixture
+def sparse_file(tmp_path: Path) -> Iterator[Path]:
+    """Yield an empty file for the test to enlarge. It is deleted afterwards, so that no other program reads it."""
+    path = tmp_path / "sparse"
+    path.touch()
+    yield path
+    path.unlink()
+
+
 @pytest.mark.slow
-def test_a_huge_file_is_not_read_into_memory(tmp_path: Path) -> None:
-    (tmp_path / "huge").touch()
-    os.truncate(tmp_path / "huge", 1 << 40)
-    for path in filter(os.path.exists, (tmp_path / "huge", "/proc/self/pagemap")):
+def test_a_huge_file_is_not_read_into_memory(sparse_file: Path) -> None:
+    os.truncate(sparse_file, 1 << 40)
+    for path in filter(os.path.exists, (sparse_file, "/proc/self/pagemap")):
         with pytest.raises(OSError, match="larger than 256 MiB"):
             outside.read_bytes(path)
 
 
-def test_a_large_file_is_not_opened_on_the_event_loop(tmp_path: Path) -> None:
-    (tmp_path / "large").touch()
-    assert without_blocking(outside.read_bytes, tmp_path / "large") == b""
-    os.truncate(tmp_path / "large", 1 << 30)
+def test_a_large_file_is_not_opened_on_the_event_loop(sparse_file: Path) -> None:
+    assert without_blocking(outside.read_bytes, sparse_file) == b""
+    os.truncate(sparse_file, 1 << 30)
     with pytest.raises(BlockingLookup):
-        without_blocking(outside.open_bytes, tmp_path / "large")
+        without_blocking(outside.open_bytes, sparse_file)
