@@ -326,7 +326,8 @@ def test_nothing_starts_after_a_failure(sent: list[str], tmp_path: Path) -> None
 
 
 def test_after_an_ignored_failure_all_continue(sent: list[str], tmp_path: Path) -> None:
-    text = "- {name: a, ansible.builtin.command: 'false', ignore_errors: true}\n"
+    text = "- {name: a, ansible.builtin.command: 'true'}\n"
+    text += f"- {{name: b, ansible.builtin.shell: '{until_sent(tmp_path, 't3')}; false', ignore_errors: true}}\n"
     text += "".join(f"- {{name: t{n}, {SAY.format(n=n)}}}\n" for n in range(4))
     _, log = both(tmp_path, text)
     assert log.split() == list("0123")
