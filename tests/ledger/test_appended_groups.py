@@ -37,3 +37,9 @@ def test_a_group_that_someone_else_added_is_not_recorded_as_applied() -> None:
     entry = applied(None, [], ["audio", "video"], append=True)
     entry = applied(entry, ["adm", "audio"], ["adm", "audio", "video"], append=True)
     assert entry.attributes == {"groups": ["audio", "video"]}
+
+
+def test_putting_back_an_appended_group_leaves_the_user_observed() -> None:
+    entry = applied(None, ["audio", "video"], ["audio", "video"], append=True)
+    entry = applied(entry, ["adm", "audio"], ["adm", "audio", "video"], append=True)
+    assert (entry.ownership, entry.original) == ("observed", None)

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.drift import drifted_attributes, groups_of, watched_groups
+from pyplay.ledger.drift import EXISTS, drifted_attributes, groups_of, watched_groups
 from pyplay.ledger.model import Claim, Entry, Key, Ownership, Unreadable
 from pyplay.resources.model import FILE_CONTENT, Change, Resource
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Collection, Mapping
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -45,8 +45,8 @@ def apply_report(entry: Entry | None, report: Report, run: str, order: int) -> E
     if entry.ownership is Ownership.OWNED and entry.attributes is None and resource.before is not None:
         # The resource that pyplay created had disappeared, so someone else created the present one.
         entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
-    if entry.ownership is Ownership.OBSERVED and resource.changes and not _only_reverts_drift(entry, resource):
-        entry = _after_first_change(entry, resource, run)
+    if entry.ownership is Ownership.OBSERVED and resource.changes:
+        entry = _after_first_change(entry, report, run)
     return replace(
         entry,
         attributes=_updated_attributes(entry, report),
@@ -60,26 +60,68 @@ def apply_report(entry: Entry | None, report: Report, run: str, order: int) -> E
     )
 
 
-def _only_reverts_drift(entry: Entry, resource: Resource) -> bool:
-    """Whether a change only puts back the recorded state. Reverting such a change would bring the drift back."""
+def _after_first_change(entry: Entry, report: Report, run: str) -> Entry:
+    """Return `entry` with its ownership and original state set, now that pyplay has changed the resource.
+
+    Drift is never part of the original state, because reverting the change would bring it back. An update or
+    removal that only repairs drift leaves the resource observed.
+    """
+    resource = report.resource
     before, after = own_attributes(resource.before), own_attributes(resource.after)
-    if before is None or after is None or entry.attributes is None:
-        return False
-    changed = {name: value for name, value in after.items() if before.get(name) != value}
-    drifted = {name: entry.attributes.get(name) for name in drifted_attributes(entry, before)}
-    return bool(changed) and changed.items() <= drifted.items()
-
-
-def _after_first_change(entry: Entry, resource: Resource, run: str) -> Entry:
-    """Return `entry` with its ownership and original state set, now that pyplay has changed the resource."""
-    if resource.change is not Change.CREATE:
-        return replace(entry, ownership=Ownership.ADOPTED, original=own_attributes(resource.before))
     # If several hosts share a delegate, one host may report the resource as existing before the host that created it
     # has reported. If all claims are from this run, pyplay therefore still counts as the creator.
-    if entry.attributes is None or all(claim.run == run for claim in entry.claims):
+    is_new = entry.attributes is None or all(claim.run == run for claim in entry.claims)
+    if resource.change is Change.CREATE and is_new:
         return replace(entry, ownership=Ownership.OWNED)
-    # The resource existed before this run, and was recreated.
-    return replace(entry, ownership=Ownership.ADOPTED, original=entry.attributes)
+    original = _without_drift(entry, before, after or {}, report.claim.watched)
+    if before is None or after is None:
+        only_repairs = entry.attributes is None and before is not None
+    else:
+        changed = {name: value for name, value in after.items() if before.get(name) != value}
+        only_repairs = bool(changed) and changed.items() <= (original or {}).items()
+    return entry if only_repairs else replace(entry, ownership=Ownership.ADOPTED, original=original)
+
+
+def _without_drift(
+    entry: Entry, before: Mapping[str, Any] | None, after: Mapping[str, Any], watched: Collection[str]
+) -> Mapping[str, Any] | None:
+    """Return the state `before` a change, with the recorded values instead of those that have drifted.
+
+    A drifted value stays if the task now asks for it, that is, if it is `watched` and is the same `after` the change.
+    """
+    recorded = entry.attributes
+    if before is None or recorded is None:
+        return recorded if before is None else before
+    drifted = [
+        name for name in drifted_attributes(entry, before) if name not in watched or after.get(name) != before[name]
+    ]
+    if "type" in drifted:
+        return recorded
+    original = {**before, **{name: recorded[name] for name in drifted}}
+    all_watched = {name for claim in entry.claims for name in claim.watched}
+    if "groups" in drifted and "groups" not in all_watched:  # groups that no task appends may change freely
+        original["groups"] = sorted(groups_of(before) | (watched_groups(all_watched) & groups_of(recorded)))
+    return original
+
+
+def undo_data_without_drift(previous: Entry, resource: Resource, older: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the undo data of a change to an adopted resource, without whatever would bring drift back.
+
+    `previous` is the entry before the change, and `older` is its undo data.
+    """
+    kept, recorded = dict(resource.kept), previous.attributes
+    if recorded is None:
+        return kept
+    drifted = set(drifted_attributes(previous, own_attributes(resource.before)))
+    if "live" in drifted:
+        kept["live"] = recorded["live"]
+    if drifted & {EXISTS, "type", "content", "value"}:
+        kept.pop("edits", None)
+        if "written" in kept and "content" in recorded:
+            kept["content"] = False  # the host no longer had the recorded content, so it could not be saved
+            if kept["written"] == recorded["content"] and "content" not in older:
+                del kept["content"], kept["written"]
+    return kept
 
 
 def _updated_attributes(entry: Entry, report: Report) -> Mapping[str, Any] | None:

@@ -13,7 +13,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.base import Batch, Ledger
-from pyplay.ledger.claims import Report, apply_report, only_claimant, own_attributes
+from pyplay.ledger.claims import Report, apply_report, only_claimant, own_attributes, undo_data_without_drift
 from pyplay.ledger.codec import Codec, dumps
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Entry, Key, Ownership
@@ -108,12 +108,11 @@ class Writer:
             # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
             is_revertible = entry.ownership is not Ownership.OBSERVED and (older or not entry.kept)
             if resource.kept and is_revertible and not has_lost_original(older):
-                entry = replace(
-                    entry,
-                    kept=store_undo_data(
-                        self._ledger.codec, merge_undo_data(older, resource.kept), entry.secret, batch
-                    ),
-                )
+                newer = resource.kept
+                if previous is not None and entry.ownership is Ownership.ADOPTED:
+                    newer = undo_data_without_drift(previous, resource, older)
+                merged = merge_undo_data(older, newer)
+                entry = replace(entry, kept=store_undo_data(self._ledger.codec, merged, entry.secret, batch))
             record = ChangeRecord(
                 change=resource.change,
                 entry=only_claimant(entry, report.claim),

@@ -6,7 +6,7 @@ The keys are:
 
 - `altered`: the attributes that pyplay has changed, with their new values. Any other attribute that differs from its
   original value may have been changed by hand.
-- `content`: the file's previous content, packed. False if it was too large.
+- `content`: the file's previous content, packed. False if it was too large, or had already been overwritten by hand.
 - `written`: the digest of the content that pyplay last wrote to the file.
 - `edits`: the lines that were replaced, packed, with one list item per module call.
 - `live`: the previous value of a kernel parameter.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import subprocess
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -173,6 +174,53 @@ def test_destroy_does_not_bring_back_drift_that_was_put_back(pyplay: CommandLine
         apply(pyplay, later)
     assert pyplay("destroy", "site.yml", "--auto-approve").code == 0
     assert tree(pyplay) == {"found": "original"}
+
+
+def managed(content: str = "original", mode: str = "0644") -> list[Any]:
+    return [{"copy": {"dest": "t/found", "content": content, "mode": mode}}]
+
+
+MODE_FIRST = [{"file": {"path": "t/found", "mode": "0600"}}, copy("found", "original")]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("by_hand", "applies", "content"),
+    [
+        pytest.param("chmod 666 found", [managed("new")], "original", id="mode drifts, content changes"),
+        pytest.param("chmod 666 found", [managed(mode="0600")], "original", id="mode drifts and changes"),
+        pytest.param("echo x >found", [managed(mode="0600")], "original", id="content drifts, mode changes"),
+        pytest.param("echo x >found", [MODE_FIRST], "original", id="another task changes the mode first"),
+        pytest.param("echo x >found", [managed(mode="0600"), managed("new")], "original", id="content changes later"),
+        pytest.param("rm found", [managed(), managed("new")], "original", id="recreated, and changed later"),
+        pytest.param("rm found; ln -s x found", [managed(mode="0600")], "original", id="type drifts"),
+        pytest.param("echo x >found", [managed("new")], "new", id="the original content is gone"),
+    ],
+)
+def test_drift_is_not_saved_as_the_original(
+    pyplay: CommandLine, by_hand: str, applies: list[Any], content: str
+) -> None:
+    pyplay.write({"t/found": "original"})
+    found = pyplay.root / "t/found"
+    found.chmod(0o644)
+    apply(pyplay, managed())
+    subprocess.run(["/bin/sh", "-c", by_hand], cwd=found.parent, check=True)
+    for tasks in applies:
+        assert apply(pyplay, tasks).code == 0
+    done = pyplay("destroy", "site.yml", "--auto-approve")
+    assert (done.code, found.read_text(), found.lstat().st_mode) == (0, content, 0o100644)
+    assert ("its previous content was not saved" in done.out) == (content == "new")
+
+
+@pytest.mark.slow
+def test_destroy_does_not_bring_back_a_file_that_appeared_by_hand(pyplay: CommandLine) -> None:
+    absent = [{"file": {"path": "t/banned", "state": "absent"}}]
+    apply(pyplay, absent)
+    pyplay.write({"t/banned": "by hand"})
+    apply(pyplay, absent)
+    apply(pyplay, [copy("banned")])
+    pyplay("destroy", "site.yml", "--auto-approve")
+    assert tree(pyplay) == {}
 
 
 def test_undo_follows_what_was_renamed_after_the_run(pyplay: CommandLine) -> None:
