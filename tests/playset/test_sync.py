@@ -56,6 +56,23 @@ def test_a_bad_revision_is_degraded_and_rolled_back(site):
     assert site.status()["app-1"]["hosts"] == {"h1": "ok"}
 
 
+@pytest.mark.slow
+def test_a_second_project_cannot_use_a_playset_of_the_same_name(site):
+    other = type(site)(site.root / "other")
+    for project, number in ((site, 1), (other, 2)):
+        project.environ["PYPLAY_LEDGER_URL"] = str(site.root / "ledger.db")
+        project.write({"app/site.yml": playbook(COPY % "text"), "ansible.cfg": ""})
+        define(project, numbered(number), preserve_on_deletion=False)
+    site.run("playset sync")
+    assert "adopts the playset shop" in other.run("playset adopt --dry-run")
+    for line in ("playset sync", "playset delete --auto-approve", "rollout pause"):
+        assert f"belongs to the project {site.root}," in other.run(line, 1)
+    assert files() == ["text"]
+    other.run("playset adopt")
+    assert "app-1" in other.status()
+    assert f"belongs to the project {other.root}," in site.run("playset status", 1)
+
+
 def test_two_applications_cannot_manage_one_resource(site):
     site.write({"app/site.yml": playbook(COPY.replace("{{ n }}", "") % "{{ late }}-{{ n }}")})
     define(site, numbered(1, 2), {"hosts": "h1"})

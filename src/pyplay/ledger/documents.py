@@ -39,7 +39,7 @@ INTENT = "intent"
 """One document per scope, with the changes that an apply was about to make and has not yet confirmed."""
 
 PROJECTS = "projects"
-"""One document per stack, with the names of the projects that use it. See `pyplay.ledger.projects`."""
+"""One document per stack or playset, with the names of the projects that use it. See `pyplay.ledger.projects`."""
 
 MOVES = "moves"
 """One document per renaming, with its moves. Its name is a `timed_name`."""

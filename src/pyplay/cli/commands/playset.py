@@ -84,7 +84,7 @@ def adopt(**params: Any) -> int:
     """Take over generated applications from another playset or a plain stack."""
     from pyplay.cli.playsets import project, steering
 
-    with project.Project(params) as playset_project:
+    with project.Project(params, adopts=True) as playset_project:
         return steering.adopt(playset_project)
 
 

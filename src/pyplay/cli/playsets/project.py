@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import os
 import sys
+from contextlib import ExitStack, closing
 from dataclasses import replace
 from functools import cache, cached_property
 from pathlib import Path
@@ -21,6 +22,7 @@ from pyplay.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.load import load_inventory
 from pyplay.ledger.locks import is_dead
+from pyplay.ledger.projects import project_name, project_root
 from pyplay.playset.definition.parse import parse_playsets
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context
@@ -56,9 +58,13 @@ The missing module, plugin or file may be among the application's files, which a
 
 
 class Project:
-    """The playsets that a command's options select from one file. Any method may raise AuthorError."""
+    """The playsets that a command's options select from one file. Any method may raise AuthorError.
 
-    def __init__(self, params: Mapping[str, Any]) -> None:
+    In a shared ledger, a playset is refused if another project has one of the same name, unless `adopts` is true.
+    `name` identifies this project (see `pyplay.ledger.projects`).
+    """
+
+    def __init__(self, params: Mapping[str, Any], *, adopts: bool = False) -> None:
         for option, value in values_of(params, *SECRET_FILES):
             if value.rpartition("@")[2] in ("prompt", "-"):
                 message = f"{option} cannot prompt for a password, because each application runs in its own process"
@@ -68,8 +74,13 @@ class Project:
             {**params, "playbook_dir": str(self.path.parent)}, choose_reporters=lambda _: ReporterChoice("null")
         )
         self.playsets = self._read_playsets()
-        self.ledger = open_ledger(self.session)
-        self.stores = {playset.name: RolloutStore(self.ledger, playset.name) for playset in self.playsets}
+        self.name = project_name(project_root(self.path.parent.resolve()))
+        with ExitStack() as on_error:
+            self.ledger = on_error.enter_context(closing(open_ledger(self.session)))
+            self.stores = {playset.name: RolloutStore(self.ledger, playset.name) for playset in self.playsets}
+            if self.session.settings.ledger_url and not adopts:
+                self._check_ownership()
+            on_error.pop_all()
         self.directory = project_directory() / ".pyplay" / "playsets" / quote(self.ledger.workspace, safe="")
 
     def __enter__(self) -> Self:
@@ -77,6 +88,16 @@ class Project:
 
     def __exit__(self, *_: object) -> None:
         self.ledger.close()
+
+    def _check_ownership(self) -> None:
+        for name, store in self.stores.items():
+            if other := store.other_project(self.name):
+                message = f"the playset {name} belongs to the project {other}, but this project is {self.name}"
+                hint = (
+                    "if they are different projects, rename the playset or use another --workspace; "
+                    "if they are the same project, run `pyplay playset adopt` once"
+                )
+                raise PlaysetError.of("other-project", message, help=hint)
 
     def reread(self) -> None:
         """Read the playset file again. If that raises, `playsets` is left unchanged."""

@@ -28,18 +28,26 @@ _DRY_RUN = Line("Dry run: nothing was changed.")
 
 
 def adopt(project: Project) -> int:
-    """Take over the generated applications that the ledger lists under another playset or a plain playbook."""
+    """Take over the generated applications that the ledger lists under another playset or a plain playbook.
+
+    If another project has a playset of the same name, take over that playset, too.
+    """
     selected_names, dry_run = project.params["app"], project.params["dry_run"]
     for result in reconcile_all(project):
         playset, store = result.playset, project.stores[result.playset.name]
         conflicts = [difference.name for difference in result.differences if difference.action is Action.CONFLICT]
         owners = store.foreign([name for name in conflicts if not selected_names or name in selected_names])
+        other_project = store.other_project(project.name)
+        if not dry_run:
+            store.record_project(project.name)
         if owners and not dry_run:
             applications = project.reconcile(playset, ignore_ledger=True).applications
             for name in owners.keys() & applications.keys():
                 store.adopt(name)
                 store.change(partial(desire, playset=playset, applications=[applications[name]], now=time.time()))
         lines = [Line(f"{playset.name} adopts {name} from {owner}") for name, owner in owners.items()]
+        if other_project:
+            lines.append(Line(f"{project.name} adopts the playset {playset.name} from the project {other_project}"))
         project.print_lines(lines or [Line(f"{playset.name} has nothing to adopt")])
     project.print_lines([_DRY_RUN] * dry_run)
     return 0

@@ -110,6 +110,7 @@ class Syncer:
             if self._interval:
                 signal.signal(signal.SIGHUP, lambda _number, _frame: self._controller.call_soon(self._reread))
             for managed in self._controller.managed:
+                managed.store.record_project(self._project.name)
                 self._controller.change(managed, partial(recover, now=time.time()))
             yield
 

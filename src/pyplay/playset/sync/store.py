@@ -14,6 +14,7 @@ from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.base import Batch, Ledger
+from pyplay.ledger.documents import PROJECTS, update
 from pyplay.ledger.errors import ConflictError
 from pyplay.ledger.model import Document
 from pyplay.ledger.projects import has_resources
@@ -85,6 +86,20 @@ class RolloutStore:
             for name in names
             if name in owners or (name not in released and has_resources(self._ledger, name))
         }
+
+    def other_project(self, project: str) -> str | None:
+        """Return the project that has a playset of this name with applications, unless that is `project`."""
+        projects = self._ledger.document(PROJECTS, lock_name(self._name)).body
+        return projects[0] if projects and project not in projects and self.read().members else None
+
+    def record_project(self, project: str) -> None:
+        """Record that the playset belongs to `project`."""
+
+        def batch() -> Batch:
+            document = self._ledger.document(PROJECTS, lock_name(self._name))
+            return Batch() if document.body == [project] else Batch(put=[replace(document, body=[project])])
+
+        update(self._ledger, batch)
 
     def adopt(self, name: str) -> None:
         """Let this playset use the application name `name`, removing it from the playset that owns it now."""
