@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import ON_DESTROY
+from pyplay.resources.kept import is_original_lost
 from pyplay.resources.model import DIGESTS
 
 if TYPE_CHECKING:
@@ -40,8 +41,11 @@ def summary_of(entry: Entry) -> dict[str, Any]:
 
 def details_of(ledger: SqlLedger, entry: Entry) -> dict[str, Any]:
     """Return everything about an entry that may be shown."""
+    summary = summary_of(entry)
+    if not entry.is_readable or (entry.kept and is_original_lost(ledger.content(entry.kept))):
+        summary["flags"].append("encrypted with another key")
     return {
-        **summary_of(entry),
+        **summary,
         "version": entry.version,
         "changed_by": entry.run,
         "attributes": attributes_of(entry, entry.attributes),

@@ -17,6 +17,7 @@ The keys are:
 
 from __future__ import annotations
 
+import json
 from typing import TYPE_CHECKING, Any
 
 from pyplay.resources.model import DIGESTS
@@ -68,6 +69,11 @@ def without_secrets(kept: Mapping[str, Any], secret: Collection[str]) -> dict[st
 def has_lost_original(kept: Mapping[str, Any]) -> bool:
     """Whether the file's previous content or lines are unavailable, because they could not be decrypted."""
     return not {"content", "edits"}.isdisjoint(kept.get("lost", ()))
+
+
+def is_original_lost(stored: bytes | None) -> bool:
+    """Like `has_lost_original`, for undo data as the ledger returns it. None means that none of it is readable."""
+    return stored is None or has_lost_original(json.loads(stored))
 
 
 def merge_undo_data(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[str, Any]:

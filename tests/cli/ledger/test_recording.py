@@ -92,6 +92,23 @@ def test_without_the_key_everything_but_former_contents_can_be_undone(pyplay: An
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("command", ["destroy site.yml", "undo last"])
+def test_a_removal_with_the_wrong_key_can_be_finished_with_the_right_one(pyplay: Any, command: str) -> None:
+    tasks = [
+        {"file": {"path": "t/made", "state": "directory"}},
+        {"copy": {"dest": "t/made/file", "content": "{{ 1 + 1 }}"}},
+        {"lineinfile": {"path": "t/lines", "line": "{{ 2 + 2 }}"}},
+    ]
+    pyplay.write({"t/lines": "", "site.yml": json.dumps([{"hosts": "localhost", "gather_facts": 0, "tasks": tasks}])})
+    assert pyplay("apply", "site.yml", "--auto-approve", PYPLAY_KEY=KEY).code == 0
+    done = pyplay(*command.split(), "--auto-approve", PYPLAY_KEY=KEY.upper())
+    assert (done.code, done.out.count(", kept"), "Use that key" in done.out) == (2, 3, True), done.out
+    assert "another key" in pyplay("ledger", "show", "*/file", PYPLAY_KEY=KEY.upper()).out
+    assert pyplay(*command.split(), "--auto-approve", PYPLAY_KEY=KEY).code == 0
+    assert {path.name: path.read_text() for path in pyplay.root.glob("t/*")} == {"lines": ""}
+
+
+@pytest.mark.slow
 def test_a_job_at_an_endpoint_is_pending_until_it_is_seen(pyplay: Any) -> None:
     def run(*words: str) -> str:
         done = pyplay(*words)

@@ -17,6 +17,11 @@ if TYPE_CHECKING:
 
 _SHOWN = tuple(fate for fate in Fate if fate is not Fate.RELEASE)
 _HIDDEN = "(secret)"
+_OTHER_KEY = (
+    "Some resources are kept because they were recorded with another key. Use that key (PYPLAY_KEY) to revert them.",
+    "If it is lost, apply again; pyplay can then remove what it created, but not restore previous contents.",
+    "To give up on a resource, drop it with `pyplay ledger forget`.",
+)
 
 
 def orphans_document(orphans: Orphans, hide: Callable[[Any], Any]) -> dict[str, Any]:
@@ -33,7 +38,7 @@ def orphans_document(orphans: Orphans, hide: Callable[[Any], Any]) -> dict[str, 
         "prunes": orphans.prunes,
         "totals": {fate.value: counts[fate] for fate in _SHOWN},
         "groups": list(groups.values()),
-        "notes": hide(list(orphans.notes)),
+        "notes": hide([*orphans.notes, *(_OTHER_KEY if any(removal.sealed for removal in shown) else ())]),
     }
 
 

@@ -68,7 +68,9 @@ def decide(
         if ending[name] and name not in scope.holders
     }
     releases = scope.releases()
-    kept = scope.keep_needed(own)
+    sealed = [item for item in own.values() if item.sealed]
+    scope.holders |= {item.key.id: item.claim.stack for item in sealed}
+    kept = [*sealed, *scope.keep_needed(own)]
     leaving = _spare_for_forgotten({name: item for name, item in own.items() if name not in scope.holders})
     return [*releases, *kept, *in_order([scope.protect_neighbours(item) for item in leaving])]
 
@@ -85,7 +87,7 @@ def own_fate(
     rule = rule if may_roll_back else replace(rule, roll_back={})
     removal = Removal(entry=entry, claims=ordered, fate=Fate.FORGET, rule=rule, with_data=with_data)
     if not entry.is_readable:
-        return replace(removal, fate=Fate.KEEP, reason="it is encrypted with another key")
+        return replace(removal, fate=Fate.KEEP, reason="it is encrypted with another key", sealed=True)
     if not may_roll_back and (not removal.claim.present or entry.attributes is None):
         return replace(removal, fate=Fate.RELEASE)
     if reason := _reason_to_forget(removal):

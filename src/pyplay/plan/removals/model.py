@@ -46,6 +46,7 @@ class Removal:
             resource may provide.
         with_data: Whether the resource is removed even if it holds data.
         gone: Whether the host has nothing left to revert.
+        sealed: Whether the resource is kept because reverting it needs values that are encrypted with another key.
         before: The recorded lifecycle actions that run before the removal.
         after: The recorded lifecycle actions that run after the removal.
     """
@@ -61,6 +62,7 @@ class Removal:
     neighbours: tuple[ResourceId, ...] = ()
     with_data: bool = False
     gone: bool = False
+    sealed: bool = False
     before: tuple[Mapping[str, Any], ...] = ()
     after: tuple[Mapping[str, Any], ...] = ()
 

@@ -37,6 +37,11 @@ class RunUndo:
             for key, records in self.scopes[scope].items()
             if key in entries and entries[key].run >= self._run
         }
+        # A name that cannot be decrypted differs between records, but its placeholder does not.
+        aliases = {records[0].entry.alias for records in self.scopes[scope].values() if not records[0].entry.is_named}
+        for entry in entries.values():
+            if entry.alias in aliases and not entry.is_named and entry.run >= self._run:
+                removals[entry.key] = own_fate(entry, entry.claims, rules, with_data=with_data)
         keep_needed(removals, [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))])
         return in_order(list(removals.values()))
 

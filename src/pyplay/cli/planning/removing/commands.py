@@ -199,10 +199,11 @@ def _confirm_and_remove(remover: Remover, removals: Sequence[Removal], stack: st
     document = orphans_document(orphans, partial(mask_value, mask=session.secrets.mask))
     write_removals(session.screen.output, document)
     session.screen.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
+    is_incomplete = any(removal.sealed for removal in removals)
     if session.args.check or not removals:
-        return FAILED if orphans.has_failures or (remover.unknown_hosts and not removals) else 0
+        return FAILED if is_incomplete or orphans.has_failures or (remover.unknown_hosts and not removals) else 0
     if not flow.is_approved(session):
         return 1
     code, counts = remover.carry_out(removals, stack, operation)
     remover.print_line(f"Done: {counts}.")
-    return code
+    return code or (FAILED if is_incomplete else 0)

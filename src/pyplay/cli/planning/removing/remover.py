@@ -6,7 +6,6 @@ The docstring of this package explains removals, probes, claims, scopes and fate
 
 from __future__ import annotations
 
-import json
 from collections import Counter, defaultdict
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
@@ -25,7 +24,7 @@ from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
 from pyplay.plan.removals.outcomes import apply_probe, batch_of, users_named, without_claims
 from pyplay.report.shown import one_line
 from pyplay.resources.declarations import Declarations
-from pyplay.resources.kept import has_lost_original
+from pyplay.resources.kept import is_original_lost
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.removals.rules import rule_of
 
@@ -117,8 +116,9 @@ class Remover:
     def _keep_if_undecryptable(self, removal: Removal) -> Removal:
         """Return `removal`, changed to keep the resource if its previous content cannot be decrypted."""
         contents = map(self.ledger.content, removal.kept if removal.fate is Fate.RESTORE else ())
-        if any(content is None or has_lost_original(json.loads(content)) for content in contents):
-            return replace(removal, fate=Fate.KEEP, reason="its previous content is encrypted with another key")
+        if any(map(is_original_lost, contents)):
+            reason = "its previous content is encrypted with another key"
+            return replace(removal, fate=Fate.KEEP, reason=reason, sealed=True)
         return removal
 
     def probe(self, removals: Sequence[Removal]) -> tuple[Removal, ...]:
