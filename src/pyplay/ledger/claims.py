@@ -78,7 +78,10 @@ def _after_first_change(entry: Entry, report: Report, run: str) -> Entry:
         only_repairs = entry.attributes is None and before is not None
     else:
         changed = {name: value for name, value in after.items() if before.get(name) != value}
-        only_repairs = bool(changed) and changed.items() <= (original or {}).items()
+        # An observed file has an original state if tasks have edited its lines. A template that wipes those lines only
+        # returns to that state.
+        earlier_states = (original or {}, entry.original or {})
+        only_repairs = bool(changed) and any(changed.items() <= state.items() for state in earlier_states)
     return entry if only_repairs else replace(entry, ownership=Ownership.ADOPTED, original=original)
 
 

@@ -139,7 +139,7 @@ class Entry:
         key: Identifies the resource.
         ownership: Whether pyplay created the resource, changed it, or only observed it.
         attributes: The state after the last task that managed it. None if the resource did not exist then.
-        original: The state before pyplay first changed it. None if it did not exist, or was never changed.
+        original: The state before pyplay first changed it or its lines. None if it did not exist, or was never changed.
         kept: The digest under which `Ledger.content` finds the undo data, such as a file's original content.
         needs: The resources in the same scope that this one depends on.
         claims: The tasks that manage the resource.

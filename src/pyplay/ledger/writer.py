@@ -159,7 +159,10 @@ class Writer:
             content = edits.pop(content)
         if content != entry.attributes.get("content"):
             secret = tuple(sorted({*entry.secret, *({"content"} & set(resource.secret))}))
-            entries[entry.key] = replace(entry, attributes={**entry.attributes, "content": content}, secret=secret)
+            if entry.ownership is Ownership.OBSERVED:
+                entry = replace(entry, original=entry.original or entry.attributes)
+            attributes = {**(entry.attributes or {}), "content": content}
+            entries[entry.key] = replace(entry, attributes=attributes, secret=secret)
 
 
 def _removes_tree(resource: Resource) -> bool:

@@ -223,6 +223,18 @@ def test_destroy_does_not_bring_back_a_file_that_appeared_by_hand(pyplay: Comman
     assert tree(pyplay) == {}
 
 
+@pytest.mark.slow
+def test_destroy_reverts_a_file_and_a_line_that_undo_each_other(pyplay: CommandLine) -> None:
+    found = {"same": "ours\n", "other": "theirs\n"}
+    pyplay.write({f"t/{name}": text for name, text in found.items()})
+    names = [*found, "new"]
+    lines = {"lineinfile": {"path": "t/{{ item }}", "line": "added"}, "loop": names}
+    for _ in range(2):
+        apply(pyplay, [*(copy(name, "ours\n") for name in names), lines])
+    assert pyplay("destroy", "site.yml", "--auto-approve").code == 0
+    assert tree(pyplay) == found
+
+
 def test_undo_follows_what_was_renamed_after_the_run(pyplay: CommandLine) -> None:
     pyplay.write({"t/other": ""})
     apply(pyplay, [copy("made")])
