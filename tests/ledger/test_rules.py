@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from contextlib import nullcontext
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
@@ -13,7 +14,8 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.ledger import intents, machines
 from pyplay.ledger.base import Batch
 from pyplay.ledger.documents import INTENT, MACHINE
-from pyplay.ledger.model import IDENTITY, Key
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.model import IDENTITY, Document, Key
 from pyplay.ledger.moves import check_order, move_of, moves_of
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.ledger.writer import Writer
@@ -167,3 +169,13 @@ def test_moves_are_seen_at_once_and_made_with_the_first_write(ledger: SqlLedger)
 def test_bad_moves(written: Any) -> None:
     with pytest.raises(PlaybookError):
         check_order(moves_of(written, None), None)
+
+
+@pytest.mark.parametrize(("machine_id", "refused"), [("same", False), ("other", True)])
+def test_a_move_never_merges_two_machines(ledger: SqlLedger, machine_id: str, *, refused: bool) -> None:
+    for host, identifier in (("web1", "same"), ("web2", machine_id)):
+        Writer(ledger, "run").write([report("task", None, {}, FILE._replace(scope=host))])
+        ledger.write(Batch(put=[Document(MACHINE, host, {"id": identifier})]))
+    with pytest.raises(LedgerError, match="another machine") if refused else nullcontext():
+        MovedLedger(ledger, [move_of("host:web1", "host:web2")]).make_moves()
+    assert ledger.scopes() == ["web1"] * refused + ["web2"]

@@ -10,6 +10,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.base import Batch
 from pyplay.ledger.documents import MACHINE, MOVES, timed_name, update
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.machines import is_other_machine
 from pyplay.ledger.model import Document
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
 from pyplay.ledger.projects import move_projects
@@ -25,12 +27,20 @@ if TYPE_CHECKING:
 class MovedLedger(SqlLedger):
     """Wraps a ledger, and shows it as it will be after the moves have been made.
 
-    Each row already has the version that it will have then.
+    Each row already has the version that it will have then. Raises LedgerError if a move would merge the entries of
+    two different machines.
     """
 
     def __init__(self, stored: SqlLedger, moves: Sequence[Move]) -> None:
         super().__init__(stored.database, stored.workspace, stored.codec)
         self._stored, self._moves, self._moves_stored = stored, moves, False
+        for old in (move.old for move in moves if move.kind == "host"):
+            new = apply_moves(old, "host", moves)
+            machines = (stored.document(MACHINE, name).body for name in (old, new))
+            if is_other_machine(*machines) and stored.entries(new):
+                message = f"cannot move host:{old} to host:{new}, because the ledger knows {new} as another machine"
+                hint = f"move host:{new} to another name first, or drop it with `pyplay ledger forget '{new}:*'`"
+                raise LedgerError.of("bad-move", message, help=hint)
 
     def _stored_names(self, name: str, kind: str) -> list[str]:
         """Return the names in the database that the moves turn into `name`.

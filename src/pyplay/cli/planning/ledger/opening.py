@@ -60,8 +60,9 @@ def open_ledger(session: Session) -> SqlLedger:
             if move.kind == "stack" and session.settings.ledger_url:
                 hint = "remove it from `moved`; if the stack is yours, rename it with `pyplay ledger mv`"
                 check_project(ledger, move.old, project_of(session), hint)
+        view = MovedLedger(ledger, moves) if moves else ledger
         on_error.pop_all()
-    return MovedLedger(ledger, moves) if moves else ledger
+    return view
 
 
 def _moves(session: Session) -> list[Move]:
