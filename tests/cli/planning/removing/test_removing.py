@@ -235,6 +235,17 @@ def test_destroy_reverts_a_file_and_a_line_that_undo_each_other(pyplay: CommandL
     assert tree(pyplay) == found
 
 
+@pytest.mark.slow
+def test_destroy_restores_a_line_that_drifted_between_two_changes(pyplay: CommandLine) -> None:
+    text = "a=0\n# BEGIN ANSIBLE MANAGED BLOCK\nb=0\n# END ANSIBLE MANAGED BLOCK\n"
+    for found, value in ((text, 1), (text.replace("0", "by hand"), 2)):
+        pyplay.write({"t/lines": found})
+        line = {"lineinfile": {"path": "t/lines", "regexp": "^a=", "line": f"a={value}"}}
+        apply(pyplay, [line, {"blockinfile": {"path": "t/lines", "block": f"b={value}"}}])
+    assert pyplay("destroy", "site.yml", "--auto-approve").code == 0
+    assert tree(pyplay) == {"lines": text}
+
+
 def test_undo_follows_what_was_renamed_after_the_run(pyplay: CommandLine) -> None:
     pyplay.write({"t/other": ""})
     apply(pyplay, [copy("made")])

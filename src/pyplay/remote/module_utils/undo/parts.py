@@ -94,8 +94,8 @@ def _find(kind, identity, lines):
 def _revert_part(text, item):
     """Return `text` with one part restored. Raises LeftInPlace.
 
-    The saved edits are reverted if that gives the part its former content. Otherwise the part can only be removed,
-    which is correct only if it did not exist before.
+    The saved edits are reverted if that gives the part its former content. A change by hand between two of pyplay's
+    changes breaks that chain. The part is then removed if it did not exist before, or else gets its saved line back.
     """
 
     def find(lines):
@@ -114,19 +114,25 @@ def _revert_part(text, item):
         raise LeftInPlace(CHANGED)
     if reverted is not None and find(edits.lines_of(reverted)) == former:
         return reverted
-    if former is not None:
-        raise LeftInPlace("cannot be undone: its previous lines were not saved")
-    return _remove_part(lines, find)
+    start, end = _span_of_part(lines, find)
+    if former is None:
+        return "".join(line + "\n" for line in lines[:start] + lines[end:])
+    for saved in (edit["old"] for call in calls[:1] for edit in call if len(edit["old"]) == 1):
+        for index in range(start, end):
+            restored = lines[:index] + saved + lines[index + 1 :]
+            if find(restored) == former:
+                return "".join(line + "\n" for line in restored)
+    raise LeftInPlace("cannot be undone: its previous lines were not saved")
 
 
-def _remove_part(lines, find):
-    """Return the text without the shortest run of lines that contains the whole part. Raises LeftInPlace."""
+def _span_of_part(lines, find):
+    """Return the start and end of the shortest run of lines that contains the whole part. Raises LeftInPlace."""
     if sum(find([line]) is not None for line in lines) > 1:
         raise LeftInPlace("several lines in the file could be the one that pyplay wrote")
     whole = find(lines)
     end = _bisect(len(lines), lambda count: find(lines[:count]) == whole)
     start = end - _bisect(end, lambda count: find(lines[end - count : end]) == whole)
-    return "".join(line + "\n" for line in lines[:start] + lines[end:])
+    return start, end
 
 
 def _bisect(high, is_enough):
