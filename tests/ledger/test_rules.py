@@ -13,7 +13,9 @@ from ledger_rows import FILE, report
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.ledger import intents, machines
 from pyplay.ledger.base import Batch
+from pyplay.ledger.claims import apply_report
 from pyplay.ledger.documents import INTENT, MACHINE
+from pyplay.ledger.drift import cause_of
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.model import IDENTITY, Document, Key
 from pyplay.ledger.moves import check_order, move_of, moves_of
@@ -179,3 +181,10 @@ def test_a_move_never_merges_two_machines(ledger: SqlLedger, machine_id: str, *,
     with pytest.raises(LedgerError, match="another machine") if refused else nullcontext():
         MovedLedger(ledger, [move_of("host:web1", "host:web2")]).make_moves()
     assert ledger.scopes() == ["web1"] * refused + ["web2"]
+
+
+@pytest.mark.parametrize(("same_arguments", "cause"), [(True, "drift"), (False, "wanted")])
+def test_the_cause_of_a_change_whose_module_reports_no_previous_state(*, same_arguments: bool, cause: str) -> None:
+    change = report("task", {}, {"type": "rsa"})
+    entry = apply_report(None, change, "run", 1)
+    assert cause_of(entry, change.resource, same_arguments=same_arguments) == cause

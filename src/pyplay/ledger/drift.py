@@ -100,6 +100,6 @@ def cause_of(entry: Entry | None, resource: Resource, *, same_arguments: bool) -
     changing = {EXISTS, *resource.unknown, *(name for name in after if before.get(name) != after[name])}
     if changing.intersection(drifted_attributes(entry, resource.before)):
         return "drift" if same_arguments else "both"
-    # There are no attributes to compare. If the same arguments now cause a change, the host must have changed.
-    unwatched = not any(claim.watched for claim in entry.claims) and len(entry.claims) == 1
-    return "drift" if unwatched and same_arguments and not (entry.accepted or resource.moving) else "wanted"
+    # If there are no attributes to compare and the same arguments now cause a change, the host must have changed.
+    is_opaque = len(entry.claims) == 1 and before.keys().isdisjoint(entry.claims[0].watched)
+    return "drift" if is_opaque and same_arguments and not (entry.accepted or resource.moving) else "wanted"
