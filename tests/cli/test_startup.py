@@ -189,6 +189,19 @@ def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
     assert not [name for name in ours if {"plan", "planning", "unknowns", "resources", "ledger"} & set(name.split("."))]
 
 
+def test_a_recorded_run_loads_the_recording_code_only_for_new_calls(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("PYPLAY_LEDGER", "always")
+    monkeypatch.setenv("PYPLAY_LEDGER_URL", str(tmp_path / "ledger.db"))
+    monkeypatch.setenv("PYPLAY_KEY_FILE", str(tmp_path / "key"))
+    path = tmp_path / "site.yml"
+    path.write_text(PLAYBOOK + f"    - ansible.builtin.copy: {{content: hello, dest: {tmp_path}/greeting}}\n")
+    recording = {"pyplay.workers.planning.examine", "pyplay.plan.model", "pyplay.ledger.claims"}
+    assert recording <= imported("-i", "localhost,", "-c", "local", str(path))
+    assert not recording & imported("-i", "localhost,", "-c", "local", str(path))
+
+
 def test_connection_code_is_loaded_for_plays_that_connect(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK)

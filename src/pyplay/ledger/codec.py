@@ -14,6 +14,7 @@ import hashlib
 import json
 import sys
 import zlib
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.ledger.model import IDENTITY, ON_DESTROY, ChangeRecord, Claim, Entry, Key, Ownership, Unreadable
@@ -69,7 +70,6 @@ class Codec:
 
     def __init__(self, key: Sealer) -> None:
         self._key = key
-        self._short_key = b""
 
     def digest(self, value: Any, *, secret: bool) -> str:
         """Return the digest of a JSON value. If `secret` is true, it is an HMAC, so that guesses cannot be tested."""
@@ -78,8 +78,16 @@ class Codec:
 
     def short_digest(self, data: bytes) -> str:
         """Return a keyed digest that is cheap enough to compute for every module call of a run."""
-        self._short_key = self._short_key or bytes.fromhex(self._key.digest(b"short digests"))
-        return hashlib.blake2b(data, digest_size=10, key=self._short_key).hexdigest()
+        hasher = self._short_hasher.copy()
+        hasher.update(data)
+        return hasher.hexdigest()
+
+    @cached_property
+    def _short_hasher(self) -> hashlib.blake2b:
+        return hashlib.blake2b(digest_size=10, key=bytes.fromhex(self._key.digest(b"short digests")))
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self._key,)  # a hasher cannot be pickled
 
     def arguments(self, arguments: Mapping[str, Any], secret: Collection[str]) -> tuple[str, bytes]:
         """Return the digest and the blob for a call's arguments. The arguments named in `secret` are sealed."""

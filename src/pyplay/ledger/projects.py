@@ -11,11 +11,14 @@ import os
 import re
 from typing import TYPE_CHECKING
 
-from pyplay.ledger import intents
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import INTENT, PROJECTS, update
 from pyplay.ledger.errors import LedgerError
 from pyplay.startup.dataclass import replace
+from pyplay.startup.late_modules import late_modules
+
+with late_modules("pyplay.ledger.intents"):  # not needed by a project that already uses its stack
+    from pyplay.ledger import intents
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -22,6 +22,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Entry
 
 _CONTROLLER_SPECIFIC = ("_source", "_diff_limit")
+_SCALARS = frozenset({bool, int, type(None)})
 _dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True, default=str, check_circular=False).encode
 
 
@@ -31,15 +32,25 @@ def portable_arguments(args: Mapping[str, Any]) -> dict[str, Any]:
     return {name: value for name, value in args.items() if name not in dropped}
 
 
-def call_digest(codec: Codec, caller: Sequence[Any], module: str, args: Mapping[str, Any]) -> str:
+def call_digest(codec: Codec, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> str:
     """Return the digest of a call, or "" if its arguments have no canonical form.
 
-    `caller` identifies the host, task and loop item that make the call (see `plan/reports.py`).
+    `caller` identifies the host, task and loop item that make the call (see `plan/reports.py`). A plain run computes
+    this for every call, so only values that need it are encoded as JSON.
     """
+    args = portable_arguments(args) if "_source" in args or "_diff_limit" in args else args
     try:
-        return codec.short_digest(_dumps((caller, module, portable_arguments(args))).encode())
+        names = sorted(args)
+        values = [value if isinstance(value := args[name], str) else _tagged(value) for name in names]
+        text = "\0".join([*caller, module, *names, *values])
     except TypeError:  # keys that cannot be sorted
         return ""
+    return codec.short_digest(text.encode("utf-8", "surrogatepass"))
+
+
+def _tagged(value: Any) -> str:
+    """Return a text for a value that is not a string. Its first character tells it from a string."""
+    return f"\1{value if value.__class__ in _SCALARS else _dumps(value)}"
 
 
 def valid_receipts(entry: Entry) -> str:
@@ -60,11 +71,9 @@ def recorded_calls(rows: Iterable[str], stack: str) -> set[str]:
     `rows` holds the result of `valid_receipts` for each entry. A call is fully recorded if each of its resources has a
     valid receipt.
     """
-    counts, stack_tag = (
-        ((receipt.split(":"), count) for receipt, count in Counter(" ".join(rows).split()).items()),
-        _stack_tag(stack),
-    )
-    return {digest for (tag, digest, resources), count in counts if tag == stack_tag and count >= int(resources)}
+    fields, wanted = " ".join(rows).replace(":", " ").split(), _stack_tag(stack)
+    counts = Counter(zip(fields[::3], fields[1::3], fields[2::3], strict=True))
+    return {digest for (tag, digest, resources), count in counts.items() if tag == wanted and count >= int(resources)}
 
 
 def _stack_tag(stack: str) -> str:

@@ -15,24 +15,12 @@ from pyplay.ledger.receipts import call_digest, portable_arguments
 from pyplay.playbook.action_table import traits_of
 from pyplay.resources.model import Change, Resource
 from pyplay.source.prefixes import short_name
-from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from pyplay.ledger.codec import Codec
     from pyplay.plan.model import Call, Step
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class LedgerNotes:
-    """What a worker sends to the controller for the ledger after one task.
-
-    `reports` describe the task's resources, and `machines` identifies the machines that the task contacted.
-    """
-
-    reports: tuple[Report, ...]
-    machines: Mapping[str, Mapping[str, Any]]
 
 
 def key_of(host: str, step: Step, resource: Resource) -> Key:
@@ -85,7 +73,7 @@ def _receipt(host: str, step: Step, call: Call, codec: Codec, count: int) -> str
     """
     if step.lifecycle or call.args.get("state") == "latest" or traits_of(call.module).moving_source:
         return ""
-    caller = host, step.address, step.key, step.name, step.action, step.route, step.private
+    caller = host, step.address, step.key, step.name, step.action, f"{step.route}{step.private}"
     digest = call_digest(codec, caller, call.module, call.args)
     return digest and f"{digest}:{count}"
 

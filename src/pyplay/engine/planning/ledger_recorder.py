@@ -11,14 +11,18 @@ from __future__ import annotations
 import time
 from collections import Counter, defaultdict
 from contextlib import contextmanager
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.ledger import machines
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import LockedError
-from pyplay.ledger.writer import Writer, file_of
 from pyplay.startup.dataclass import replace
+from pyplay.startup.late_modules import late_modules
+
+with late_modules("pyplay.ledger.writer"):  # not needed by a run that reports nothing
+    from pyplay.ledger import writer
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
@@ -81,8 +85,7 @@ class LedgerRecorder(MachineTracker):
         self, ledger_view: Any, ledger: Ledger, run: str, warn: Callable[[Diagnostic], None], locks: Locks | None = None
     ) -> None:
         super().__init__(ledger_view)
-        self._ledger, self._warn, self._locks = ledger, warn, locks
-        self._writer = Writer(ledger, run, untaints=locks is not None)
+        self._ledger, self._run, self._warn, self._locks = ledger, run, warn, locks
         self._pending_reports: list[Report] = []
         self._unwritten_machines: set[str] = set()
         self._last_write = time.monotonic()
@@ -94,6 +97,10 @@ class LedgerRecorder(MachineTracker):
         self.interrupted: set[tuple[str, str]] = set()
         self.detached: set[tuple[str, str]] = set()
         self.awaited: dict[Key, Claim] = {}
+
+    @cached_property
+    def _writer(self) -> writer.Writer:
+        return writer.Writer(self._ledger, self._run, untaints=self._locks is not None)
 
     def result_received(self, result: TaskResult) -> None:
         """Queue the reports of `result`, and write them if enough are pending. Raises LedgerError."""
@@ -140,7 +147,7 @@ class LedgerRecorder(MachineTracker):
         resource, overwritten = report.resource, self._overwritten[report.claim.host]
         if report.key.kind == "path" and resource.before and "content" in report.claim.watched:
             overwritten[report.key] = resource.before.get("content"), report.claim.name
-        elif (file := file_of(report)) and file in overwritten and overwritten[file][0] == resource.edit[-1]:
+        elif (file := writer.file_of(report)) and file in overwritten and overwritten[file][0] == resource.edit[-1]:
             message = f"'{overwritten[file][1]}' and '{report.claim.name}' undo each other's changes in every run"
             hint = "move the edit into the task that writes the whole file"
             self._warn(Diagnostic("file-and-part", message, help=hint, severity=Severity.WARNING))
@@ -152,7 +159,8 @@ class LedgerRecorder(MachineTracker):
             update(self._ledger, lambda: machines.recording_batch(self._ledger, contacted))
             self._unwritten_machines.clear()
         reports, self._pending_reports = self._pending_reports, []
-        self._writer.write(reports)
+        if reports:
+            self._writer.write(reports)
         self._last_write = time.monotonic()
         if self._locks is not None and self._locks.lost:
             message = "the apply has lost its locks and is stopping: they were unlocked, or their lease expired"

@@ -15,8 +15,8 @@ from pyplay.startup.dataclass import dataclass, replace
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.ledger.claims import Report
     from pyplay.plan.model import Step
-    from pyplay.plan.reports import LedgerNotes
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,6 +87,17 @@ class IncludeCall:
     item_vars: dict[str, Any] = field(default_factory=dict[str, Any])
     vars: dict[str, Any] = field(default_factory=dict[str, Any])
     apply: dict[str, Any] | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class LedgerNotes:
+    """What a worker sends to the controller for the ledger after one task.
+
+    `reports` describe the task's resources, and `machines` identifies the machines that the task contacted.
+    """
+
+    reports: tuple[Report, ...]
+    machines: Mapping[str, Mapping[str, Any]]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

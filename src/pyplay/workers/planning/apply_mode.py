@@ -24,11 +24,12 @@ from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.doubts import OpenEndedRound
+from pyplay.workers.planning.claiming import may_manage
 from pyplay.workers.planning.examine import Finding, Terms, examine
 from pyplay.workers.planning.exemption import PlanExemption
 from pyplay.workers.planning.ledger import late_intents
 from pyplay.workers.planning.lifecycle.applied import ReplacingItem, after_removal
-from pyplay.workers.planning.recording import RecordedItem, RecordedTask, may_manage, talks
+from pyplay.workers.planning.recording import RecordedItem, RecordedTask, talks
 from pyplay.workers.task.task_run import NO_GATE, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
@@ -37,7 +38,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall, Remote
     from pyplay.playbook.model import Task
     from pyplay.workers.contract.messages import Round, TaskResult
-    from pyplay.workers.planning.recording import ExaminedRemote
+    from pyplay.workers.planning.claiming import ExaminedRemote
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.item_run import ItemOutcome
@@ -267,7 +268,7 @@ class AppliedItem(RecordedItem):
             ledger_view is None
             or is_check_mode
             or not may_manage(self._task.resolved_action)
-            or self._has_receipt(name, args)
+            or self._has_receipt(ledger_view, name, args)
         ):
             return
         if probe := await late_intents.probe(self._context, remote, name, args, call_options):

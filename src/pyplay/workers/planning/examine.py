@@ -11,15 +11,22 @@ all call modules this way.
 from __future__ import annotations
 
 from dataclasses import field
-from hashlib import sha256
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from pyplay.playbook.action_table import traits_of
 from pyplay.resources import answers
 from pyplay.resources.entries import BadEntryError, entry_of, resources_of
 from pyplay.resources.observation import OBSERVE
-from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.workers.planning.protocol import (
+    AS_APPROVED,
+    CONTRADICTED,
+    EXAMINERS,
+    FOR_CHANGES,
+    RESOURCES,
+    SURVEYS,
+    UNSURE,
+    take_marks,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -33,13 +40,6 @@ if TYPE_CHECKING:
 Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
 
 JOB_STATUS = "async_status"
-_EXAMINERS = "pyplay.remote.module_utils.examining."
-_SURVEYS = "pyplay.remote.module_utils.resources."
-# The parts that `examination` imports only when the call is about to change something.
-_FOR_CHANGES = _EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"
-_AS_APPROVED, _NOT_RUN = "as approved", "not run"  # must match the host-side code
-# The result keys of the report. They must match the host-side code.
-_RESOURCES, _CONTRADICTED, _UNSURE, _MACHINE = "_resources", "_contradicted", "_unsure", "_machine"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -105,56 +105,11 @@ async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Ter
     return examiner.finding(result)
 
 
-class RecordedCalls:
-    """The `Examiner` for calls of built-in modules that the ledger already records.
-
-    The host reports the resources of such a call only if the call changes something. If the module's check mode is
-    exact, the call is first *rehearsed*, that is, run in check mode.
-
-    If `may_repeat` is set, a rehearsed module is sent without the code that finds resources. If the rehearsal then
-    shows a change, the worker repeats the call with that code (see `must_repeat`).
-    """
-
-    def __init__(self, *, identify: bool, may_repeat: bool) -> None:
-        self._identify, self._may_repeat = identify, may_repeat
-        self._prepared: dict[str, tuple[BuiltModule, dict[str, Any] | None]] = {}
-
-    def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
-        """Return the module with the additional code that it needs, and the instructions for the host."""
-        if module.digest not in self._prepared:
-            self._prepared[module.digest] = self._prepare(module, builder)
-        return self._prepared[module.digest]
-
-    def _prepare(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any]]:
-        rehearse = traits_of(module.name.rpartition(".")[2]).exact_check
-        terms = {"recorded": True, "rehearse": rehearse, "identify": self._identify}
-        if rehearse and self._may_repeat:
-            return builder.with_parts(module, _EXAMINERS + "recorded"), terms
-        survey = _SURVEYS + (module.options or {})["resource"]["survey"]
-        parts = _EXAMINERS + "examination", survey.rpartition(".")[0], *_FOR_CHANGES
-        extended = builder.with_parts(module, _EXAMINERS + "recorded", *(() if rehearse else parts), late=parts)
-        return extended, {**terms, "survey": survey}
-
-    def must_repeat(self, result: Mapping[str, Any]) -> bool:
-        """Whether the call was only rehearsed and found work to do, so that it must be sent again in full."""
-        return self._may_repeat and result.get(_RESOURCES) == _NOT_RUN
-
-    def finding(self, module: BuiltModule, args: Mapping[str, Any], result: dict[str, Any]) -> Finding | None:
-        """Remove the host's report from `result` and return it as a `Finding`, or None if there is no report."""
-        if _RESOURCES not in result and not self._identify:
-            return None
-        examiner = _Examiner(args, Terms())
-        examiner.expect(module)
-        return examiner.finding(result)
-
-
-def _marks(sent: Any) -> dict[str, str]:
-    """Return digests of the machine id and host key that a host sent.
-
-    Only digests are kept, because machine-id(5) advises against storing the id itself.
-    """
-    pairs = zip(("id", "host_key"), sent if is_list(sent) else (), strict=False)
-    return {name: sha256(f"pyplay {name} {mark!a}".encode()).hexdigest()[:20] if mark else "" for name, mark in pairs}
+def finding_in(module: BuiltModule, args: Mapping[str, Any], result: dict[str, Any]) -> Finding:
+    """Remove the host's report from `result`, which a call of `module` with `args` returned, and validate it."""
+    examiner = _Examiner(args, Terms())
+    examiner.expect(module)
+    return examiner.finding(result)
 
 
 class _Examiner:
@@ -170,13 +125,13 @@ class _Examiner:
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
         self.expect(module)
         if not module.builtin:
-            return builder.with_parts(module, _EXAMINERS + "wrapper"), self._for_wrapper(module, builder)
+            return builder.with_parts(module, EXAMINERS + "wrapper"), self._for_wrapper(module, builder)
         survey = "observation.Observation" if OBSERVE in self._args else self._table.get("resource", {}).get("survey")
         if survey is None:
             return module, None
-        sent = self._serialized_terms() | {"survey": _SURVEYS + survey, "observe": self._args.get(OBSERVE)}
-        parts = _EXAMINERS + "examination", _SURVEYS + survey.partition(".")[0]
-        return builder.with_parts(module, *parts, *(() if self._terms.is_probe else _FOR_CHANGES)), sent
+        sent = self._serialized_terms() | {"survey": SURVEYS + survey, "observe": self._args.get(OBSERVE)}
+        parts = EXAMINERS + "examination", SURVEYS + survey.partition(".")[0]
+        return builder.with_parts(module, *parts, *(() if self._terms.is_probe else FOR_CHANGES)), sent
 
     def expect(self, module: BuiltModule) -> None:
         """Use the option table of `module` to validate the answer."""
@@ -213,10 +168,10 @@ class _Examiner:
 
     def finding(self, result: dict[str, Any]) -> Finding:
         """Extract the report from `result`. An invalid report fails the call."""
-        contradicted = bool(result.pop(_CONTRADICTED, False))
-        report = result.pop(_RESOURCES, [])
+        contradicted = bool(result.pop(CONTRADICTED, False))
+        report = result.pop(RESOURCES, [])
         is_as_approved = (
-            report == _AS_APPROVED and self._terms.brief and not (result.get("changed") or result.get("failed"))
+            report == AS_APPROVED and self._terms.brief and not (result.get("changed") or result.get("failed"))
         )
         approved = self._terms.approved if is_as_approved else None  # the plan has validated its resources
         try:
@@ -224,7 +179,7 @@ class _Examiner:
         except BadEntryError as error:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
-        unsure, marks = bool(result.pop(_UNSURE, False)), _marks(result.pop(_MACHINE)) if _MACHINE in result else {}
+        unsure, marks = bool(result.pop(UNSURE, False)), take_marks(result)
         return Finding(
             result, resources, contradicted, self._secret_options, unsure, self._validate, marks, is_as_approved
         )

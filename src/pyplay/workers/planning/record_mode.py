@@ -2,7 +2,7 @@
 
 The ledger is the database of applied resources. Tasks behave exactly as in a run without a ledger. To keep this cheap,
 a call that the ledger already records takes a fast path. On that path, the host reports the call's resources only if
-the call changes them.
+the call changes them. The code for all other calls (`recording`) is not imported until one occurs.
 """
 
 from __future__ import annotations
@@ -10,20 +10,24 @@ from __future__ import annotations
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.plan.model import Step
+from pyplay.playbook.action_table import traits_of
+from pyplay.startup.late_modules import late_modules
 from pyplay.workers.lookahead.lanes import CallTurn
-from pyplay.workers.planning.examine import RecordedCalls
-from pyplay.workers.planning.recording import ExaminedRemote, NotedTask, RecordedItem, may_destroy, may_manage
-from pyplay.workers.task.item_run import ItemOutcome, ItemRun
+from pyplay.workers.planning.claiming import ClaimingItem, ExaminedRemote, may_destroy, may_manage
+from pyplay.workers.planning.protocol import EXAMINERS, FOR_CHANGES, NOT_RUN, RESOURCES, SURVEYS, take_marks
 from pyplay.workers.task.task_run import NO_GATE, PLAIN_MODE, RunMode, TaskGate, TaskRun
 
+with late_modules("pyplay.workers.planning.recording"):
+    from pyplay.workers.planning import recording
+
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Coroutine, Mapping
 
     from pyplay.playbook.model import Task
-    from pyplay.shipping.build import BuiltModule
+    from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.workers.contract.messages import TaskResult
     from pyplay.workers.task.context import RemoteRequest, TaskContext
+    from pyplay.workers.task.item_run import ItemOutcome, ItemRun
     from pyplay.workers.task.remote import TaskRemote
 
 
@@ -35,65 +39,11 @@ class RecordMode(RunMode):
         if task.lifecycle:
             from pyplay.workers.planning.lifecycle.item import LifecycleItem  # noqa: PLC0415  # few tasks have rules
 
-            return NotedTask(context, task, host, gate, partial(LifecycleItem, mode=PLAIN_MODE))
+            return recording.NotedTask(context, task, host, gate, partial(LifecycleItem, mode=PLAIN_MODE))
         run = (_PlainTask if may_manage(task.resolved_action) else TaskRun)(context, task, host, gate)
         if (play := context.plays[task.play_id]).vars_prompt:
             context.ledger_view.protect_prompt_answers(play, run.base)
         return run
-
-
-class _PlainItem(RecordedItem):
-    """An item that creates a `Step` (a summary of its calls) only if it may have something new for the ledger."""
-
-    async def run(self) -> ItemOutcome:
-        """Run the item. `RecordedItem.run` is bypassed, because only plans and applies need to record lookups."""
-        await ItemRun.run(self)
-        if self._calls or self._context.ledger_view.is_unreported(self._machine_name):
-            self._outcome.steps = self._steps() if self._calls else (Step(address="", scope=self._machine_name),)
-        return self._outcome
-
-    def _remote_for(self, request: RemoteRequest) -> Any:
-        return ExaminedRemote(self._context.remote(request), self._call_module)
-
-    def _needs_full_call(self, args: Mapping[str, Any]) -> bool:
-        """Whether the call cannot take the fast path: it starts an async job, or may remove a protected resource."""
-        removes = may_destroy(args)
-        return bool(
-            self._task.async_seconds
-            or (removes and self._context.ledger_view.lifecycle.protections(self._machine_name))
-        )
-
-    async def _call_module(
-        self, remote: TaskRemote, name: str, args: Mapping[str, Any], **call_options: Any
-    ) -> dict[str, Any]:
-        ledger_view, (connection, become) = self._context.ledger_view, await remote.route()
-        self._take_route(ledger_view, connection, become)
-        if (
-            self._needs_full_call(args)
-            or not self._has_receipt(name, args)
-            or not _has_survey(module := remote.build(name))
-        ):
-            return await self._module(remote, name, args, **call_options)
-        # With look-ahead, later calls may already have been sent. The call must not be repeated then, because it would
-        # run after them.
-        in_lane = isinstance(self._gate, CallTurn)
-        examiner = _examiner(identify=not ledger_view.is_identified(self._machine_name), may_repeat=not in_lane)
-        result = await remote.module(name, args, examiner=examiner, **call_options)
-        if examiner.must_repeat(result):
-            return await self._module(remote, name, args, **call_options)
-        if finding := examiner.finding(module, args, result):
-            ledger_view.record_machine(self._machine_name, finding.marks, connection, self._base.environment.secrets)
-            if finding.resources:
-                self._record_call(name, args, finding, call_options)
-        return result
-
-
-_examiner = cache(RecordedCalls)
-
-
-def _has_survey(module: BuiltModule) -> bool:
-    """Whether `module` is built in and has code that reads the state of its resources."""
-    return module.builtin and "resource" in (module.options or ())
 
 
 class _PlainTask(TaskRun):
@@ -103,7 +53,95 @@ class _PlainTask(TaskRun):
         del item_vars
         return _PlainItem
 
-    async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
-        steps = [step for ended in self._outcomes for step in ended.steps]
-        notes = self._context.ledger_view.notes(str.__str__(self._host), steps) if steps else None
-        return await super()._finish(result, label, notes=notes, **fields)
+    def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> Coroutine[Any, Any, TaskResult]:  # pyright: ignore[reportIncompatibleMethodOverride]  # saves a coroutine
+        for ended in self._outcomes:
+            if ended.steps or ended.new_machine:
+                steps = [step for item in self._outcomes for step in item.steps]
+                machines = [item.new_machine for item in self._outcomes]
+                fields["notes"] = self._context.ledger_view.notes(str.__str__(self._host), steps, machines)
+                break
+        return super()._finish(result, label, **fields)
+
+
+class _PlainItem(ClaimingItem):
+    """An item that creates a `Step` (a summary of its calls) only if it may have something new for the ledger."""
+
+    _recorder: recording.CallRecorder | None = None
+
+    async def run(self) -> ItemOutcome:
+        """Run the item, and add its step to the outcome if a call was recorded."""
+        outcome = await super().run()
+        if self._recorder is not None:
+            outcome.steps = self._recorder.steps()
+        return outcome
+
+    def _remote_for(self, request: RemoteRequest) -> Any:
+        return ExaminedRemote(self._context.remote(request), self._call_module)
+
+    async def _call_module(
+        self, remote: TaskRemote, name: str, args: Mapping[str, Any], **call_options: Any
+    ) -> dict[str, Any]:
+        ledger_view, (connection, become) = self._context.ledger_view, await remote.route()
+        self._take_route(connection, become)
+        if (
+            self._task.async_seconds
+            or (may_destroy(args) and ledger_view.lifecycle.protections(self._machine_name))
+            or not self._has_receipt(ledger_view, name, args)
+            or not (module := remote.build(name)).builtin
+            or "resource" not in (module.options or ())
+        ):
+            return await self._recorder_for(remote).call(remote, name, args, call_options)
+        identify = not ledger_view.is_identified(self._machine_name)
+        # With look-ahead, later calls may already have been sent. The call must not be repeated then, because it would
+        # run after them.
+        may_repeat = self._gate is NO_GATE or not isinstance(self._gate, CallTurn)
+        examiner = _examiner(identify=identify, may_repeat=may_repeat)
+        result = await remote.module(name, args, examiner=examiner, **call_options)
+        if may_repeat and result.get(RESOURCES) == NOT_RUN:
+            return await self._recorder_for(remote).call(remote, name, args, call_options)
+        if identify:
+            marks = take_marks(result)
+            ledger_view.record_machine(self._machine_name, marks, connection, self._base.environment.secrets)
+            self._outcome.new_machine = self._machine_name
+        if RESOURCES in result:
+            self._recorder_for(remote).take_report(module, name, args, result, call_options)
+        return result
+
+    def _recorder_for(self, remote: TaskRemote) -> recording.CallRecorder:
+        if self._recorder is None:
+            self._recorder = recording.CallRecorder(self, check_mode=remote.request.check_mode)
+        return self._recorder
+
+
+class _RecordedCalls:
+    """The `Examiner` for calls of built-in modules that the ledger already records.
+
+    The host reports the resources of such a call only if the call changes something. If the module's check mode is
+    exact, the call is first *rehearsed*, that is, run in check mode.
+
+    If `may_repeat` is set, a rehearsed module is sent without the code that finds resources. If the rehearsal then
+    shows a change, the host answers NOT_RUN, and the worker repeats the call with that code.
+    """
+
+    def __init__(self, *, identify: bool, may_repeat: bool) -> None:
+        self._identify, self._may_repeat = identify, may_repeat
+        self._prepared: dict[str, tuple[BuiltModule, dict[str, Any] | None]] = {}
+
+    def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
+        """Return the module with the additional code that it needs, and the instructions for the host."""
+        if module.digest not in self._prepared:
+            self._prepared[module.digest] = self._prepare(module, builder)
+        return self._prepared[module.digest]
+
+    def _prepare(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any]]:
+        rehearse = traits_of(module.name.rpartition(".")[2]).exact_check
+        terms = {"recorded": "rehearse" if rehearse else "run", **({"identify": True} if self._identify else {})}
+        if rehearse and self._may_repeat:
+            return builder.with_parts(module, EXAMINERS + "recorded"), terms
+        survey = SURVEYS + (module.options or {})["resource"]["survey"]
+        parts = EXAMINERS + "examination", survey.rpartition(".")[0], *FOR_CHANGES
+        extended = builder.with_parts(module, EXAMINERS + "recorded", *(() if rehearse else parts), late=parts)
+        return extended, {**terms, "survey": survey}
+
+
+_examiner = cache(_RecordedCalls)

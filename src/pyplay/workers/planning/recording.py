@@ -8,7 +8,7 @@ which those resources are recorded.
 from __future__ import annotations
 
 import asyncio
-from functools import cache, partial
+from functools import partial
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any, cast
 
@@ -18,31 +18,30 @@ from pyplay.plan.model import CONTROLLER, Call, Step, Verdict
 from pyplay.plan.snapshot.occasions import Occasion
 from pyplay.plan.values import to_stored
 from pyplay.playbook.action_table import traits_of
-from pyplay.playbook.addresses import loop_key
 from pyplay.playbook.keywords import RESULT_READERS
 from pyplay.playbook.model import Task, TaskKind
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
 from pyplay.workers.contract.values import variable
-from pyplay.workers.planning.examine import JOB_STATUS, Check, Finding, Terms, examine
+from pyplay.workers.planning.claiming import ClaimingItem, ExaminedRemote, may_destroy
+from pyplay.workers.planning.examine import JOB_STATUS, Check, Finding, Terms, examine, finding_in
+from pyplay.workers.planning.ledger.secrecy import Secrecy, holds_secret
 from pyplay.workers.task.context import RemoteRequest
-from pyplay.workers.task.item_run import ItemOutcome, ItemRun
 from pyplay.workers.task.task_run import NO_GATE, TaskGate, TaskRun
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Mapping
+    from collections.abc import Callable, Mapping
 
     from pyplay.actions.base import Remote
-    from pyplay.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.shipping.build import BuiltModule
     from pyplay.templating.templar import Templar
     from pyplay.workers.contract.messages import TaskResult
     from pyplay.workers.planning.ledger.ledger_view import LedgerView
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import TaskContext
+    from pyplay.workers.task.item_run import ItemOutcome, ItemRun
     from pyplay.workers.task.remote import TaskRemote
 
-
-ABSENT_STATES = ("absent", "removed", "absent_from_fstab")
 
 _result_readers = attrgetter(*RESULT_READERS)
 
@@ -51,18 +50,6 @@ def talks(task: Task) -> bool:
     """Whether `task` may run something on a host. Actions such as `debug` and `include_tasks` do not."""
     traits = traits_of(task.resolved_action)
     return traits.talks and not traits.statement
-
-
-@cache
-def may_manage(action: str) -> bool:
-    """Whether `action` may manage resources that the ledger records. Commands and read-only modules do not."""
-    return traits_of(action).may_manage
-
-
-def may_destroy(args: Mapping[str, Any]) -> bool:
-    """Whether a call with these arguments may remove a resource, or put a link in its place."""
-    state = args.get("state")
-    return state in ABSENT_STATES or (state == "link" and bool(args.get("force")))
 
 
 def uses_result(task: Task) -> bool:
@@ -79,28 +66,20 @@ def _occasion(templar: Templar, task: Task, host: str, item: int | None) -> Occa
     return Occasion(("" if task.run_once is True else host, task.address, item), templar.environment.state)
 
 
-class ExaminedRemote:
-    """A proxy for `remote` that passes each module call to the function `module`. `plain` is the wrapped remote."""
-
-    def __init__(self, remote: Remote, module: Callable[..., Awaitable[dict[str, Any]]]) -> None:
-        self.plain, self.module = remote, partial(module, remote)
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self.plain, name)
-
-
-class RecordedItem(ItemRun):
+class RecordedItem(ClaimingItem):
     """An item that runs normally, and records its module calls. `position` is its index in the loop."""
 
     def __init__(self, *args: Any, position: int = 0, **options: Any) -> None:
         super().__init__(*args, **options)
+        self._route, self._machine_name = {}, ""
+        self._start_recording(position)
+
+    def _start_recording(self, position: int) -> None:
         self._position = position
         self._calls: list[Call] = []
         self._job: Check | None = None  # validates the resources of the async job that the last call started
         self._ledger_view: LedgerView | None = self._context.ledger_view
-        self._route: Mapping[str, Any] = {}
         self._environment: Mapping[str, str] = {}
-        self._machine_name = ""
         self._machines: dict[str, str] = {}  # a cache by target host, which changes once `delegate_to` is rendered
         self._is_check_mode = self._detached = self._cut_off = False
 
@@ -128,7 +107,7 @@ class RecordedItem(ItemRun):
         fields.setdefault("calls", tuple(self._calls))
         if self._ledger_view is not None and "secret" not in fields and any(call.resources for call in fields["calls"]):
             sensitive = [task.address, task.label, self._key(), self._route]
-            fields["secret"] = self._ledger_view.holds_secret(sensitive, self._base.environment.secrets)
+            fields["secret"] = holds_secret(sensitive, self._base.environment.secrets)
         return Step(
             route=self._route,
             cut_off=self._cut_off,
@@ -146,20 +125,6 @@ class RecordedItem(ItemRun):
             handler=task.kind is TaskKind.HANDLER,
             **fields,
         )
-
-    def _key(self) -> str:
-        """Return the text that identifies the loop item in plans and the ledger.
-
-        It is empty without a loop or with no_log.
-        """
-        if not self._item_vars or self._outcome.private:
-            return ""
-        control, label = self._task.loop_control, self._item_vars[self._item_vars["ansible_loop_var"]]
-        try:
-            label = label if control is None or control.label is None else self.templar().resolve(control.label)
-        except AuthorError:
-            label = None
-        return loop_key(label, self._task.role.path if self._task.role else self._play.basedir)
 
     def _machine(self) -> str:
         """Return the name of the machine on which the item runs. For every local connection, that is CONTROLLER."""
@@ -221,7 +186,7 @@ class RecordedItem(ItemRun):
     ) -> Finding:
         """Make a call in a run with a ledger. Record where and as whom it ran, and whether it was interrupted."""
         connection, become = await remote.route()
-        self._take_route(ledger_view, connection, become)
+        self._take_route(connection, become)
         self._environment = cast("TaskRemote", remote).environment
         if ledger_view.records and may_destroy(args) and not self._is_check_mode:
             from pyplay.workers.planning.lifecycle.protecting import check_unprotected  # noqa: PLC0415  # rarely needed
@@ -239,19 +204,6 @@ class RecordedItem(ItemRun):
         self._cut_off = bool(finding.result.get("failed")) and "module_stdout" in finding.result
         ledger_view.record_machine(self._machine_name, finding.marks, connection, self._base.environment.secrets)
         return finding
-
-    def _take_route(self, ledger_view: LedgerView, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
-        self._route = ledger_view.route_of(self._task, connection, become)
-        self._machine_name = CONTROLLER if connection.kind == "local" else str.__str__(self._target)
-
-    def _has_receipt(self, name: str, args: Mapping[str, Any]) -> bool:
-        """Whether the ledger already records this call of the item."""
-        ledger_view, task = self._ledger_view, self._task
-        if ledger_view is None:
-            return False
-        claimant = self._host, task.address, self._key()
-        caller = *claimant, task.label, task.resolved_action, self._route, self._outcome.private
-        return ledger_view.has_receipt(self._machine_name, caller, name, args)
 
     def _predicted_step(
         self,
@@ -291,12 +243,46 @@ class RecordedItem(ItemRun):
         declared = (*call.secret, *finding.secret_options) if traits_of(self._task.resolved_action).name else None
         if declared is None and self._environment:
             call = replace(call, args={**call.args, ENVIRONMENT: to_stored(self._environment)})
-        secrecy = ledger_view.secrecy(self._task.args, self._base.environment.secrets, private=self._outcome.private)
+        secrecy = Secrecy(self._task.args, self._base.environment.secrets, private=self._outcome.private)
         blobs: Mapping[str, bytes | str] = call_options.get("blobs") or {}
         return secrecy.mark_secrets(call, declared, blobs.get("src"))
 
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **call_options: Any) -> Finding:
         return await examine(remote, name, args, Terms(job=self._job), **call_options)
+
+
+class CallRecorder(RecordedItem):
+    """Records calls for `item`, an item of a plain run that is making a call. Both share the item's outcome.
+
+    A plain run creates this object only for a call that may be new to the ledger (see `record_mode`).
+    """
+
+    def __init__(self, item: ClaimingItem, *, check_mode: bool) -> None:
+        vars(self).update(vars(item))  # instead of `ItemRun.__init__`
+        self._start_recording(0)
+        self._is_check_mode = check_mode
+
+    async def call(
+        self, remote: Remote, name: str, args: Mapping[str, Any], call_options: Mapping[str, Any]
+    ) -> dict[str, Any]:
+        """Call a module so that it reports its resources, and return its result. Raises as `Remote.module` does."""
+        return await self._module(remote, name, args, **call_options)
+
+    def take_report(
+        self,
+        module: BuiltModule,
+        name: str,
+        args: Mapping[str, Any],
+        result: dict[str, Any],
+        call_options: Mapping[str, Any],
+    ) -> None:
+        """Remove the host's report from the `result` of a finished call, and record the call."""
+        if (finding := finding_in(module, args, result)).resources:
+            self._record_call(name, args, finding, call_options)
+
+    def steps(self) -> tuple[Step, ...]:
+        """Return the step of the finished item, or nothing if no call was recorded."""
+        return self._steps() if self._calls else ()
 
 
 def _call_of(name: str, args: Mapping[str, Any], finding: Finding) -> Call:

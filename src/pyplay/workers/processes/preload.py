@@ -44,6 +44,7 @@ PLANNING = (
     *LEDGER,
     "cryptography.hazmat.primitives.ciphers.aead",
     "tempfile",
+    "pyplay.workers.planning.ledger.secrecy",
     "pyplay.workers.planning.lifecycle.records",
 )
 """Further modules that both the controller and workers need for a plan or an apply."""

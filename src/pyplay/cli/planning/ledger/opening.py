@@ -16,19 +16,23 @@ from pyplay.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.locks import Locks
-from pyplay.ledger.moves import Move, check_order, moves_of
 from pyplay.ledger.projects import check_project, project_name, project_root
 from pyplay.ledger.store.connect import connect
-from pyplay.ledger.store.moved import MovedLedger
 from pyplay.report.names import ReporterChoice
 from pyplay.report.shown import printable
 from pyplay.source.ownership import other_owner
 from pyplay.source.sealing import Key, ensure_key
+from pyplay.startup.late_modules import late_modules
+
+with late_modules("pyplay.ledger.moves", "pyplay.ledger.store.moved"):  # few playbooks have `moved`
+    from pyplay.ledger import moves as move_rules
+    from pyplay.ledger.store import moved
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.ledger.base import Ledger
+    from pyplay.ledger.moves import Move
     from pyplay.ledger.store.sql import SqlLedger
 
 DEFAULT_PATH = ".pyplay/ledger.db"
@@ -60,7 +64,7 @@ def open_ledger(session: Session) -> SqlLedger:
             if move.kind == "stack" and session.settings.ledger_url:
                 hint = "remove it from `moved`; if the stack is yours, rename it with `pyplay ledger mv`"
                 check_project(ledger, move.old, project_of(session), hint)
-        view = MovedLedger(ledger, moves) if moves else ledger
+        view = moved.MovedLedger(ledger, moves) if moves else ledger
         on_error.pop_all()
     return view
 
@@ -70,14 +74,16 @@ def _moves(session: Session) -> list[Move]:
     moves: list[Move] = []
     for play in session.loader.plays.values():
         raw_moves = play.moved if play.moved is not None else play.vars.get("pyplay_moved", [])
+        if raw_moves == []:
+            continue
         origin = getattr(raw_moves, "origin", None) or play.origin
-        for move in moves_of(raw_moves, origin):
+        for move in move_rules.moves_of(raw_moves, origin):
             in_use = {"host": session.inventory.hosts, "stack": (stack_of(session),)}.get(move.kind, ())
             if move.old in in_use:
                 message = f"the {move.kind} {move.old} has moved, but its name is still in use"
                 raise PlaybookError.of("bad-move", message, origin, help="remove the move, or use another name")
             moves += [] if move in moves else [move]
-        check_order(moves, origin)
+        move_rules.check_order(moves, origin)
     return moves
 
 

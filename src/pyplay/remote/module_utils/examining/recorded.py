@@ -7,6 +7,7 @@ from pyplay.remote.module_utils.examining.machine import identify
 from pyplay.remote.module_utils.module import MACHINE, RESOURCES, call_catching
 
 NOT_RUN = "not run"
+_EXAMINATION = "pyplay.remote.module_utils.examining.examination"
 
 
 def examine(run, module):
@@ -14,21 +15,18 @@ def examine(run, module):
 
     `module.terms` holds the controller's instructions for the call:
 
-    - If `rehearse` is set, the module first runs in check mode. If that shows nothing to do, its result is returned.
+    - If `recorded` is "rehearse", the module first runs in check mode. If that shows nothing to do, its result is
+      returned.
     - `survey` names the code that reads the module's resources. To send less, the controller may leave out this key and
-      that
-      code. If the call then has work to do, it returns NOT_RUN, and the controller sends the call again with the
-      survey.
+      that code. If the call then has work to do, it returns NOT_RUN, and the controller sends it again with the survey.
     """
-    result = _result_if_unchanged(run, module) if module.terms.get("rehearse") else None
+    result = _result_if_unchanged(run, module) if module.terms["recorded"] == "rehearse" else None
     if result is not None:
         return dict(result, **{MACHINE: identify()}) if module.terms.get("identify") else result
     if "survey" not in module.terms:
         return {RESOURCES: NOT_RUN}
-    # Imported late, because the import takes longer than running a small module.
-    from pyplay.remote.module_utils.examining import examination  # noqa: PLC0415
-
-    result = examination.examine(run, module)
+    # An `import` statement would make the controller send `examination` with every call.
+    result = __import__(_EXAMINATION, None, None, ["examine"]).examine(run, module)
     if not result.get("changed") and not result.get("failed"):
         del result[RESOURCES]
     return result

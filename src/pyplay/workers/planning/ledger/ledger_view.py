@@ -24,11 +24,14 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.machines import is_other_machine
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.receipts import call_digest, portable_arguments
-from pyplay.plan.reports import LedgerNotes, reports_of
 from pyplay.resources.model import Change, Resource
+from pyplay.startup.late_modules import late_modules
+from pyplay.workers.contract.messages import LedgerNotes
 from pyplay.workers.contract.values import variable
-from pyplay.workers.planning.ledger.routes import connection_variables_of, route_of
-from pyplay.workers.planning.ledger.secrecy import Secrecy, holds_secret
+from pyplay.workers.planning.ledger.routes import connection_variables_of
+
+with late_modules("pyplay.plan.reports"):  # not needed while all calls have receipts
+    from pyplay.plan import reports
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -50,9 +53,6 @@ class LedgerView:
     `records` is true if the run writes to the ledger, and false during planning. If `trusts` is set, a plan may rely on
     the ledger instead of asking the host (`--no-refresh`).
     """
-
-    # Callers use these through this class, so that a run without a ledger does not import their modules.
-    secrecy, route_of, holds_secret = Secrecy, staticmethod(route_of), staticmethod(holds_secret)
 
     def __init__(self, ledger: Ledger, stack: str, *, records: bool, trusts: bool = False, run: str = "") -> None:
         self.ledger, self.stack, self.records, self.trusts = ledger, stack, records, trusts
@@ -106,7 +106,7 @@ class LedgerView:
         if self.records and is_other_machine(recorded, marks):
             self._fingerprints[machine], self._receipts[machine] = {}, set()
 
-    def has_receipt(self, machine: str, caller: Sequence[Any], module: str, args: Mapping[str, Any]) -> bool:
+    def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> bool:
         """Whether the ledger already records this call. If so, it needs to be reported only if it changes something."""
         receipts = self._receipts.get(machine)
         if receipts is None:
@@ -115,28 +115,26 @@ class LedgerView:
                 receipts |= self.ledger.recorded_calls(machine, self.stack)
         return bool(receipts) and call_digest(self.ledger.codec, caller, module, args) in receipts
 
-    def is_unreported(self, machine: str) -> bool:
-        """Whether the details of `machine` still have to be sent to the controller."""
-        return machine in self._unreported
+    def notes(self, host: str, steps: Sequence[Step], contacted: Sequence[str] = ()) -> LedgerNotes | None:
+        """Return the resources and machines that the controller must record for one task's `steps`, or None.
 
-    def notes(self, host: str, steps: Sequence[Step]) -> LedgerNotes | None:
-        """Return the resources and machines that the controller must record for one task's `steps`, or None."""
+        `contacted` names further machines, which the task contacted without making a step.
+        """
         new_reports: list[Report] = []
         for step in steps if self.records else ():
             if not self.is_recorded(host, step):
-                reports = list(reports_of(self.stack, host, step, self.ledger.codec))
-                self._reported.update(hash(report.key) for report in reports)
-                new_reports += reports
-        machines = {
-            name: self._unreported.pop(name) for step in steps if (name := step.scope or host) in self._unreported
-        }
-        return LedgerNotes(reports=tuple(new_reports), machines=machines) if new_reports or machines else None
+                of_step = list(reports.reports_of(self.stack, host, step, self.ledger.codec))
+                self._reported.update(hash(report.key) for report in of_step)
+                new_reports += of_step
+        names = (*contacted, *(step.scope or host for step in steps))
+        machines = {name: self._unreported.pop(name) for name in names if name in self._unreported}
+        return LedgerNotes(tuple(new_reports), machines) if new_reports or machines else None
 
     def is_recorded(self, host: str, step: Step) -> bool:
         """Whether `step` changes nothing, and the ledger already holds everything that it reports."""
         if any(resource.changes for resource in step.resources):
             return False
-        for report in reports_of(self.stack, host, step, self.ledger.codec, with_blobs=False):
+        for report in reports.reports_of(self.stack, host, step, self.ledger.codec, with_blobs=False):
             key = hash(report.key)
             fingerprints = () if report.tainted or key in self._reported else self._index(report.key.scope).get(key, ())
             if _fingerprint(report.claim, report.resource.after) not in fingerprints:

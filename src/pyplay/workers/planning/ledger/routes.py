@@ -7,7 +7,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.workers.planning.ledger.secrecy import holds_secret
+from pyplay.startup.late_modules import late_modules
+
+with late_modules("pyplay.workers.planning.ledger.secrecy"):  # not needed while the variables stay the same
+    from pyplay.workers.planning.ledger import secrecy
 
 if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
@@ -53,7 +56,7 @@ def connection_variables_of(connection: ConnectionOptions, secrets: SecretTexts,
     return (
         variables
         if variables == stored
-        else {name: value for name, value in variables.items() if not holds_secret(value, secrets)}
+        else {name: value for name, value in variables.items() if not secrecy.holds_secret(value, secrets)}
     )
 
 

@@ -11,12 +11,13 @@ from typing import TYPE_CHECKING, Any
 from pyplay.plan.values import to_stored
 from pyplay.playbook.lifecycle.rules import check_recordable
 from pyplay.startup.dataclass import replace
+from pyplay.workers.planning.ledger.routes import route_of
+from pyplay.workers.planning.ledger.secrecy import holds_secret
 from pyplay.workers.planning.lifecycle import triggers
 from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.keywords import delegate_of, environment_of, first_false, flag, timeout_of
 
 if TYPE_CHECKING:
-    from pyplay.workers.planning.ledger.ledger_view import LedgerView
     from pyplay.workers.task.context import RemoteRequest, TaskContext
 
 
@@ -39,7 +40,6 @@ async def render_destroy_actions(context: TaskContext, request: RemoteRequest) -
 
 async def _render_action(context: TaskContext, request: RemoteRequest) -> dict[str, Any]:
     task, templar, evaluate = request.task, request.templar, context.evaluator.run
-    ledger_view: LedgerView = context.ledger_view
     target = await evaluate(delegate_of, templar, task) or request.owner
     action = {
         "name": task.label,
@@ -48,8 +48,8 @@ async def _render_action(context: TaskContext, request: RemoteRequest) -> dict[s
         "environment": await evaluate(environment_of, templar, task),
         "timeout": None if task.timeout is None else await evaluate(timeout_of, templar, task),
         "delegate": None if target == request.target else target,
-        "route": ledger_view.route_of(task, *await context.remote(replace(request, target=target)).route()),
+        "route": route_of(task, *await context.remote(replace(request, target=target)).route()),
         "goes_on": flag(templar, task.ignore_errors, "ignore_errors"),
     }
-    secret = ledger_view.holds_secret(to_stored(action), templar.environment.secrets)
+    secret = holds_secret(to_stored(action), templar.environment.secrets)
     return to_stored({**action, "private": secret or request.private or flag(templar, task.no_log, "no_log")})

@@ -15,10 +15,11 @@ from pyplay.resources.model import Change, Resource, ResourceId
 from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError
+from pyplay.workers.planning.claiming import ABSENT_STATES
 from pyplay.workers.planning.lifecycle.item import LifecycleItem
 from pyplay.workers.planning.planned_item import PlannedItem
 from pyplay.workers.planning.predicted_results import PREDICTED_RESULT_KEY
-from pyplay.workers.planning.recording import ABSENT_STATES, talks
+from pyplay.workers.planning.recording import talks
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence

@@ -11,8 +11,8 @@ from pyplay.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger
 from pyplay.source.shapes import is_list
 from pyplay.source.text import Trusted, origin_of
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.workers.planning.claiming import ExaminedRemote, may_destroy
 from pyplay.workers.planning.conditions import any_of
-from pyplay.workers.planning.recording import ExaminedRemote, may_destroy
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

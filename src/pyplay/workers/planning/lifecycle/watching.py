@@ -13,7 +13,7 @@ from pyplay.playbook.lifecycle.rules import TRIGGERED_BY, reference_of
 from pyplay.resources.model import Change
 from pyplay.source.shapes import is_list
 from pyplay.templating.unknowns.value import unknown_in
-from pyplay.workers.planning.recording import may_manage
+from pyplay.workers.planning.claiming import may_manage
 
 if TYPE_CHECKING:
     from pyplay.graph.lineage import Lineage

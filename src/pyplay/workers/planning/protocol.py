@@ -1,0 +1,33 @@
+"""The names that a worker shares with `remote.module_utils.examining`, the host-side code that reports resources.
+
+A *survey* is the host-side code that reads the state of one kind of resource. A *part* is a source file that is sent to
+the host with a module.
+"""
+
+from __future__ import annotations
+
+from hashlib import sha256
+from typing import Any
+
+from pyplay.source.shapes import is_list
+
+EXAMINERS = "pyplay.remote.module_utils.examining."
+SURVEYS = "pyplay.remote.module_utils.resources."
+
+FOR_CHANGES = EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"
+"""The parts that `examination` imports only when the call is about to change something."""
+
+# The result keys of a host's report.
+RESOURCES, CONTRADICTED, UNSURE, MACHINE = "_resources", "_contradicted", "_unsure", "_machine"
+# The values that RESOURCES may have instead of a list.
+AS_APPROVED, NOT_RUN = "as approved", "not run"
+
+
+def take_marks(result: dict[str, Any]) -> dict[str, str]:
+    """Remove the machine id and host key from `result`, and return their digests.
+
+    Only digests are kept, because machine-id(5) advises against storing the id itself.
+    """
+    sent = result.pop(MACHINE, None)
+    pairs = zip(("id", "host_key"), sent if is_list(sent) else (), strict=False)
+    return {name: sha256(f"pyplay {name} {mark!a}".encode()).hexdigest()[:20] if mark else "" for name, mark in pairs}
