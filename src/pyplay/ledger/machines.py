@@ -24,6 +24,11 @@ if TYPE_CHECKING:
 _MAX_LISTED = 3
 
 
+def known_machines(ledger: Ledger) -> dict[str, Any]:
+    """Return the ledger's record of each machine, by name."""
+    return {document.name: document.body for document in ledger.documents(MACHINE)}
+
+
 def is_other_machine(known: Machine | None, seen: Machine | None) -> bool:
     """Whether the machine that a run has just found (`seen`) differs from the recorded one (`known`).
 

@@ -72,6 +72,7 @@ class LedgerRecorder(MachineTracker):
     """Records the run named `run` in `ledger`. An apply also passes the `locks` that it holds.
 
     Attributes:
+        earlier_machines: The machines as the ledger had them before this run wrote one, or None if it wrote none.
         seen: The number of tasks that ran, by host.
         changed: The number of resources that were changed.
         confirmed: The keys of the resources that were changed.
@@ -90,6 +91,7 @@ class LedgerRecorder(MachineTracker):
         self._unwritten_machines: set[str] = set()
         self._last_write = time.monotonic()
         self._overwritten: defaultdict[str, dict[Key, tuple[Any, str]]] = defaultdict(dict)
+        self.earlier_machines: Mapping[str, Any] | None = None
         self.seen: Counter[str] = Counter()
         self.changed = 0
         self.confirmed: set[Key] = set()
@@ -155,6 +157,8 @@ class LedgerRecorder(MachineTracker):
     def flush(self) -> None:
         """Write the pending reports. Raises LedgerError if that fails, or if the apply has lost its locks."""
         if self._unwritten_machines:
+            if self.earlier_machines is None:
+                self.earlier_machines = machines.known_machines(self._ledger)
             contacted = {name: self.machines[name] for name in self._unwritten_machines}
             update(self._ledger, lambda: machines.recording_batch(self._ledger, contacted))
             self._unwritten_machines.clear()

@@ -100,8 +100,8 @@ class _PlainItem(ClaimingItem):
         if may_repeat and result.get(RESOURCES) == NOT_RUN:
             return await self._recorder_for(remote).call(remote, name, args, call_options)
         if identify:
-            marks = take_marks(result)
-            ledger_view.record_machine(self._machine_name, marks, connection, self._base.environment.secrets)
+            marks, secrets = take_marks(result), self._base.environment.secrets
+            ledger_view.record_machine(self._machine_name, marks, connection, secrets, only_news=True)
             self._outcome.new_machine = self._machine_name
         if RESOURCES in result:
             self._recorder_for(remote).take_report(module, name, args, result, call_options)

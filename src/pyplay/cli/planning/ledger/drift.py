@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.planning.ledger.hosts import known_machines, settle_intents
+from pyplay.cli.planning.ledger.hosts import settle_intents
 from pyplay.cli.planning.ledger.opening import locks_of
 from pyplay.cli.planning.visits import VisitFailure, visit_hosts
 from pyplay.diagnostics.model import Diagnostic, Severity
@@ -20,7 +20,7 @@ from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, drifted_attributes
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead, scope_lock
-from pyplay.ledger.machines import is_unproven
+from pyplay.ledger.machines import is_unproven, known_machines
 from pyplay.ledger.model import Entry, Ownership, Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.plan.model import CONTROLLER

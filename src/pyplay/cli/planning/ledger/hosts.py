@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.cli.planning.ledger.opening import stack_of
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.inventory.patterns import select_names
-from pyplay.ledger.documents import INTENT, MACHINE
+from pyplay.ledger.documents import INTENT
 from pyplay.ledger.machines import review
 from pyplay.ledger.model import CONTROLLER
 
@@ -45,11 +45,6 @@ def hosts_of(session: Session) -> set[str]:
 
 def _as_list(value: Any) -> list[Any]:
     return list(cast("list[Any]", value)) if isinstance(value, (list, tuple)) else [value]
-
-
-def known_machines(ledger: Ledger) -> dict[str, Any]:
-    """Return the ledger's record of each machine, by name."""
-    return {document.name: document.body for document in ledger.documents(MACHINE)}
 
 
 def review_machines(session: Session, recorded: Mapping[str, Any], contacted: Mapping[str, Any]) -> set[str]:

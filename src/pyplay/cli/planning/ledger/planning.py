@@ -5,12 +5,12 @@ from __future__ import annotations
 from contextlib import closing
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.planning.ledger.hosts import known_machines, review_machines, settle_intents
+from pyplay.cli.planning.ledger.hosts import review_machines, settle_intents
 from pyplay.cli.planning.ledger.opening import check_stack, open_ledger, project_of, stack_of, uses_ledger
 from pyplay.cli.planning.removing.pruning import check_options, with_removals
 from pyplay.engine.planning.ledger_recorder import MachineTracker
 from pyplay.engine.planning.owed import read_owed
-from pyplay.ledger.machines import is_other_machine
+from pyplay.ledger.machines import is_other_machine, known_machines
 from pyplay.plan.basis import compare_with_ledger
 from pyplay.plan.model import Basis, Plan
 from pyplay.plan.removals.protection import check_tasks, refuse

@@ -8,7 +8,7 @@ from __future__ import annotations
 from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 
-from pyplay.cli.planning.ledger.hosts import known_machines, review_machines, settle_intents
+from pyplay.cli.planning.ledger.hosts import review_machines, settle_intents
 from pyplay.cli.planning.ledger.opening import check_stack, open_ledger, project_of, stack_of
 from pyplay.cli.running.run import run_playbooks
 from pyplay.engine.planning.ledger_recorder import LedgerRecorder, MachineTracker
@@ -81,8 +81,8 @@ def run_recorded(session: Session, playbooks: Sequence[LoadedPlaybook], zygote: 
         stack = stack_of(session)
         join_stack(session, ledger, stack, project_of(session))
         settle_intents(session, ledger)
-        recorded, recording = known_machines(ledger), Recording(session, ledger, stack, "run")
+        recording = Recording(session, ledger, stack, "run")
         code = run_playbooks(session, playbooks, zygote, ledger_tracker=_RecordedRun(recording))
         recording.end()
-        review_machines(session, recorded, recording.recorder.machines)
+        review_machines(session, recording.recorder.earlier_machines or {}, recording.recorder.machines)
         return code

@@ -84,12 +84,19 @@ class LedgerView:
         return machine in self._identified
 
     def record_machine(
-        self, machine: str, marks: Mapping[str, str], connection: ConnectionOptions, secrets: SecretTexts
+        self,
+        machine: str,
+        marks: Mapping[str, str],
+        connection: ConnectionOptions,
+        secrets: SecretTexts,
+        *,
+        only_news: bool = False,
     ) -> None:
         """Record how `machine` is reached and how it identifies itself.
 
         `marks` holds the digests of its machine id and host key, or is empty if the host did not send them. The digests
         may show that the name now belongs to a different machine. In that case, the old ledger entries are disregarded.
+        With `only_news`, the controller is not told about a machine that is exactly as the ledger has it.
         """
         if machine in self._contacted and (not marks or machine in self._identified):
             return
@@ -97,10 +104,9 @@ class LedgerView:
         with suppress(LedgerError):
             recorded = self.ledger.document(MACHINE, machine).body or {}
         self._contacted.add(machine)
-        self._unreported[machine] = {
-            **marks,
-            "words": connection_variables_of(connection, secrets, recorded.get("words")),
-        }
+        found = {**marks, "words": connection_variables_of(connection, secrets, recorded.get("words"))}
+        if not only_news or found != recorded:
+            self._unreported[machine] = found
         if marks:
             self._identified.add(machine)
         if self.records and is_other_machine(recorded, marks):
