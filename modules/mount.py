@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files, mount_flags
+from pyplay.remote.module_utils import files
 
 OPTIONS = {
     "options": {
@@ -125,7 +125,7 @@ class Mounts:
                 rest = words[words.index("-") + 1 :]
                 self.points[unescape(words[4])] = {
                     "root": unescape(words[3]),
-                    "flags": mount_flags.current(words),
+                    "opts": set(words[5].split(",")) | set(rest[2].split(",")),
                     "fstype": rest[0],
                     "src": unescape(rest[1]),
                 }
@@ -196,21 +196,15 @@ def mount(module, without_fstab):
     run_or_fail(module, argv)
 
 
-def remount_in_place(module):
-    """Give a mount the task's options without unmounting it. Return whether that succeeded."""
+def remount(module):
+    """Mount again with new options, or unmount and mount if that is not possible."""
     args = module.args
     opts = "remount" + ("," + args["opts"] if args["opts"] else "")
     argv = ["mount", "-o", opts, args["path"]]
     if args["fstab"] not in (None, "/etc/fstab") and not args["opts"]:
         argv[1:1] = ["-T", args["fstab"]]
     program = module.find_program("mount", required=True)
-    return module.run_command([program] + argv[1:])[0] == 0
-
-
-def remount(module):
-    """Mount again with new options, or unmount and mount if that is not possible."""
-    args = module.args
-    if not remount_in_place(module):
+    if module.run_command([program] + argv[1:])[0] != 0:
         run_or_fail(module, ["umount", args["path"]])
         mount(module, args["src"] is not None and args["fstype"] is not None)
 
@@ -264,12 +258,8 @@ class MountTask:
         """Mount the file system if it is not mounted. Remount it if its source or options have changed."""
         created = self.make_mount_point()
         source_matches = self.mounted is not None and (created or has_same_source(self.args, self.mounted))
-        if source_matches and not self.line_changed:
-            if not self.flags_differ():
-                return
-            if not without_fstab and not self.module.check_mode:
-                self.repair_flags()
-                return
+        if source_matches and not (without_fstab and self.options_differ()) and not self.line_changed:
+            return
         self.result["changed"] = True
         if self.module.check_mode:
             return
@@ -288,25 +278,11 @@ class MountTask:
                 os.rmdir(self.args["path"])
             raise
 
-    def flags(self):
-        """Return the flags of the current mount."""
-        return self.mounted["flags"] if self.mounted else {}
-
-    def flags_differ(self):
-        """Whether the current mount contradicts a flag that the task names, such as `ro` or `noexec`."""
-        return not mount_flags.wanted(self.args["opts"]).items() <= self.flags().items()
-
-    def repair_flags(self):
-        """Remount a file system whose fstab line is already correct.
-
-        It is never unmounted for this, and a refusal is only a warning: the device may be read-only, for example.
-        """
-        old_flags = self.flags()
-        remount_in_place(self.module)
-        self.mounted = Mounts().at(self.args["path"])
-        self.result["changed"] = self.flags() != old_flags
-        if self.flags_differ():
-            self.module.warn("%s is mounted with other options, and remounting did not set them" % self.args["path"])
+    def options_differ(self):
+        """Whether the current mount lacks a wanted option. Only options that the kernel lists are compared."""
+        visible_options = {"ro", "rw", "nosuid", "nodev", "noexec", "noatime", "relatime", "sync"}
+        wanted = set((self.args["opts"] or "").split(",")) & visible_options
+        return self.mounted is not None and not wanted <= self.mounted["opts"]
 
     def ensure_unmounted(self):
         """Unmount."""

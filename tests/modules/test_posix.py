@@ -207,11 +207,6 @@ def test_mounting(module: RunModule, tmp_path: Path) -> None:
         assert module("mount", state="mounted", **given)["changed"] is False
         assert module("mount", state="mounted", **dict(given, opts="size=1m,nosuid"))["changed"] is True
         assert module("mount", state="remounted", path=there, fstab=fstab)["changed"] is True
-        for opts, by_hand in (("nosuid", "suid"), ("rw", "ro"), ("noexec,exec", "noexec"), ("exec,user,ro", "rw")):
-            flagged = dict(given, state="mounted", opts=opts)
-            module("mount", **flagged)
-            subprocess.run(["mount", "-o", f"remount,{by_hand}", there], check=True)
-            assert [module("mount", check=check, **flagged)["changed"] for check in (True, False) * 2] == [1, 1, 0, 0]
         assert module("mount", state="unmounted", path=there, check=True)["changed"] is True
         assert module("mount", state="unmounted", path=there)["changed"] is True
         assert not os.path.ismount(there)

@@ -42,7 +42,6 @@ PLAY = f"""
     - cron: {{name: drift, user: drifter, hour: "3", job: "true"}}
     - ansible.posix.sysctl: {{name: net.ipv4.ip_default_ttl, value: "65", sysctl_file: /srv/drift/sysctl.conf, sysctl_set: true}}
     - ansible.posix.mount: {{path: /srv/drift/mount, src: tmpfs, fstype: tmpfs, state: mounted}}
-    - ansible.posix.mount: {{path: /srv/drift/flags, src: tmpfs, fstype: tmpfs, opts: "rw,noexec", state: mounted}}
     - apt: {{name: hello}}
 """
 BY_HAND = {  # the command, and what drift says: kind, a piece of the identity, and what differs
@@ -72,14 +71,13 @@ BY_HAND = {  # the command, and what drift says: kind, a piece of the identity, 
     "sysctl net.ipv4.ip_default_ttl=64": ("sysctl", "ttl", "live"),
     "sed -i s/65/66/ sysctl.conf": ("sysctl", "ttl", "value"),
     "umount mount": ("mount", "/mount", "mounted"),
-    "mount -o remount,ro,exec,nodev /srv/drift/flags": ("mount", "/flags", "noexec ro"),
     "dpkg -r hello": ("package", "hello", "gone"),
 }
 NO_DRIFT = (
     "touch untouched kept/foreign; chmod 700 kept; echo more | tee -a log seed lines; echo '# more' >> /etc/fstab"
 )
 CLEAN_UP = """
-systemctl unmask drift-masked; systemctl disable --now drift-stopped drift-disabled drift-masked; umount /srv/drift/mount /srv/drift/flags
+systemctl unmask drift-masked; systemctl disable --now drift-stopped drift-disabled drift-masked; umount /srv/drift/mount
 rm -rf /srv/drift /usr/lib/systemd/system/drift-*; sed -i '/drift/d; /^# more/d' /etc/fstab; crontab -u drifter -r
 userdel -r drifter; userdel driftgone; groupdel driftgroup; dpkg -r hello; sysctl net.ipv4.ip_default_ttl=64
 """

@@ -9,7 +9,7 @@ The identity is `FSTAB#POINT`, such as `/etc/fstab#/srv`. Swap has no mount poin
 import os
 import re
 
-from pyplay.remote.module_utils import files, mount_flags
+from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources import part
 from pyplay.remote.module_utils.resources.path import path_target, with_parents
 from pyplay.remote.module_utils.resources.real_paths import tree
@@ -32,25 +32,15 @@ def _select(point, lines):
     return None
 
 
-def _mount_attributes(line, flags):
-    """Return the attributes of a mount. `flags` is None if it is not mounted."""
-    if line is None and flags is None:
-        return None
-    return dict(line or {}, in_fstab=line is not None, mounted=flags is not None, **(flags or {}))
+def _mount_attributes(line, mounted):
+    return dict(line or {}, in_fstab=line is not None, mounted=mounted) if line is not None or mounted else None
 
 
-def observe(identity, flag_names=None):
-    """Return the attributes of a mount, or None if it is neither in its fstab file nor mounted.
-
-    If `flag_names` is given, all other flags are left out.
-    """
-    point, flags = part.split(identity)[1], None
-    for words in map(_fields, os.fsdecode(files.read_bytes("/proc/self/mountinfo")).splitlines()):
-        if words[4] == point:  # the last line is the topmost mount
-            flags = mount_flags.current(words)
-    if flags is not None and flag_names is not None:
-        flags = {name: flags[name] for name in flag_names}
-    return _mount_attributes(part.observe_with(_select, identity), flags)
+def observe(identity):
+    """Return the attributes of a mount, or None if it is neither in its fstab file nor mounted."""
+    point = part.split(identity)[1]
+    lines = os.fsdecode(files.read_bytes("/proc/self/mountinfo")).splitlines()
+    return _mount_attributes(part.observe_with(_select, identity), any(_fields(line)[4] == point for line in lines))
 
 
 class Mount(part.PartSurvey):
@@ -67,7 +57,7 @@ class Mount(part.PartSurvey):
             return []
         point = (args["src"] or args["path"]) if args["path"] in _NO_POINT else paths.real(args["path"])
         mount = self.part(paths.real(args["fstab"] or "/etc/fstab"), point)
-        mount.observe = lambda: observe(mount.identity, self._flags())
+        mount.observe = lambda: observe(mount.identity)
         mount.before = mount.observe()
         targets = self.with_file([mount], True, makes_parents=True) if state in ("mounted", "present") else [mount]
         if state not in _MOUNTED or args["path"] in _NO_POINT:
@@ -79,16 +69,13 @@ class Mount(part.PartSurvey):
             return with_parents(paths, path_target(paths, point, {"type": "directory"}, implied=True)) + targets
         return ([] if self.present else [path_target(paths, point, None, implied=True)]) + targets
 
-    def _flags(self):
-        """Return the flags that the task manages."""
-        return mount_flags.wanted(self.args["opts"]) if _MOUNTED.get(self.args["state"]) else {}
-
     def revise(self, targets, _result):
         """Add the fstab line that the mount will have, and whether it will be mounted."""
         for mount in targets[-1:]:
             text, line = self.module.notes.get("content"), part.observe_with(_select, mount.identity)
             if text is not None:
                 line = part.describe(_select, part.split(mount.identity)[1], text.encode("utf-8", "surrogateescape"))
-            mounted = _MOUNTED.get(self.args["state"], bool(mount.before and mount.before["mounted"]))
-            after = _mount_attributes(line, self._flags() if mounted else None)
+            after = _mount_attributes(
+                line, _MOUNTED.get(self.args["state"], bool(mount.before and mount.before["mounted"]))
+            )
             mount.wanted, mount.derived = None if after is None else {}, after or {}
