@@ -96,10 +96,6 @@ class InputView:
         """Return a context manager inside which results are neither recorded nor replayed."""
         return nullcontext()
 
-    def for_thread(self, function: Callable[..., T]) -> Callable[..., T]:
-        """Wrap `function` so that its reads are attributed to the current task even if it runs in another thread."""
-        return function
-
     def take_records(self) -> Mapping[str, Any] | None:
         """Return the records that this process has made since the last call, or None if there are no new ones.
 

@@ -854,6 +854,9 @@ class Settings:
     plugin_timeout: float = setting(
         300.0, "Seconds that one call of a become, cache, callback or vars plugin may take, 0 for no limit."
     )
+    template_timeout: float = setting(
+        120.0, "Seconds that one template may compute, 0 for no limit. Waiting for a lookup does not count."
+    )
     # output
     stdout_callback: str = setting(
         "default",

@@ -126,6 +126,7 @@ def _run_plays(
     from pyplay.engine.interactive.stepper import Stepper  # noqa: PLC0415
     from pyplay.engine.record import Recorder  # noqa: PLC0415
     from pyplay.engine.run import PlaybookRun  # noqa: PLC0415
+    from pyplay.templating.watch import RenderWatch  # noqa: PLC0415
 
     plays = [play for _, playbook_plays in playbooks for play in playbook_plays]
     variables = LazyVariables(session, plays)
@@ -159,7 +160,7 @@ def _run_plays(
         observer=observer or Observer(),
         playbook_ended=RetryFiles(session.settings, session.screen.write_note, session.warn).write,
     )
-    with unwinding_on_signals(), callbacks or nullcontext():
+    with unwinding_on_signals(), RenderWatch(session.settings.template_timeout).watching(), callbacks or nullcontext():
         if ledger_tracker is None:
             return PlaybookRun(context).run(playbooks)
         with ledger_tracker.observing(context.observer) as combined_observer:

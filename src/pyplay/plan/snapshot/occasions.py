@@ -9,7 +9,8 @@ attempt at a task or loop item on a host. The key of an answer combines four thi
 - the number of times that the question has been asked in this place
 
 Each new occasion restarts the count. A worker may start a task early and then discard the attempt, and this must not
-use up recorded answers. A retry with `until` continues the count, and so gets a new answer.
+use up recorded answers. Nor must a rendering that starts again in a thread, since that may happen in the plan but not
+in the apply. A retry with `until` continues the count, and so gets a new answer.
 """
 
 from __future__ import annotations
@@ -19,6 +20,8 @@ import json
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any
+
+from pyplay.source.blocking import undo_if_aborted
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -59,6 +62,7 @@ class Occasion:
         templates = [label for _, _, label in self._state.stack] if self._state else []
         key = key_of((*question, self._name, templates))
         count = self._counts[key] = self._counts.get(key, 0) + 1
+        undo_if_aborted(lambda: self._counts.update({key: self._counts[key] - 1}))
         return f"{key} {count}"
 
 

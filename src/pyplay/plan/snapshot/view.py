@@ -142,10 +142,6 @@ class SnapshotView(outside.InputView, ABC):
         """See `InputView`."""
         return during(LIVE)
 
-    def for_thread(self, function: Callable[..., T]) -> Callable[..., T]:
-        """See `InputView`."""
-        return during(CURRENT.get())(function)
-
 
 def _has_wildcard(pattern: str) -> bool:
     return any(character in pattern for character in "*?[")

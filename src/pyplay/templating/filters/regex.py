@@ -6,6 +6,7 @@ import re
 from typing import Any
 
 from pyplay.templating.filters.errors import FilterError
+from pyplay.templating.filters.matching import run_pattern
 from pyplay.templating.filters.plain import short_repr, type_name
 
 _POSIX_BASIC_SPECIAL = re.compile(r"([].[^$*\\])")
@@ -40,7 +41,7 @@ def regex_replace(  # noqa: PLR0917  # the options may be given by position
     compiled = compile_pattern(pattern, ignorecase=ignorecase, multiline=multiline)
     text = str(value)
     try:
-        result, replaced = compiled.subn(str(replacement), text, count=count)
+        result, replaced = run_pattern(compiled, "subn", text, repl=str(replacement), count=count)
     except (re.error, IndexError) as error:
         raise FilterError(f"replacement {short_repr(replacement)}: {error}") from error
     if mandatory_count and replaced != mandatory_count:
@@ -53,7 +54,7 @@ def regex_replace(  # noqa: PLR0917  # the options may be given by position
 
 def regex_findall(value: Any, regex: Any, multiline: Any = False, ignorecase: Any = False) -> list[Any]:  # noqa: FBT002
     """Return all matches of `regex`: strings, or tuples if it has several groups."""
-    return compile_pattern(regex, ignorecase=ignorecase, multiline=multiline).findall(str(value))
+    return run_pattern(compile_pattern(regex, ignorecase=ignorecase, multiline=multiline), "findall", str(value))
 
 
 def regex_search(value: Any, regex: Any, *groups: Any, multiline: Any = False, ignorecase: Any = False) -> Any:
@@ -62,14 +63,14 @@ def regex_search(value: Any, regex: Any, *groups: Any, multiline: Any = False, i
     If `groups` such as `\1` or `\g<name>` are given, return a list with the text of those groups instead.
     """
     group_ids = [_group(group) for group in groups]
-    match = compile_pattern(regex, ignorecase=ignorecase, multiline=multiline).search(str(value))
+    match = run_pattern(compile_pattern(regex, ignorecase=ignorecase, multiline=multiline), "search", str(value))
     if match is None:
         return None
     if not group_ids:
-        return match.group()
+        return match[0]
     try:
-        return [match.group(group) for group in group_ids]
-    except IndexError as error:
+        return [match[group] for group in group_ids]
+    except LookupError as error:
         raise FilterError(
             f"{short_repr(regex)} does not have all of the groups {', '.join(map(str, groups))}"
         ) from error

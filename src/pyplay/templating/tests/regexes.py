@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pyplay.templating.filters.errors import FilterError
+from pyplay.templating.filters.matching import run_pattern
 from pyplay.templating.filters.regex import compile_pattern
 
 
@@ -29,4 +30,4 @@ def regex(
     if match_type not in ("search", "match", "fullmatch"):
         raise FilterError(f"unknown match_type {match_type!r}", help="search, match or fullmatch")
     compiled = compile_pattern(pattern, ignorecase=ignorecase, multiline=multiline)
-    return bool(getattr(compiled, match_type)(str(value)))
+    return bool(run_pattern(compiled, match_type, str(value)))

@@ -63,7 +63,7 @@ def assemble(
         variables=setup.variables,
         vault=setup.vault,
         plays=setup.shared_tasks.plays,
-        evaluator=Evaluator(),
+        evaluator=Evaluator(setup.settings.template_timeout),
         remote=remote,
         emit=emit,
         prompter=prompter,

@@ -62,13 +62,14 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
     worker = Worker(setup, context, access, outbox, prompter)
     frames = FrameReader()
     try:
-        while data := await _receive(reader):
-            for payload in frames.feed(data):
-                if not worker.take(setup.shared_tasks.codec.decode(payload)):
-                    await worker.close()
-                    await outbox.close()
-                    return
-        await worker.close()
+        with context.evaluator.watching():
+            while data := await _receive(reader):
+                for payload in frames.feed(data):
+                    if not await worker.take(setup.shared_tasks.codec.decode(payload)):
+                        await worker.close()
+                        await outbox.close()
+                        return
+            await worker.close()
     except Exception as error:  # noqa: BLE001  # the process's top-level handler
         await exit_after_bug(outbox, error, setup.options.verbosity)
 
@@ -151,11 +152,11 @@ class Worker:
         self._running: dict[asyncio.Task[None], tuple[str, int] | None] = {}
         self._look_ahead = LookAhead(context, setup.shared_tasks.tasks, setup.mode)
 
-    def take(self, message: Any) -> bool:
+    async def take(self, message: Any) -> bool:
         """Handle a message; return False if it asks the worker to exit."""
         match message:
             case RunRound(work):
-                self._begin(work)
+                await self._begin(work)
             case Define():
                 self._setup.shared_tasks.learn(message)
             case Release(hosts):
@@ -180,11 +181,13 @@ class Worker:
         await asyncio.gather(*running, return_exceptions=True)
         await self._access.close()
 
-    def _begin(self, work: Round) -> None:
+    async def _begin(self, work: Round) -> None:
         self._setup.follow(work.position)
         self._setup.mode.begin(work)
         task = self._setup.shared_tasks.tasks[work.task_id]
         for host in work.hosts:
+            if self._context.evaluator.is_overdue:
+                await self._context.evaluator.give_way()
             if self._setup.progress:
                 self._outbox.put(Progress(host, task.id))
             if (result := self._look_ahead.try_run_now(work, host)) is not None:

@@ -1,12 +1,13 @@
-"""Render templates on the event loop, or in a thread if they call a lookup that may block.
+"""Render templates on the event loop, or in a thread if they are slow or call a lookup that may block.
 
 A compiled template renders in about 20 µs, so nearly all rendering happens on the loop. However, a lookup that runs a
 program or uses the network must not stall the connections of other hosts. The worker therefore wraps such lookups, so
 that they raise `BlockingLookup` on the loop's thread. The `Evaluator` then repeats the whole rendering in a thread.
-That is safe, because rendering has no side effects before its first lookup.
+That is safe, because rendering has no side effects before its first lookup. A rendering that computes for long is
+repeated in a thread, too (`templating.watch`).
 
 Some values, such as names, are rendered without the `Evaluator`. They cannot be retried, so their lookups run on the
-loop.
+loop, and they fail after computing for `MAX_SECONDS_ON_LOOP`.
 """
 
 from __future__ import annotations
@@ -16,16 +17,22 @@ import functools
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.source import outside
-from pyplay.source.blocking import BlockingLookup, must_not_block, without_blocking
+from pyplay.source.blocking import BlockingLookup, SlowRendering, must_not_block, without_blocking
 from pyplay.source.prefixes import short_name
 from pyplay.templating.marks import is_lazy
+from pyplay.templating.watch import RenderWatch
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
-    from concurrent.futures import ThreadPoolExecutor
+    from contextlib import AbstractContextManager
+
+    from pyplay.workers.task.threads import RenderThreads
 
 T = TypeVar("T")
+
+MAX_SECONDS_ON_LOOP = 5
+_TICKS_PER_TURN = 2  # many quick renderings in a row let the event loop run after about 0.1 s
+_PAUSE_SECONDS = 0.001
 
 # Lookups that only compute or read one local file, and so may run on the event loop.
 QUICK_LOOKUPS = frozenset({
@@ -84,32 +91,62 @@ class GuardedLookup:
 
     def _require_thread(self) -> None:
         if not self._quick and must_not_block():
-            # Call the hook now. It checks a context variable of look-ahead, which the thread that repeats the rendering
-            # does not inherit.
-            self._before_call()
+            self._before_call()  # if look-ahead refuses the lookup, no thread is needed
             raise BlockingLookup
 
 
 class Evaluator:
-    """Runs rendering functions on the event loop, or in one of at most `threads` threads if they may block."""
+    """Runs rendering functions on the event loop, or in a thread if they may block or are slow.
 
-    def __init__(self, threads: int = 32) -> None:
-        self._threads = threads
-        self._executor: ThreadPoolExecutor | None = None
+    A template in a thread fails after computing for `limit` seconds (0: never).
+
+    Attributes:
+        is_overdue: Whether the event loop has not had a turn for a while, so that callers should `give_way`.
+    """
+
+    def __init__(self, limit: float = 0) -> None:
+        self._limit = limit
+        self._threads: RenderThreads | None = None
+        self._ticks = 0  # since the event loop's last turn
+        self._queue = asyncio.Lock()
+        self.is_overdue = False
+
+    def watching(self) -> AbstractContextManager[None]:
+        """Notice slow renderings and a busy event loop during the block. Call this on the event loop."""
+        loop = asyncio.get_running_loop()
+
+        def on_turn() -> None:
+            self._ticks, self.is_overdue = 0, False
+
+        def on_tick() -> None:
+            if not self._ticks:
+                loop.call_soon_threadsafe(on_turn)
+            self._ticks += 1
+            self.is_overdue = self._ticks > _TICKS_PER_TURN
+
+        return RenderWatch(MAX_SECONDS_ON_LOOP, adjustable=False, on_tick=on_tick).watching()
 
     async def run(self, function: Callable[..., T], *args: Any) -> T:
-        """Return `function(*args)`. The function must have no side effects before its first blocking lookup."""
+        """Return `function(*args)`. The function may be aborted in a template or a lookup, and then called again."""
+        if self.is_overdue:
+            await self.give_way()
         try:
             return without_blocking(function, *args)
-        except BlockingLookup:
-            return await self.in_thread(function, *args)
+        except BlockingLookup as reason:
+            computes = isinstance(reason, SlowRendering)
+        return await self.in_thread(function, *args, computes=computes)
 
-    async def in_thread(self, function: Callable[..., T], *args: Any) -> T:
-        """Return `function(*args)`, run in a thread. When cancelled, the thread is left to finish."""
-        if self._executor is None:
-            from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # rarely needed
+    async def give_way(self) -> None:
+        """Wait until the event loop has had a turn. Callers go on in the order in which they came."""
+        async with self._queue:
+            while self.is_overdue:  # noqa: ASYNC110  # the pause lets an answer pass through several callbacks
+                await asyncio.sleep(_PAUSE_SECONDS)
 
-            self._executor = ThreadPoolExecutor(self._threads, thread_name_prefix="render")
-        return await asyncio.get_running_loop().run_in_executor(
-            self._executor, outside.view().for_thread(function), *args
-        )
+    async def in_thread(self, function: Callable[..., T], *args: Any, computes: bool = False) -> T:
+        """Return `function(*args)`, run in a thread. `computes` says that it is known to need much CPU time."""
+        await asyncio.sleep(0)  # look-ahead drops a coroutine that suspends, and no thread should work for it then
+        if self._threads is None:
+            from pyplay.workers.task.threads import RenderThreads  # noqa: PLC0415  # rarely needed
+
+            self._threads = RenderThreads(self._limit)
+        return await self._threads.run(function, args, computes=computes)
