@@ -35,6 +35,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.connection.base import BecomeOptions, Connection
+    from pyplay.shipping.allowance import Allowance
     from pyplay.shipping.build import BuiltModule
     from pyplay.shipping.interpreter import Interpreter
     from pyplay.shipping.result import CallResult
@@ -186,6 +187,7 @@ class RunnerClient:
         interpreters: Mapping[str, str] | None = None,
         job: AsyncJob | None = None,
         terms: Mapping[str, Any] | None = None,
+        allowance: Allowance | None = None,
     ) -> ModuleCall:
         """Encode a call of `module`, ready to be sent.
 
@@ -200,6 +202,7 @@ class RunnerClient:
             job: Makes the call an async job.
             terms: Instructions that make the call also report the resources that it manages, as plans and applies
                 need. See `remote.module_utils.examining`.
+            allowance: Counts the module's output. The call fails if the output does not fit.
         """
         if terms is not None and module.builtin:
             args = {**args, "_ansible_terms": terms}
@@ -222,7 +225,7 @@ class RunnerClient:
             options["interpreters"] = dict(interpreters)
         if job is not None:
             options["job"] = {"jid": job.jid, "limit": job.limit, "dir": job.directory}
-        return ModuleCall(module, encoded, plain, blobs or {}, sink, on_line, options)
+        return ModuleCall(module, encoded, plain, blobs or {}, sink, on_line, options, allowance)
 
     async def run(self, call: ModuleCall) -> CallResult:
         """Send a call and return its result. Cancelling this terminates the module's process group on the host.

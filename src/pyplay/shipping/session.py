@@ -17,6 +17,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded, RunnerError
+from pyplay.shipping.allowance import cost_of
 from pyplay.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
 from pyplay.shipping.result import CallResult
 from pyplay.source import outside
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 
     from pyplay.connection.base import Process
+    from pyplay.shipping.allowance import Allowance
     from pyplay.shipping.build import BuiltModule
     from pyplay.shipping.frames import Frame
     from pyplay.shipping.interpreter import Interpreter
@@ -79,6 +81,7 @@ class ModuleCall:
     sink: Callable[[bytes], None] | None
     on_line: Callable[[str], None] | None
     options: Mapping[str, Any]
+    allowance: Allowance | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,6 +122,8 @@ class _Call:
     out: list[bytes] = field(default_factory=list[bytes])
     err: list[bytes] = field(default_factory=list[bytes])
     size: int = 0
+    allowance: Allowance | None = None
+    cost: int = 0  # what the call has taken from `allowance`
     streamed: int = 0
     tiny_pieces: int = 0  # streamed pieces smaller than MIN_FRAME_COST
     send_permits: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(MAX_UNACKNOWLEDGED))
@@ -198,7 +203,7 @@ class RunnerSession:
         self._number += 1
         options = request.options if place is None else {**request.options, **place.header()}
         call = _Call(self._loop.create_future(), request.blobs, request.sink, request.on_line, options.get("lane", 0))
-        call.ahead = "follows" in options
+        call.ahead, call.allowance = "follows" in options, request.allowance
         data = self._call_frame(self._number, request, call, options)
         self._calls[self._number] = call
         self._write(data)
@@ -428,16 +433,38 @@ class RunnerSession:
     def _collect(self, call: _Call, frame: Frame) -> None:
         call.size += max(len(frame.body), MIN_FRAME_COST)
         if call.size > self._limits.output:
-            self._write(encode_frame(FrameKind.CANCEL, frame.call))
-            call.answer.set_exception(RunnerError(f"the module wrote more than {self._limits.output} bytes"))
+            self._refuse(call, frame, RunnerError(f"the module wrote more than {self._limits.output} bytes"))
         elif frame.kind == FrameKind.LINE and call.on_line is not None:
             call.on_line(frame.body.decode("utf-8", "replace"))
-        else:
+        elif self._admit(call, frame):
             (call.out if frame.kind == FrameKind.OUT else call.err).append(frame.body)
+
+    def _admit(self, call: _Call, frame: Frame) -> bool:
+        """Count the output in `frame` against the host's allowance. If it does not fit, fail the call."""
+        if call.allowance is not None:
+            cost = cost_of(frame.body)
+            try:
+                call.allowance.take(cost)
+            except RunnerError as error:
+                self._refuse(call, frame, error)
+                return False
+            call.cost += cost
+        return True
+
+    def _refuse(self, call: _Call, frame: Frame, error: RunnerError) -> None:
+        """Fail a call that has too much output, and throw that output away."""
+        self._write(encode_frame(FrameKind.CANCEL, frame.call))
+        call.out.clear()
+        call.err.clear()
+        if call.allowance is not None:
+            call.allowance.give_back(call.cost)
+        call.answer.set_exception(error)
 
     def _finish(self, call: _Call, frame: Frame) -> None:
         if "error" in frame.header:
             call.answer.set_exception(RunnerError(f"the host cannot run the module: {frame.header['error']}"))
+            return
+        if not self._admit(call, frame):
             return
         if call.blobs and not call.feeders and not frame.header["used"] and self._blobs_in_demand:
             self._blobs_in_demand = False

@@ -857,6 +857,9 @@ class Settings:
     template_timeout: float = setting(
         120.0, "Seconds that one template may compute, 0 for no limit. Waiting for a lookup does not count."
     )
+    max_host_data: int = setting(
+        1024, "MiB of memory that one host's results and loop items may add up to in a run, 0 for no limit."
+    )
     # output
     stdout_callback: str = setting(
         "default",

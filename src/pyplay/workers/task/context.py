@@ -8,6 +8,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
+from pyplay.shipping.allowance import Allowance
 from pyplay.startup.dataclass import dataclass
 from pyplay.workers.hosts.destinations import Destinations
 from pyplay.workers.hosts.engine_settings import EngineSettings
@@ -103,6 +104,14 @@ class TaskContext:
     predictions: Predictions = field(default_factory=Predictions)
     ledger_view: Any = None  # a `LedgerView` if the run has a ledger
     value_check_cache: dict[Task, bool] = field(default_factory=dict["Task", bool])  # cache for `needs_value_check`
+    allowances: dict[str, Allowance] = field(default_factory=dict[str, Allowance])  # by host; see `allowance_of`
+
+    def allowance_of(self, host: str) -> Allowance:
+        """Return what the tasks of `host` may still take of the controller's memory."""
+        allowance = self.allowances.get(host)
+        if allowance is None:
+            allowance = self.allowances[host] = Allowance(self.settings.max_host_data)
+        return allowance
 
     def needs_value_check(self, task: Task) -> bool:
         """Whether the keyword values of `task` must be validated for each host. The answer is cached."""

@@ -17,6 +17,7 @@ from pyplay.connection.base import DEFAULT_SHELL, CommandConnection
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.errors import PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
+from pyplay.shipping.allowance import cost_of
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.shipping.result import MAX_VALUES, has_too_many_lines, parse_result
 from pyplay.shipping.sanitizer import limit_facts
@@ -160,6 +161,7 @@ class TaskRemote:
             interpreters=interpreters,
             job=job,
             terms=terms,
+            allowance=self._context.allowance_of(self._request.owner),
         )
         try:
             answer = await gate.call(runner, call)
@@ -268,7 +270,7 @@ class TaskRemote:
         if destination.connection.plugin is not None:
             shell_argv = [shell or DEFAULT_SHELL, "-c", exports + command]
             done = await cast("CommandConnection", connection).execute(shell_argv, destination.become, stdin)
-            return _raw_result(done.status, done.out, done.errors, destination)
+            return self._raw_result(done.status, done.out, done.errors, destination)
         if exports and family == "sh":  # other users can read a command line, and sudo logs it
             stdin = f"{exports}\n{marker}\n".encode("utf-8", "surrogateescape") + stdin
             exports = shells.run_input_until(marker)
@@ -294,7 +296,19 @@ class TaskRemote:
             )
         finally:
             process.close()
-        return _raw_result(status, out, _after_marker(error, marker), destination)
+        return self._raw_result(status, out, _after_marker(error, marker), destination)
+
+    def _raw_result(self, status: int, out: bytes, errors: bytes, destination: Destination) -> dict[str, Any]:
+        result: dict[str, Any] = {
+            "rc": status,
+            "stdout": out.decode("utf-8", "backslashreplace"),
+            "stderr": errors.decode("utf-8", "backslashreplace"),
+        }
+        if has_too_many_lines(result):
+            raise RunnerError(f"the command wrote more than {MAX_VALUES} lines")
+        self._context.allowance_of(self._request.owner).take(cost_of(out) + cost_of(errors))
+        _add_hint(result, destination)
+        return result
 
     async def reset(self, connect_timeout: float | None = None) -> None:
         """Close the connection and its Runners. The next call reconnects, with `connect_timeout` if that is given."""
@@ -420,18 +434,6 @@ def named_shell(destination: Destination) -> str | None:
 def _add_hint(result: dict[str, Any], destination: Destination) -> None:
     if destination.become is None:
         add_become_hint(result, lambda: connection_options.login_user(destination.connection))
-
-
-def _raw_result(status: int, out: bytes, errors: bytes, destination: Destination) -> dict[str, Any]:
-    result: dict[str, Any] = {
-        "rc": status,
-        "stdout": out.decode("utf-8", "backslashreplace"),
-        "stderr": errors.decode("utf-8", "backslashreplace"),
-    }
-    if has_too_many_lines(result):
-        raise RunnerError(f"the command wrote more than {MAX_VALUES} lines")
-    _add_hint(result, destination)
-    return result
 
 
 def _after_marker(errors: bytes, marker: str) -> bytes:

@@ -11,7 +11,8 @@ from contextlib import aclosing, suppress
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyplay.actions.base import REQUEST_KEY
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.errors import AuthorError, RunnerError
+from pyplay.shipping.allowance import ITEM_COST
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.startup.dataclass import replace
 from pyplay.templating.omit import OMIT
@@ -175,6 +176,10 @@ class TaskRun:
     async def _items(self, loop: Loop) -> dict[str, Any]:
         if not loop.items:
             return outcome.empty_loop()
+        try:
+            self._context.allowance_of(self._host).take(ITEM_COST * len(loop.items))
+        except RunnerError as error:
+            return outcome.failure(f"Task failed: {error}")
         reads_results = TASK in self._loop_state.overlay
         results: list[dict[str, Any]] = self._loop_state.keep_results() if reads_results else []
         if reads_results:

@@ -1,0 +1,43 @@
+"""A limit on what one host's results may add up to during a run.
+
+Results stay in memory for many reasons: `register`, facts, the items of a loop, reports, the ledger, or calls that were
+answered ahead of their turn. So they are counted where they all pass, as they arrive, whether or not they are kept.
+"""
+
+from __future__ import annotations
+
+from pyplay.diagnostics.errors import RunnerError
+
+VALUE_COST = 64
+"""The bytes that a value or a line takes once it is parsed, besides its text."""
+ITEM_COST = 1024
+"""The bytes that the result of a loop item takes, besides the output of its module."""
+# Each of these may start a value or a line: in JSON, in an escape, or in UTF-8 for `str.splitlines`.
+_SEPARATORS = b",[{\\\n\r\v\f\x1c\x1d\x1e\x85\xa8\xa9"
+
+
+def cost_of(output: bytes) -> int:
+    """Return an estimate of the memory that a host's `output` takes once it is parsed."""
+    return len(output) + VALUE_COST * (len(output) - len(output.translate(None, _SEPARATORS)))
+
+
+class Allowance:
+    """How much more one host may send. `mebibytes` is the setting `max_host_data`; 0 means no limit."""
+
+    __slots__ = ("_mebibytes", "_used")
+
+    def __init__(self, mebibytes: int = 0) -> None:
+        self._mebibytes, self._used = mebibytes, 0
+
+    def take(self, size: int) -> None:
+        """Count `size` bytes. If they do not fit, raise RunnerError instead."""
+        if 0 < self._mebibytes << 20 < self._used + size:
+            raise RunnerError(
+                f"this host's results and loop items add up to more than {self._mebibytes} MiB of memory in this run; "
+                "write large output to a file and fetch it, or raise max_host_data"
+            )
+        self._used += size
+
+    def give_back(self, size: int) -> None:
+        """Stop counting `size` bytes that were thrown away, so that the host can still run its `rescue` tasks."""
+        self._used -= size

@@ -1,0 +1,58 @@
+"""A host takes too much of the controller's memory or time. Only that host fails."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING, Any
+
+import pytest
+
+if TYPE_CHECKING:
+    from conftest import CommandLine
+
+EVIL = "inventory_hostname == 'evil'"
+LINES = f"seq {{{{ 5000 if {EVIL} else 1 }}}}"  # about a third of a MiB, once parsed
+BACKTRACKS = "said.stdout is match('(a+)+$')"
+
+
+def run(pyplay: CommandLine, tasks: list[dict[str, Any]], **environ: str) -> str:
+    """Run `tasks` on two hosts, check that only one needs its rescue, and return the output."""
+    block = {"block": tasks, "rescue": [{"command": "true"}, {"debug": {"msg": "RESCUED {{ inventory_hostname }}"}}]}
+    pyplay.write({"site.json": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [block]}])})
+    done = pyplay("site.json", "-i", "evil,good", "-c", "local", **environ)
+    assert ("RESCUED evil" in done.out, "RESCUED good" in done.out) == (True, False), done.out + done.err
+    return done.out
+
+
+@pytest.mark.parametrize(
+    "tasks",
+    [
+        pytest.param([{"command": LINES, "register": f"r{number}"} for number in range(4)], id="tasks"),
+        pytest.param([{"command": LINES, "loop": [1, 2, 3, 4]}], id="items", marks=pytest.mark.slow),
+        pytest.param([{"raw": LINES}] * 4, id="raw", marks=pytest.mark.slow),
+        pytest.param(
+            [{"command": LINES, "register": "said"}, {"debug": {}, "loop": "{{ said.stdout_lines }}"}],
+            id="items without a module",
+            marks=pytest.mark.slow,
+        ),
+    ],
+)
+def test_results_may_not_add_up_without_limit(pyplay: CommandLine, tasks: list[dict[str, Any]]) -> None:
+    assert "more than 1 MiB of memory in this run" in run(pyplay, tasks, PYPLAY_MAX_HOST_DATA="1")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "task",
+    [
+        pytest.param({"debug": {}, "when": BACKTRACKS}, id="when"),
+        pytest.param({"command": "true", "failed_when": f"not {BACKTRACKS}"}, id="failed_when"),
+        pytest.param({"template": {"src": "slow.j2", "dest": "out"}}, id="template"),
+        pytest.param({"debug": {"msg": "{{ lookup('template', 'slow.j2') }}"}}, id="lookup"),
+        pytest.param({"meta": "end_host", "when": f"not {BACKTRACKS}"}, id="in the controller"),
+    ],
+)
+def test_a_template_may_not_compute_without_limit(pyplay: CommandLine, task: dict[str, Any]) -> None:
+    pyplay.write({"slow.j2": f"{{{{ {BACKTRACKS} }}}}"})
+    say = {"command": f"echo {'a' * 60}{{{{ '!' if {EVIL} else '' }}}}", "register": "said"}
+    assert "was stopped after computing for 0.5 s" in run(pyplay, [say, task], PYPLAY_TEMPLATE_TIMEOUT="0.5")
