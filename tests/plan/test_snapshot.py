@@ -12,8 +12,8 @@ import pytest
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.plan.snapshot.recorder import MAX_FILE, Recorder
 from pyplay.plan.snapshot.replay import Replay
-from pyplay.source import outside
 from pyplay.startup.dataclass import replace
+from pyplay.templating.globs import matching_files
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -44,11 +44,11 @@ def test_a_source_that_is_not_in_the_plan_is_read_only_if_it_is_older(tmp_path: 
         Replay(replace(snapshot, began=snapshot.began - minute), writes_here=False).content(source)
 
 
-@pytest.mark.parametrize("pattern", ["*", ".*", "*/*.txt", "a/[xy].txt", "*/x.txt", "a/x.txt", "no/*", "*/../?"])
+@pytest.mark.parametrize("pattern", ["*", ".*", "*/*.txt", "a/[xy].txt", "*/x.txt", "a/x.txt", "no/*", "*/../?", "*//x.txt", "*/", "a"])
 def test_patterns_match_as_on_the_disk(tmp_path: Path, pattern: str) -> None:
     for name in ("a/x.txt", "a/.y.txt", "b/y.txt", ".c/x.txt", "d"):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).touch()
     with Recorder().installed():
-        matches = outside.view().glob(f"{tmp_path}/{pattern}")
-    assert sorted(matches) == sorted(glob.glob(f"{tmp_path}/{pattern}"))  # noqa: PTH207  # what a run calls
+        matches = matching_files(f"{tmp_path}/{pattern}")
+    assert matches == sorted(p for p in glob.glob(f"{tmp_path}/{pattern}") if (tmp_path / p).is_file())  # noqa: PTH207  # the model

@@ -12,7 +12,7 @@ loader, filter and plugin. Inputs that must never be recorded, such as keys and 
 `paths`.
 """
 
-# ruff: noqa: PTH109, PTH111, PTH117, PTH118, PTH123, PTH207  # paths stay as users wrote them
+# ruff: noqa: PTH109, PTH111, PTH117, PTH118, PTH123  # paths stay as users wrote them
 
 from __future__ import annotations
 
@@ -69,12 +69,6 @@ class InputView:
     def content(self, path: StrPath) -> bytes | str:
         """Return the content of a file, or the path to read it from. Raises OSError."""
         return os.fspath(path)
-
-    def glob(self, pattern: str) -> list[str]:
-        """Return the paths that match a shell pattern."""
-        import glob  # noqa: PLC0415  # few runs need it
-
-        return glob.glob(pattern)
 
     def getcwd(self) -> str:
         """Return the working directory."""

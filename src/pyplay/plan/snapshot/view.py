@@ -8,10 +8,9 @@ explains questions, answers and occasions.
 
 from __future__ import annotations
 
-import fnmatch
 import os
 from abc import ABC, abstractmethod
-from contextlib import AbstractContextManager, contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from jinja2 import UndefinedError
@@ -92,19 +91,6 @@ class SnapshotView(outside.InputView, ABC):
         record = self._recall(CONTENT, absolute, str)
         return record if isinstance(record, bytes) else absolute
 
-    def glob(self, pattern: str) -> list[str]:
-        """See `InputView`. This reimplements `glob.glob`, which would bypass the records."""
-        if not _has_wildcard(pattern):
-            return [pattern] if outside.exists(pattern) else []
-        parent, last = os.path.split(pattern)
-        paths: list[str] = []
-        for directory in self.glob(parent) if parent else [""]:
-            with suppress(OSError):
-                listed = outside.listdir(directory or ".")
-                names = [last] if last in (".", "..") else fnmatch.filter(listed, last)
-                paths += [os.path.join(directory, name) for name in names if name[0] != "." or last[0] == "."]
-        return paths
-
     def getcwd(self) -> str:
         """See `InputView`."""
         return self._directory
@@ -141,7 +127,3 @@ class SnapshotView(outside.InputView, ABC):
     def live(self) -> AbstractContextManager[object]:
         """See `InputView`."""
         return during(LIVE)
-
-
-def _has_wildcard(pattern: str) -> bool:
-    return any(character in pattern for character in "*?[")

@@ -12,6 +12,7 @@ from typing import Any
 from pyplay.source import outside
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_listlike, short_repr, type_name
+from pyplay.templating.globs import matching_files
 from pyplay.templating.marks import reads_disk
 
 
@@ -109,4 +110,4 @@ def win_splitdrive(value: Any) -> tuple[str, str]:
 @reads_disk
 def fileglob(value: Any) -> list[str]:
     """Return the files, not directories, on the controller that a shell pattern matches, sorted."""
-    return sorted(path for path in outside.view().glob(_text(value, "fileglob")) if outside.is_file(path))
+    return matching_files(_text(value, "fileglob"))

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
+from pyplay.templating.globs import matching_files
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, text, warn_unknown
 from pyplay.templating.lookups.search import search_directories
@@ -58,9 +59,7 @@ def fileglob(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     for term in as_terms(terms):
         pattern = outside.expanduser(text(term, "fileglob", "a pattern"))
         for directory in search_directories(call.templar.search_path, call.templar.basedir, "files"):
-            matches = sorted(
-                path for path in outside.view().glob(os.path.join(directory, pattern)) if outside.is_file(path)
-            )
+            matches = matching_files(os.path.join(directory, pattern))
             if matches:
                 paths.extend(matches)
                 break
