@@ -6,7 +6,7 @@ import os
 import re
 import stat
 
-from pyplay.remote.module_utils import accounts, files
+from pyplay.remote.module_utils import accounts, files, walks
 
 OPTIONS = {
     "options": {
@@ -139,17 +139,9 @@ def open_targets(args):
     yield files.FileHandle(top), args["path"]
     if not args["recursive"] or not os.path.isdir(top):
         return
-    for base, directories, names, parent in os.fwalk(top, onerror=raise_unless_missing):
-        for name in directories + names:
-            path = os.path.join(base, name)
-            with contextlib.suppress(FileNotFoundError):
-                yield files.FileHandle(name, parent, path), path
-
-
-def raise_unless_missing(error):
-    """Raise an error from `os.fwalk`, unless it only says that a file was removed during the walk."""
-    if not isinstance(error, FileNotFoundError):
-        raise error
+    for path, name, parent in walks.entries(top):
+        with contextlib.suppress(FileNotFoundError):
+            yield files.FileHandle(name, parent, path), path
 
 
 def takes_entry(args, mode):

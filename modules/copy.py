@@ -493,6 +493,8 @@ def run(module):
             return copy_on_host(module)
         except OSError as error:
             module.fail("cannot copy %s: %s" % (args["src"], error))
+        except RecursionError:
+            module.fail("cannot copy %s: its directories are nested too deeply" % args["src"])
     if args["src"] is None and args["content"] is None and args["checksum"] is None:
         module.fail("one of src and content is required")
     path = resolve_destination(module, args["_name"] or os.path.basename(args["src"] or ""))

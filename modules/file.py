@@ -210,8 +210,10 @@ def ensure_absent(task, file_stat):
 
 def list_tree(path):
     """Return the files and directories below a directory, for the diff."""
+    from pyplay.remote.module_utils import walks  # noqa: PLC0415  # needed only for directories
+
     below = {"directories": [], "files": []}
-    for base, directories, names in os.walk(path):
+    for base, directories, names in walks.by_path(path):
         below["directories"].extend(os.path.join(base, name) for name in sorted(directories))
         below["files"].extend(os.path.join(base, name) for name in sorted(names))
     return below
@@ -257,25 +259,27 @@ def ensure_directory(task, file_stat):
         task.set_attributes(task.path)
     set_times(task, task.path)
     if task.module.args["recurse"]:
-        set_attributes_recursively(task, task.path, set())
+        try:
+            set_attributes_recursively(task)
+        except OSError as error:
+            files.fail(task.path, "cannot change everything below %s: %s" % (task.path, error.strerror or error))
     return task.result()
 
 
-def set_attributes_recursively(task, path, seen):
-    """Apply the attributes to everything below a directory, including link targets if links are followed."""
-    real = os.path.realpath(path)
-    if real in seen:
-        return
-    seen.add(real)
-    for base, directories, names, directory_fd in os.fwalk(path):
-        for name in directories + names:
-            entry = os.path.join(base, name)
+def set_attributes_recursively(task):
+    """Apply the attributes to everything below the directory, including link targets if links are followed."""
+    from pyplay.remote.module_utils import walks  # noqa: PLC0415  # needed only for `recurse`
+
+    pending, seen = [task.path], {os.path.realpath(task.path)}
+    while pending:
+        for entry, _, directory_fd in walks.entries(pending.pop(), skip_unreadable=True):
             task.set_attributes(entry, directory_fd=directory_fd)
             if task.follow and os.path.islink(entry) and os.path.exists(entry):
                 target = os.path.realpath(entry)
-                if os.path.isdir(target):
-                    set_attributes_recursively(task, target, seen)
                 task.set_attributes(target)
+                if os.path.isdir(target) and target not in seen:
+                    seen.add(target)
+                    pending.append(target)
 
 
 def ensure_touch(task, file_stat):

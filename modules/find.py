@@ -9,7 +9,7 @@ import re
 import stat
 import time
 
-from pyplay.remote.module_utils import files, modes
+from pyplay.remote.module_utils import files, modes, walks
 from pyplay.remote.module_utils.status import status_facts
 
 OPTIONS = {
@@ -240,7 +240,7 @@ class Search:
             text = os.strerror(error.errno) if error.errno else str(error)
             self.skipped[error.filename] = "cannot be searched: %s" % text
 
-        for base, directories, names in os.walk(top, onerror=record_error, followlinks=self.args["follow"]):
+        for base, directories, names in walks.by_path(top, record_error, self.args["follow"]):
             self.examined += len(directories) + len(names)
             if self.is_too_deep(base):
                 directories[:] = []

@@ -593,6 +593,8 @@ def run(module):
                 changed, result = update_destination(module, archive, members, destination)
             except OSError as error:
                 module.fail("cannot unpack %s: %s" % (args["src"], error.strerror or error))
+            except RecursionError:
+                module.fail("cannot unpack %s: its directories are nested too deeply" % args["src"])
     result.update(files.describe(dest), changed=changed, dest=dest, src=args["src"], handler=archive.handler)
     if args["list_files"]:
         result["files"] = [member.name for member in members]

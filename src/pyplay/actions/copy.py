@@ -31,6 +31,7 @@ OPTIONS = {
     "required_one_of": [["src", "content"]],
 }
 
+_Directory = tuple[str, tuple[str, ...]]  # the arguments of `_walk_directory`
 _MAX_CONCURRENT_COPIES = 8
 _CONTROLLER_OPTIONS = ("content", "decrypt", "local_follow")  # not passed to the module
 _ATTRIBUTE_OPTIONS = (
@@ -188,10 +189,12 @@ class _TreeCopy:
         """Collect the entries to copy. Raises ActionFailed if a link points to a directory that contains the tree."""
         for entries in (self._directories, self._files, self._links):  # `render` may call this again, in a thread
             entries.clear()
-        self._walk_directory("", (outside.realpath(self._path),))
+        pending: list[_Directory] = [("", (outside.realpath(self._path),))]
+        while pending:
+            pending += reversed(self._walk_directory(*pending.pop()))
 
-    def _walk_directory(self, relative_path: str, ancestors: tuple[str, ...]) -> None:
-        """Collect the entries of one directory, recursively.
+    def _walk_directory(self, relative_path: str, ancestors: tuple[str, ...]) -> list[_Directory]:
+        """Collect the entries of one directory, and return its subdirectories.
 
         `ancestors` holds the real paths from the tree's root down to this directory.
         """
@@ -201,17 +204,16 @@ class _TreeCopy:
         if len(self._directories) >= outside.MAX_DIRECTORIES:
             raise ActionFailed(f"{self._path} has more than {outside.MAX_DIRECTORIES} directories; use synchronize")
         self._directories.append(_LocalPath(base, relative_path))
-        subdirectories: list[tuple[str, str]] = []
+        subdirectories: list[_Directory] = []
         for name in sorted(outside.listdir(base)):
             path, entry_path = os.path.join(base, name), os.path.join(relative_path, name)  # noqa: PTH118  # plain strings
             if outside.is_link(path) and not self._should_follow(path, ancestors):
                 self._links.append(_LocalPath(path, entry_path))
             elif outside.is_dir(path):
-                subdirectories.append((entry_path, outside.realpath(path)))
+                subdirectories.append((entry_path, (*ancestors, outside.realpath(path))))
             else:
                 self._files.append(_LocalPath(path, entry_path))
-        for entry_path, real in subdirectories:
-            self._walk_directory(entry_path, (*ancestors, real))
+        return subdirectories
 
     def _should_follow(self, link: str, ancestors: tuple[str, ...]) -> bool:
         """Whether to copy the link's target instead of the link.

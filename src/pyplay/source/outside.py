@@ -292,13 +292,15 @@ def read_bytes(path: StrPath) -> bytes:
 
 
 def walk(top: str, *, followlinks: bool = False) -> Iterator[tuple[str, list[str], list[str]]]:
-    """Walk a tree top-down, like `os.walk`."""
-    try:
-        is_directory = {name: is_dir(os.path.join(top, name)) for name in listdir(top)}
-    except OSError:
-        return
-    directories = [name for name in is_directory if is_directory[name]]
-    yield top, directories, [name for name in is_directory if not is_directory[name]]
-    for name in directories:
-        if followlinks or not is_link(os.path.join(top, name)):
-            yield from walk(os.path.join(top, name), followlinks=followlinks)
+    """Walk a tree top-down, like `os.walk`, but at any depth."""
+    pending = [top]
+    while pending:
+        base = pending.pop()
+        try:
+            is_directory = {name: is_dir(os.path.join(base, name)) for name in listdir(base)}
+        except OSError:
+            continue
+        directories = [name for name in is_directory if is_directory[name]]
+        yield base, directories, [name for name in is_directory if not is_directory[name]]
+        paths = [os.path.join(base, name) for name in reversed(directories)]
+        pending += [path for path in paths if followlinks or not is_link(path)]

@@ -4,7 +4,7 @@ import errno
 import os
 import stat
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, walks
 
 MAX_LINKS = 40
 """A path with more symlinks than this counts as a loop, as it does in Linux."""
@@ -17,31 +17,36 @@ def remove(path: str, directory: object = None) -> None:
     If the file descriptor `directory` is given, a relative path is resolved against it.
     """
     parent, name = os.path.split(path.rstrip("/"))
-    directory_fd = files.open_directory(parent, directory)
-    try:
-        _remove(name, directory_fd)
-    finally:
-        os.close(directory_fd)
-
-
-def _remove(name: str, directory_fd: int) -> None:
-    if not stat.S_ISDIR(os.lstat(name, dir_fd=directory_fd).st_mode):
-        os.unlink(name, dir_fd=directory_fd)
-        return
-    try:
-        inner = os.open(name, _OPEN_DIRECTORY, dir_fd=directory_fd)
-    except PermissionError:
-        os.rmdir(name, dir_fd=directory_fd)  # an empty directory can be removed without read permission
-        return
-    try:
-        for entry in os.listdir(inner):
+    with walks.Descent(files.open_directory(parent, directory)) as descent:
+        names = _remove_or_enter(name, descent)
+        levels = [] if names is None else [(name, names)]  # for each directory on the way: its name, the names left
+        while levels:
+            name, names = levels[-1]
+            if not names:
+                levels.pop()
+                descent.up()
             try:
-                _remove(entry, inner)
+                if names:
+                    name = names.pop()
+                    inner_names = _remove_or_enter(name, descent)
+                    if inner_names is not None:
+                        levels.append((name, inner_names))
+                else:
+                    os.rmdir(name, dir_fd=descent.fd)
             except FileNotFoundError:
                 continue  # another process removed it first
-    finally:
-        os.close(inner)
-    os.rmdir(name, dir_fd=directory_fd)
+
+
+def _remove_or_enter(name: str, descent: walks.Descent) -> object:
+    """Remove `name` and return None. If it is a directory, enter it instead, and return the names in it."""
+    if not stat.S_ISDIR(os.lstat(name, dir_fd=descent.fd).st_mode):
+        os.unlink(name, dir_fd=descent.fd)
+        return None
+    try:
+        return descent.down(name)
+    except PermissionError:
+        os.rmdir(name, dir_fd=descent.fd)  # an empty directory can be removed without read permission
+        return None
 
 
 class Tree:
