@@ -5,6 +5,9 @@ from __future__ import annotations
 import time
 from typing import Any
 
+import pytest
+
+from pyplay.engine.includes import MAX_INCLUDES, MAX_ITEMS
 from pyplay.playbook.model import Block, LoopControl, TaskKind
 from pyplay.source.options import RunOptions
 from pyplay.workers.contract.messages import IncludeCall
@@ -34,6 +37,17 @@ def test_hosts_with_the_same_file_share_its_tasks(stage: Any, include_call: Any)
     assert stage.loader.loads == ["x.yml"]
     assert ("included", "/play/x.yml", ("a", "b", "c"), None) in stage.kept.events
     assert stage.figures("a") == "ok=4"
+
+
+@pytest.mark.slow
+def test_a_host_whose_includes_add_up_to_too_many_fails_alone(stage: Any, include_call: Any) -> None:
+    stage.write("x.yml", list)
+    names = [f"inc{number}" for number in range(MAX_INCLUDES // MAX_ITEMS)]
+    plan = {name: {"a": [include_call("x.yml")] * MAX_ITEMS, "b": ["x.yml"]} for name in names}
+    plan["extra"] = {"a": ["x.yml"], "b": ["x.yml"]}
+    stage.run([*map(stage.build.include, plan), "after"], "a b", includes(stage, include_call, plan))
+    assert stage.trace[-2:] == ["extra:ab", "after:b"]
+    assert "failed=1" in stage.figures("a")
 
 
 def test_different_files_run_one_after_another_in_host_order(stage: Any, include_call: Any) -> None:
