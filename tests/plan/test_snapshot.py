@@ -44,7 +44,9 @@ def test_a_source_that_is_not_in_the_plan_is_read_only_if_it_is_older(tmp_path: 
         Replay(replace(snapshot, began=snapshot.began - minute), writes_here=False).content(source)
 
 
-@pytest.mark.parametrize("pattern", ["*", ".*", "*/*.txt", "a/[xy].txt", "*/x.txt", "a/x.txt", "no/*", "*/../?", "*//x.txt", "*/", "a"])
+@pytest.mark.parametrize(
+    "pattern", ["*", ".*", "*/*.txt", "a/[xy].txt", "*/x.txt", "a/x.txt", "no/*", "*/../?", "*//x.txt", "*/", "a"]
+)
 def test_patterns_match_as_on_the_disk(tmp_path: Path, pattern: str) -> None:
     for name in ("a/x.txt", "a/.y.txt", "b/y.txt", ".c/x.txt", "d"):
         (tmp_path / name).parent.mkdir(exist_ok=True)
