@@ -61,3 +61,18 @@ def test_the_first_command_of_a_reboot_has_a_time_limit() -> None:
     call: Any = SimpleNamespace(args={"reboot_timeout": 0.1}, check_mode=False, remote=remote)
     with pytest.raises(ActionFailed, match="boot_id: no answer within 5 seconds"):
         asyncio.run(reboot.run(call))
+
+
+@pytest.mark.slow
+def test_a_reboot_names_the_test_command_that_hangs() -> None:
+    outputs = iter(["old boot", "", "old boot", "new boot"])
+
+    async def raw(command: str) -> dict[str, Any]:
+        if command == "hang":
+            await hang()
+        return {"rc": 0, "stdout": next(outputs), "stderr": ""}
+
+    remote = SimpleNamespace(is_local=lambda: asyncio.sleep(0, result=False), raw=raw, reset=lambda _: asyncio.sleep(0))
+    call: Any = SimpleNamespace(args={"reboot_timeout": 3, "test_command": "hang"}, check_mode=False, remote=remote)
+    with pytest.raises(ActionFailed, match="has rebooted, but hang did not finish"):
+        asyncio.run(reboot.run(call))

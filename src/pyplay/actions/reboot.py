@@ -139,18 +139,29 @@ async def _wait_for_new_boot(call: ActionCall, args: dict[str, Any], old_boot_id
     boot_id_command, test = args["boot_time_command"], args["test_command"]
     connect_timeout: float | None = args.get("connect_timeout")
 
+    is_testing = False  # still true after an attempt that was cut off during the test command
+
     async def attempt() -> None:
+        nonlocal is_testing
+        is_testing = False
         await call.remote.reset(connect_timeout)
         result = await call.remote.raw(boot_id_command)
         if result["rc"] or str(result["stdout"]).strip() in ("", old_boot_id):
             raise HostNotReadyError("the host has not rebooted yet")
+        is_testing = True
         result = await call.remote.raw(test)
+        is_testing = False
         if result["rc"]:
             raise HostNotReadyError(f"{test} fails: {result['stderr'] or result['stdout']}".strip())
 
-    await wait_until(
-        attempt,
-        seconds=args["reboot_timeout"],
-        pause=_RETRY_DELAY,
-        attempt_timeout=_ATTEMPT_SECONDS + (connect_timeout or 0),
-    )
+    try:
+        await wait_until(
+            attempt,
+            seconds=args["reboot_timeout"],
+            pause=_RETRY_DELAY,
+            attempt_timeout=_ATTEMPT_SECONDS + (connect_timeout or 0),
+        )
+    except HostNotReadyError as error:
+        if is_testing:  # `error` may be from an earlier attempt, when the host was still down
+            raise HostNotReadyError(f"the host has rebooted, but {test} did not finish") from error
+        raise
