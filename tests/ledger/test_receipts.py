@@ -1,4 +1,4 @@
-"""The digest in a receipt is the same exactly if the call is the same."""
+"""Equal calls get equal digests in their receipts, and different calls get different ones."""
 
 from __future__ import annotations
 

@@ -49,7 +49,7 @@ def call_digest(codec: Codec, caller: Sequence[str], module: str, args: Mapping[
 
 
 def _tagged(value: Any) -> str:
-    """Return a text for a value that is not a string. Its first character tells it from a string."""
+    """Return a non-string value as text. A control character in front keeps `644` distinct from `"644"`."""
     return f"\1{value if value.__class__ in _SCALARS else _dumps(value)}"
 
 

@@ -186,6 +186,49 @@ def test_a_machine_that_does_not_prove_to_be_the_recorded_one_gets_nothing_from_
     assert "no answer within 1 s" in hosts["demo1"]["reason"]
 
 
+def test_a_rebuilt_host_is_recorded_in_full_by_its_first_run(site: Site) -> None:
+    site.tasks("""
+    - file: {path: /etc, state: directory}
+    - {file: {path: "{{ item }}", state: directory}, loop: [/usr, /var]}
+    """)
+    for machine in ("old", "new"):
+        site.lie(f"result['_machine'] = ['{machine}', '{machine}']")
+        done = site("site.yml -l demo1", PYPLAY_LEDGER="always")
+        assert ("machine-replaced" in done.err) == (machine == "new")
+        assert site("ledger list").out.count("demo1:path:") == 3
+
+
+def test_an_unchanged_delegate_is_not_taken_for_a_former_name(site: Site) -> None:
+    site.tasks(
+        """
+    - file: {path: "{{ path }}", state: directory}
+    - file: {path: /usr, state: directory}
+      delegate_to: unlisted
+      vars: {VARS}
+    """.replace("{VARS}", json.dumps(json.loads(site("inventory --host demo1").out)))
+    )
+    site.lie("result['_machine'] = ['id', 'key']")
+    assert "machine-twice" in site("site.yml -l demo1 -e path=/etc", PYPLAY_LEDGER="always").err
+    assert "renamed" not in site("site.yml -l demo1 -e path=/var", PYPLAY_LEDGER="always").err
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("key", ["_resources", "_machine"])
+def test_a_malformed_answer_to_a_recorded_call_harms_no_other_host(site: Site, key: str) -> None:
+    site.tasks("""
+    - file: {path: /etc, state: directory}
+    - {file: {path: "{{ item }}", state: directory}, loop: [/usr, /var], until: true}
+    """)
+    site.lie("pass")
+    site("site.yml", PYPLAY_LEDGER="always")
+    for value in (None, 1, "not run", "as approved", {"a": 1}, [], [None], [[], {}, 3], [{"kind": []}], ["\ud800"]):
+        site.lie(f"result[{key!r}] = {value!a}")
+        done = site("site.yml -v", PYPLAY_LEDGER="always")
+        assert done.code in (0, 2)
+        assert done.out.count("ok: [demo2]") == 3
+    assert site("ledger list").out.count("demo2:path:") == 3
+
+
 @pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(1, 6))])
 def test_random_reports_harm_no_other_host_and_forge_no_line(site: Site, seed: int) -> None:
     site.tasks("""

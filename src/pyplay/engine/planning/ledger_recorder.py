@@ -72,7 +72,7 @@ class LedgerRecorder(MachineTracker):
     """Records the run named `run` in `ledger`. An apply also passes the `locks` that it holds.
 
     Attributes:
-        earlier_machines: The machines as the ledger had them before this run wrote one, or None if it wrote none.
+        earlier_machines: The ledger's machine records from before this run. None until the run reports a machine.
         seen: The number of tasks that ran, by host.
         changed: The number of resources that were changed.
         confirmed: The keys of the resources that were changed.

@@ -1,8 +1,8 @@
 """Work out what identifies a module call in the ledger, the database of applied resources.
 
-A call is identified by its machine, its task's address, its loop item's key, and its *route*, which says as which user
-it runs. That is enough to look up the call's *receipt*, the proof that the ledger already records it. Most calls of a
-plain run need nothing else, so this module does not import the code that records calls (`recording`).
+A call is identified by its machine, its task, its loop item and its *route* (how it connects, and as which user).
+With these, a worker can look up the call's *receipt*, which shows that the ledger already records the call. Most calls
+of a plain run need nothing more, so this module does not import the code that records calls (`recording`).
 """
 
 from __future__ import annotations
@@ -52,7 +52,8 @@ class ExaminedRemote:
 class ClaimingItem(ItemRun):
     """An item that can look up its module calls in the ledger."""
 
-    _route: Mapping[str, Any]  # set by `_take_route`, as is the next attribute
+    # `_take_route` sets these.
+    _route: Mapping[str, Any]
     _machine_name: str
 
     def _key(self) -> str:

@@ -2,7 +2,7 @@
 
 The ledger is the database of applied resources. Tasks behave exactly as in a run without a ledger. To keep this cheap,
 a call that the ledger already records takes a fast path. On that path, the host reports the call's resources only if
-the call changes them. The code for all other calls (`recording`) is not imported until one occurs.
+the call changes them. All other calls need the module `recording`, which is imported only then.
 """
 
 from __future__ import annotations
@@ -10,6 +10,7 @@ from __future__ import annotations
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.ledger.model import CONTROLLER
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.late_modules import late_modules
 from pyplay.workers.lookahead.lanes import CallTurn
@@ -55,9 +56,9 @@ class _PlainTask(TaskRun):
 
     def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> Coroutine[Any, Any, TaskResult]:  # pyright: ignore[reportIncompatibleMethodOverride]  # saves a coroutine
         for ended in self._outcomes:
-            if ended.steps or ended.new_machine:
+            if ended.steps or ended.identified_machine:
                 steps = [step for item in self._outcomes for step in item.steps]
-                machines = [item.new_machine for item in self._outcomes]
+                machines = [item.identified_machine for item in self._outcomes]
                 fields["notes"] = self._context.ledger_view.notes(str.__str__(self._host), steps, machines)
                 break
         return super()._finish(result, label, **fields)
@@ -101,8 +102,12 @@ class _PlainItem(ClaimingItem):
             return await self._recorder_for(remote).call(remote, name, args, call_options)
         if identify:
             marks, secrets = take_marks(result), self._base.environment.secrets
-            ledger_view.record_machine(self._machine_name, marks, connection, secrets, only_news=True)
-            self._outcome.new_machine = self._machine_name
+            # A delegate need not be in the inventory. If it were not reported, it would look like a host's former name.
+            is_own = self._machine_name in (self._host, CONTROLLER)
+            ledger_view.record_machine(self._machine_name, marks, connection, secrets, only_if_changed=is_own)
+            self._outcome.identified_machine = self._machine_name
+            if RESOURCES not in result and ledger_view.is_replaced(self._machine_name):
+                await self._recorder_for(remote).record_unchanged(remote, name, args, call_options)
         if RESOURCES in result:
             self._recorder_for(remote).take_report(module, name, args, result, call_options)
         return result

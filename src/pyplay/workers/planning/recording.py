@@ -8,6 +8,7 @@ which those resources are recorded.
 from __future__ import annotations
 
 import asyncio
+from contextlib import suppress
 from functools import partial
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any, cast
@@ -252,9 +253,10 @@ class RecordedItem(ClaimingItem):
 
 
 class CallRecorder(RecordedItem):
-    """Records calls for `item`, an item of a plain run that is making a call. Both share the item's outcome.
+    """Records the module calls of `item`, which belongs to a plain run.
 
-    A plain run creates this object only for a call that may be new to the ledger (see `record_mode`).
+    The recorder is a shallow copy of `item`, so both have the same outcome. It is created only when a call may be new
+    to the ledger (see `record_mode`).
     """
 
     def __init__(self, item: ClaimingItem, *, check_mode: bool) -> None:
@@ -279,6 +281,19 @@ class CallRecorder(RecordedItem):
         """Remove the host's report from the `result` of a finished call, and record the call."""
         if (finding := finding_in(module, args, result)).resources:
             self._record_call(name, args, finding, call_options)
+
+    async def record_unchanged(
+        self, remote: TaskRemote, name: str, args: Mapping[str, Any], call_options: Mapping[str, Any]
+    ) -> None:
+        """Record a finished call that changed nothing and reported no resources, by repeating it in check mode.
+
+        Later tasks may already have run. If the call would now change something, or fails, the next run records it.
+        """
+        request = replace(remote.request, gate=NO_GATE, check_mode=True, diff=False)
+        with suppress(HostUnreachable, RunnerError):
+            finding = await examine(self._context.remote(request), name, args, Terms(), blobs=call_options.get("blobs"))
+            if not any(map(finding.result.get, ("changed", "failed", "skipped"))):
+                self._record_call(name, args, finding, call_options)
 
     def steps(self) -> tuple[Step, ...]:
         """Return the step of the finished item, or nothing if no call was recorded."""

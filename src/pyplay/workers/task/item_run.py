@@ -81,7 +81,7 @@ class ItemOutcome:
     ignore_unreachable: bool = False
     halts: bool = False  # the failure stops the host, with no rescue, always or handlers
     steps: tuple[Step, ...] = ()
-    new_machine: str = ""  # a machine that identified itself to an item without steps, for the ledger
+    identified_machine: str = ""  # the machine that sent its id and host key, which the ledger may have to record
     replaced_result: dict[str, Any] | None = None  # the action's own result, if an error in `until` replaced it
 
     def fail_condition(self, keyword: str, reason: str) -> None:

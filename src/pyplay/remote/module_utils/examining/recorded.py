@@ -25,7 +25,7 @@ def examine(run, module):
         return dict(result, **{MACHINE: identify()}) if module.terms.get("identify") else result
     if "survey" not in module.terms:
         return {RESOURCES: NOT_RUN}
-    # An `import` statement would make the controller send `examination` with every call.
+    # The controller sends all code that `import` statements name. Most calls do not need this code, so avoid one.
     result = __import__(_EXAMINATION, None, None, ["examine"]).examine(run, module)
     if not result.get("changed") and not result.get("failed"):
         del result[RESOURCES]

@@ -61,6 +61,7 @@ class LedgerView:
         self._reported: set[int] = set()  # the hashes of the keys whose entries this run may have changed
         self._contacted: set[str] = set()
         self._identified: set[str] = set()
+        self._replaced: set[str] = set()
         self._unreported: dict[str, dict[str, Any]] = {}
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # hashes of claims, by scope and hash of the key
         self._claims: dict[str, Mapping[tuple[str, ...], list[tuple[Entry, Claim]]]] = {}
@@ -83,6 +84,10 @@ class LedgerView:
         """Whether `machine` has already sent its machine id and host key in this run."""
         return machine in self._identified
 
+    def is_replaced(self, machine: str) -> bool:
+        """Whether this run has found that the name `machine` now belongs to a different machine."""
+        return machine in self._replaced
+
     def record_machine(
         self,
         machine: str,
@@ -90,13 +95,13 @@ class LedgerView:
         connection: ConnectionOptions,
         secrets: SecretTexts,
         *,
-        only_news: bool = False,
+        only_if_changed: bool = False,
     ) -> None:
         """Record how `machine` is reached and how it identifies itself.
 
         `marks` holds the digests of its machine id and host key, or is empty if the host did not send them. The digests
         may show that the name now belongs to a different machine. In that case, the old ledger entries are disregarded.
-        With `only_news`, the controller is not told about a machine that is exactly as the ledger has it.
+        If `only_if_changed` is true, the machine is reported to the controller only if it differs from its record.
         """
         if machine in self._contacted and (not marks or machine in self._identified):
             return
@@ -105,12 +110,13 @@ class LedgerView:
             recorded = self.ledger.document(MACHINE, machine).body or {}
         self._contacted.add(machine)
         found = {**marks, "words": connection_variables_of(connection, secrets, recorded.get("words"))}
-        if not only_news or found != recorded:
+        if not only_if_changed or found != recorded:
             self._unreported[machine] = found
         if marks:
             self._identified.add(machine)
         if self.records and is_other_machine(recorded, marks):
             self._fingerprints[machine], self._receipts[machine] = {}, set()
+            self._replaced.add(machine)
 
     def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> bool:
         """Whether the ledger already records this call. If so, it needs to be reported only if it changes something."""
@@ -124,7 +130,7 @@ class LedgerView:
     def notes(self, host: str, steps: Sequence[Step], contacted: Sequence[str] = ()) -> LedgerNotes | None:
         """Return the resources and machines that the controller must record for one task's `steps`, or None.
 
-        `contacted` names further machines, which the task contacted without making a step.
+        `contacted` names the machines that the task contacted in calls that have no step.
         """
         new_reports: list[Report] = []
         for step in steps if self.records else ():
