@@ -70,3 +70,10 @@ def test_an_unknown_name_gets_a_hint_where_to_find_it(pyplay: CommandLine, words
     done = pyplay("doc", *words)
     assert done.code == 5
     assert help_ in done.err
+
+
+@pytest.mark.parametrize(("kind", "name"), [("filter", "default"), ("test", "defined")])
+def test_a_function_of_jinja_is_not_called_unknown(pyplay: CommandLine, kind: str, name: str) -> None:
+    shown = pyplay("doc", "-t", kind, name).err
+    assert f"the {kind} '{name}' is part of Jinja" in shown
+    assert "unknown" not in shown

@@ -178,6 +178,9 @@ def _find_entries(files: DocFiles, kind: str, names: Collection[str], entry_poin
         name = typed_name if typed_name in paths else short_name(typed_name).removeprefix(POSIX_PREFIX)
         path = paths.get(name)
         if path is None and name not in built_in:
+            if kind in ("filter", "test") and name in _jinja_names(kind):
+                message = f"the {kind} '{name}' is part of Jinja, and is described in Jinja's documentation"
+                raise OptionsError.of("no-doc", message, help=f"see {_jinja_link(kind, name)}")
             raise OptionsError.of("no-doc", f"unknown {kind} '{name}'", help=_hint(name, kind, {**built_in, **paths}))
         entry = built_in[name] if path is None else files.entry(kind, name, path, entry_point)
         if entry is None:
@@ -199,8 +202,12 @@ def _hint(name: str, kind: str, entries: Mapping[str, Any]) -> str:
             return f"there is a {other} with this name: pyplay doc -t {other} {name}"
     for other in ("test", "filter") if kind == "test" else ("filter", "test"):
         if name in _jinja_names(other):
-            return f"a {other} of Jinja: {JINJA_PAGE}#jinja-{other}s.{name}"
+            return f"Jinja has a {other} with this name: {_jinja_link(other, name)}"
     return did_you_mean(name, entries)
+
+
+def _jinja_link(kind: str, name: str) -> str:
+    return f"{JINJA_PAGE}#jinja-{kind}s.{name}"
 
 
 def _names(kind: str) -> Collection[str]:
