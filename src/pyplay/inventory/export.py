@@ -19,9 +19,9 @@ from pyplay.source.text import Trusted
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
-    from pyplay.inventory.layers import VarsSource
+    from pyplay.inventory.layers import Layer, VarsSource
     from pyplay.inventory.members import Group, Host
     from pyplay.inventory.model import Inventory
 
@@ -36,6 +36,7 @@ class InventoryView:
         playbook_vars: The `group_vars` and `host_vars` next to a playbook.
         inventory_vars: If given, these sources replace the `group_vars` and `host_vars` next to the inventory.
         extra_vars: Variables to show with every host.
+        with_facts: A function that takes a host's name and layers of variables, and adds the host's cached facts.
     """
 
     def __init__(
@@ -47,8 +48,9 @@ class InventoryView:
         playbook_vars: Sequence[VarsSource] = (),
         inventory_vars: Sequence[VarsSource] | None = None,
         extra_vars: Mapping[str, Any] | None = None,
+        with_facts: Callable[[str, list[Layer]], list[Layer]] = lambda _, layers: layers,
     ) -> None:
-        self.inventory, self.export = inventory, export
+        self.inventory, self.export, self.with_facts = inventory, export, with_facts
         self.playbook_vars, self.extra_vars = playbook_vars, extra_vars or {}
         self.inventory_vars = inventory.vars_files if inventory_vars is None else inventory_vars
         self.allowed = None if hosts is None else frozenset(hosts)
@@ -58,8 +60,8 @@ class InventoryView:
     def host_vars(self, host: Host) -> dict[str, Any]:
         """Return the variables to show for `host`."""
         if not self.export:
-            layers = [*host_layers(self.inventory, host, self.playbook_vars, self.inventory_vars), self.extra_vars]
-            return merge_layers(layers, merging=self.inventory.merging)
+            layers = host_layers(self.inventory, host, self.playbook_vars, self.inventory_vars)
+            return merge_layers([*self.with_facts(host.name, layers), self.extra_vars], merging=self.inventory.merging)
         files = [*self.inventory_vars, *self.playbook_vars]
         own_layers = [host.vars, *(values for source in files if (values := source.host(host.name)))]
         return merge_layers(own_layers, merging=self.inventory.merging)
@@ -237,9 +239,9 @@ def plain(value: Any, *, mark: bool = False, reveal: bool = False) -> Any:
     return [plain(item, mark=mark, reveal=reveal) for item in items]
 
 
-def json_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
-    """Return `data` as `ansible-inventory` prints JSON: keys sorted, indented by four spaces."""
-    converted = plain(data, mark=True, reveal=reveal)
+def json_text(data: Mapping[str, Any], *, reveal: bool = False, mark: bool = True) -> str:
+    """Return `data` as `ansible-inventory` prints JSON: keys sorted, indented by four spaces. See also `plain`."""
+    converted = plain(data, mark=mark, reveal=reveal)
     return json.dumps(converted, indent=4, sort_keys=True, ensure_ascii=False, default=_json_default)
 
 

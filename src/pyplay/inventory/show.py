@@ -27,7 +27,9 @@ def list_text(view: InventoryView, form: Form = "json", *, reveal: bool = False)
 
 def host_text(view: InventoryView, name: str, form: Form = "json", *, reveal: bool = False) -> str:
     """Return the output of `--host`, without a final newline. Raises OptionsError if the host does not exist."""
-    return _text(view.host_data(name), form, reveal=reveal)
+    data = view.host_data(name)
+    # Unlike `--list`, this output is not an inventory, so `ansible-inventory` does not mark untrusted strings in it.
+    return json_text(data, reveal=reveal, mark=False) if form == "json" else _text(data, form, reveal=reveal)
 
 
 def graph_text(view: InventoryView, group: str | None = None, *, show_vars: bool = False) -> str:

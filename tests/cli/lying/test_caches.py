@@ -37,6 +37,19 @@ def test_facts_that_pyplay_did_not_check_are_checked_when_read(pyplay: CommandLi
     assert "seen mine host none 6" in pyplay.play(SHOW, **CACHE).out
 
 
+def test_the_inventory_command_shows_cached_facts_as_a_run_sees_them(pyplay: CommandLine) -> None:
+    def shown(*words: str, **environ: str) -> Any:
+        return json.loads(pyplay("inventory", "-ihosts", "--host=web", *words, **CACHE, **environ).out)
+
+    cached = {"__payload__": json.dumps(POISON | {"ansible_connection": "local"})}
+    pyplay.write({"cache/s1_web": json.dumps(cached), "hosts": "web listed=user ansible_kernel=5"})
+    assert shown() == {"listed": "user", "fresh": "host", "ansible_kernel": "6"}
+    listed = json.loads(pyplay("inventory", "-ihosts", "--list", **CACHE).out)["_meta"]["hostvars"]["web"]
+    assert listed["fresh"] == {"__ansible_unsafe": "host"}, "a fact must not become a template"
+    assert shown("-eansible_kernel=7")["ansible_kernel"] == "7"
+    assert shown("--export") == shown(ANSIBLE_INJECT_FACT_VARS="0") == {"listed": "user", "ansible_kernel": 5}
+
+
 def test_an_inventory_plugin_never_gets_the_facts_of_a_host_named_like_its_key(tmp_path: Path) -> None:
     files = JsonCache(str(tmp_path))
     files.save("cloud_0123456789", {"hosts": [], CHECKED: True})

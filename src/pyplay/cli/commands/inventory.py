@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -13,6 +14,7 @@ from pyplay.cli.about import version_option
 from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
+    from pyplay.inventory.layers import Layer
     from pyplay.inventory.varfiles import VarsFiles
 
 OUTPUT_OPTIONS = (
@@ -70,6 +72,17 @@ def _playbook_vars(session: Any) -> list[VarsFiles]:
     return [files]
 
 
+def _with_facts(session: Any, host: str, layers: list[Layer]) -> list[Layer]:
+    """Return `layers` with the cached facts of `host` added, in the same order of precedence as in a run."""
+    from pyplay.variables.facts import may_be_injected  # noqa: PLC0415  # --help needs none of it
+    from pyplay.variables.store import UNEXPECTED_PREFIX  # noqa: PLC0415
+
+    cached: Layer = session.store.layer("facts", host) if session.settings.inject_facts_as_vars else {}
+    facts = {name: cached[name] for name in cached if may_be_injected(name) and not name.startswith(UNEXPECTED_PREFIX)}
+    unexpected = {name: facts.pop(name) for name in list(facts) if UNEXPECTED_PREFIX + name in cached}
+    return [unexpected, *layers, facts]
+
+
 def _format_inventory(session: Any, params: dict[str, Any]) -> str:
     from pyplay.inventory import show  # noqa: PLC0415  # keeps start-up fast
     from pyplay.inventory.export import InventoryView  # noqa: PLC0415
@@ -85,6 +98,7 @@ def _format_inventory(session: Any, params: dict[str, Any]) -> str:
         playbook_vars=plugins.sources_for(session.inventory, [session.directory], files) if plugins else files,
         inventory_vars=plugins.sources_for_inventory(session.inventory) if plugins else None,
         extra_vars=session.extra_vars,
+        with_facts=partial(_with_facts, session),
     )
     reveal = params["reveal"]
     if params["graph"]:
