@@ -58,6 +58,27 @@ def mismatches(declaration: Declaration, options: dict[str, Any]) -> Iterator[st
                 yield f"{option}: the default is {each['default']}"
 
 
+def undo_mismatches(undo: dict[str, Any], options: dict[str, Any]) -> Iterator[str]:
+    """Yield each option or value of an `undo` table that the module would reject, and each option that it would miss."""
+    spellings = {name: {name, *each.get("aliases", ())} for name, each in options.items()}
+    values = {name: [value] for name, value in undo.get("remove", {}).items()}
+    for name, listed in (*values.items(), *undo.get("unless", {}).items()):
+        if name not in options:
+            yield f"{name}: no such option"
+        elif (choices := options[name].get("choices")) and not set(listed) <= set(choices):
+            yield f"{name}: no such value"
+    if repeated := set(undo.get("options", ())):
+        yield from (f"{name}: no such option" for name in repeated.difference(*spellings.values()))
+        for name, words in spellings.items():
+            if (words & repeated or options[name].get("required")) and not words <= repeated:
+                yield f"{name}: not repeated in every spelling"
+
+
+@pytest.mark.parametrize("module", [name for name in SHIPPED if SHIPPED[name].undo and "ansible.mysql." not in name])
+def test_an_undo_table_matches_the_published_module(wheel: zipfile.ZipFile, module: str) -> None:
+    assert not list(undo_mismatches(SHIPPED[module].undo, documented_options(wheel, "modules", module)))
+
+
 @pytest.mark.parametrize("module", [name for name in SHIPPED if not name.startswith("ansible.mysql.")])
 def test_a_declaration_matches_the_published_module(wheel: zipfile.ZipFile, module: str) -> None:
     assert sorted(set(mismatches(SHIPPED[module], documented_options(wheel, "modules", module)))) == EXPECTED.get(

@@ -83,7 +83,7 @@ class Declaration:
             [[member.strip()] for member in _option_text(args, self.each).split(",") if member] if self.each else [[]]
         )
         unnamed = not members or (self.file and not file) or (self.identity and not self.each and not any(common))
-        if unnamed or _matches(args, self.actions):
+        if unnamed or has_any_value(args, self.actions):
             return None
         names = [(":".join((*common, *member)).strip(":") or "system") + instance for member in members]
         attributes = {_spellings(option)[0]: _option_text(args, option) for option in self.attributes}
@@ -91,7 +91,7 @@ class Declaration:
             kind=self.kind,
             names=list(dict.fromkeys(names)),
             endpoint=endpoint,
-            present=not _matches(args, self.absent),
+            present=not has_any_value(args, self.absent),
             attributes={name: value for name, value in attributes.items() if value},
             created=dict(self.created),
             file=file,
@@ -190,7 +190,8 @@ def _normalize(value: Any) -> str:
     return {"True": "true", "yes": "true", "False": "false", "no": "false"}.get(text, text)
 
 
-def _matches(args: Mapping[str, Any], values: Mapping[str, Sequence[Any]]) -> bool:
+def has_any_value(args: Mapping[str, Any], values: Mapping[str, Sequence[Any]]) -> bool:
+    """Whether any option in `args` has one of the `values` that are listed for it. An unset option is empty."""
     return any(_option_text(args, option) in map(_normalize, listed) for option, listed in values.items())
 
 

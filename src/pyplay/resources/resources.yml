@@ -22,7 +22,15 @@ pyplay_resources:
   community.general.apk: {kind: apk_package, each: name, absent: {state: [absent, removed]}}
   community.general.filesystem: {kind: filesystem, identity: [dev|device], attributes: [fstype|type]}
   community.general.gem: {kind: gem, identity: [install_dir, name], attributes: [version]}
-  community.general.git_config: {kind: git_setting, identity: [scope=system, repo|file, name]}
+  community.general.git_config:
+    kind: git_setting
+    identity: [scope=system, repo|file, name]
+    created: {diff: '"before": "\\n"'}
+    undo:
+      remove: {state: absent}
+      if_unchanged: true
+      # Removal unsets all values, not only an added one. Global settings of different users have the same identity.
+      unless: {add_mode: [add], scope: [global]}
   community.general.homebrew:
     kind: homebrew_package
     each: name|formula|package|pkg
@@ -31,11 +39,18 @@ pyplay_resources:
     kind: htpasswd_user
     file: path|dest|destfile
     identity: [name|username]
+    undo: {remove: {state: absent}, options: [path, dest, destfile, name, username], if_unchanged: true}
   community.general.ini_file:
     kind: ini_option
     file: path|dest
     identity: [section, option]
-    created: {msg: section and option added}
+    created: {msg: option added}
+    undo:
+      remove: {state: absent}
+      options: [path, dest, section, section_has_values, option, follow]
+      if_unchanged: true
+      # Without `option`, the whole section would be removed. In the other cases, some values may not be pyplay's.
+      unless: {option: [""], value: [""], exclusive: [false], allow_no_value: [true]}
   community.general.locale_gen: {kind: locale, each: name, created: {changed: "true"}, undo: {remove: {state: absent}}}
   community.general.lvg: {kind: volume_group, identity: [vg], attributes: [pvs]}
   community.general.lvol: {kind: logical_volume, identity: [vg, lv|thinpool, snapshot], attributes: [size]}
@@ -129,9 +144,11 @@ pyplay_resources:
   community.postgresql.postgresql_pg_hba:
     kind: postgresql_access_rule
     file: dest
-    identity: [contype, databases=all, users=all, address|source|src=samehost]
+    identity: [contype, databases=all, users=all, address|source|src=samehost, netmask]
     attributes: [method]
     actions: {contype: [""]}
+    created: {msgs: '^\["Adding rule'}
+    undo: {remove: {state: absent, backup: false}, if_unchanged: true, unless: {overwrite: [true]}}
   community.postgresql.postgresql_privs:
     kind: postgresql_grant
     identity: [login_db|db|database, type=table, schema, objs|obj, privs|priv]

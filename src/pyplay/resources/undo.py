@@ -14,7 +14,10 @@ if TYPE_CHECKING:
 PARTS = frozenset({"authorized_key", "cron", "known_host", "mount", "part", "sysctl", "yum_repository"})
 """The kinds of resource that are part of a file's text. Their identity starts with the file's path and `#`."""
 
-SHAPE = "{remove: {state: absent}}; the other keys are restore, options and same (lists), roll_back, and data: true"
+SHAPE = (
+    "{remove: {state: absent}}; the other keys are restore, options and same (lists), roll_back and unless (mappings), "
+    "and data and if_unchanged (booleans)"
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -30,6 +33,8 @@ class UndoRule:
         options: The options of the original call that are repeated in the reverting call. None means all.
         same: The attributes that distinguish the resource from a later one with the same name.
         data: Whether the resource holds data, so that it is removed only with `--with-data`.
+        if_unchanged: Whether the resource is removed only if the original call would change nothing now.
+        unless: The option values for which the rule does not apply, because removal would not be safe.
     """
 
     remove: bool | Mapping[str, Any] = False
@@ -38,6 +43,8 @@ class UndoRule:
     options: Sequence[str] | None = None
     same: Sequence[str] = ()
     data: bool = False
+    if_unchanged: bool = False
+    unless: Mapping[str, Sequence[Any]] = field(default_factory=dict[str, Any])
 
 
 def _are_names(value: Any) -> bool:
@@ -51,7 +58,8 @@ def _are_options(value: Any) -> bool:
 _SHAPES: dict[str, Callable[[Any], bool]] = {
     **dict.fromkeys(("remove", "roll_back"), _are_options),
     **dict.fromkeys(("restore", "options", "same"), _are_names),
-    "data": lambda value: isinstance(value, bool),
+    **dict.fromkeys(("data", "if_unchanged"), lambda value: isinstance(value, bool)),
+    "unless": lambda value: is_map(value) and _are_names(list(value)) and all(map(is_list, value.values())),
 }
 
 

@@ -38,6 +38,7 @@ class ModuleUndo:
         self._removal, self._module = removal, module_of(removal.entry, removal.claim)
         rule, former, applied = removal.rule, removal.former or {}, removal.entry.attributes or {}
         self._expected = {name: applied[name] for name in rule.same if name in applied}
+        self._original_args = arguments
         self._unrestorable: list[str] = []
         if removal.fate is Fate.REMOVE and not isinstance(rule.remove, bool):
             self._undo_options = self._fill_placeholders(rule.remove)
@@ -78,6 +79,8 @@ class ModuleUndo:
             return Outcome(Status.LEFT if note else Status.GONE, note)
         probe = await examine(remote, self._module, self._args, Terms(), check_mode=True)
         outcome = self._reason_to_skip(probe, leaving)
+        if outcome is None and self._removal.rule.if_unchanged:
+            outcome = await self._reason_if_changed(remote)
         if outcome is not None or check:
             return outcome or Outcome(Status.DONE, note)
         approved = Call(module=self._module, args=self._args, changed=True, resources=probe.resources)
@@ -86,6 +89,13 @@ class ModuleUndo:
             return _CHANGED
         result = finding.result if finding.result.get("failed") else await self._fix_groups(remote, finding.resources)
         return failure(result) if result.get("failed") else Outcome(Status.DONE, note)
+
+    async def _reason_if_changed(self, remote: Remote) -> Outcome | None:
+        """Try the original call in check mode. Return None if the resource is still as that call left it."""
+        result = (await examine(remote, self._module, self._original_args, Terms(), check_mode=True)).result
+        if result.get("failed") or result.get("skipped"):
+            return failure(result)
+        return _CHANGED if result.get("changed") else None
 
     def _reason_to_skip(self, probe: Finding, leaving: Collection[ResourceId]) -> Outcome | None:
         """Return the outcome if the `probe` shows that the call is unnecessary or unsafe; otherwise None."""

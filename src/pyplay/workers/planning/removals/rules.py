@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.tables import read_table
 from pyplay.plan.values import to_stored
 from pyplay.playbook.action_table import DATA
+from pyplay.resources.declarations import has_any_value
 from pyplay.resources.undo import UndoRule
 from pyplay.shipping.search import builtin_directory
 from pyplay.source.prefixes import POSIX_PREFIX, short_name
@@ -69,6 +70,8 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: Entry, claim: Cla
 def _declared_rule(declared: Declaration, entry: Entry, arguments: Mapping[str, Any]) -> UndoRule:
     """Return the rule from a `resources.yml`. If an option lists several resources, it is narrowed to `entry`."""
     rule = UndoRule(**to_stored(declared.undo or {}))
+    if has_any_value(arguments, rule.unless):
+        return UndoRule()
     if not declared.each or isinstance(rule.remove, bool):
         return rule
     for option in arguments.keys() & declared.each.partition("=")[0].split("|"):
