@@ -12,8 +12,9 @@ An *orphan* is a resource from an earlier apply that no task manages any more.
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import groupby
+from itertools import chain, groupby
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
@@ -58,11 +59,8 @@ class PlanText:
 
     def write(self, document: JsonObject) -> None:
         """Write the plan: one block for each set of hosts with identical steps, then the totals."""
-        write_removals(self._output, document["orphans"], "Orphans on ")
-        blocks: dict[tuple[str, ...], list[str]] = {}
-        for group in document["groups"]:
-            blocks.setdefault(tuple(self._group_lines(group)), []).extend(group["hosts"])
-        for lines, hosts in blocks.items():
+        write_removals(self._output, document["orphans"], "Orphans on ", is_probed=document["orphans"]["prunes"])
+        for lines, hosts in self._blocks(document["groups"]):
             if lines:
                 self._output.out(
                     "\n".join((self._output.painted(self._format_hosts(hosts), "highlight"), *lines, "", ""))
@@ -76,6 +74,20 @@ class PlanText:
             self._output.line("   ".join(f"{sign} {word}" for sign, word in legend.items()))
         for line in (*_advice_lines(document), summary(document)):
             self._output.line(line)
+
+    def _blocks(self, groups: Sequence[JsonObject]) -> Iterator[tuple[Sequence[str], list[str]]]:
+        """Yield the lines and the hosts of each block.
+
+        Without -v, hosts also share a block if they differ only in which part of a delegate's file may change.
+        """
+        blocks: dict[tuple[str, ...], dict[tuple[str, ...], list[str]]] = {}
+        for group in groups:
+            lines = tuple(self._group_lines(group))
+            steps = group["steps"] if self._output.verbosity else list(map(_without_part_names, group["steps"]))
+            common = lines if steps == group["steps"] else tuple(self._group_lines({**group, "steps": steps}))
+            blocks.setdefault(common, {}).setdefault(lines, []).extend(group["hosts"])
+        for common, variants in blocks.items():
+            yield common if len(variants) > 1 else next(iter(variants)), list(chain(*variants.values()))
 
     def _format_hosts(self, hosts: Sequence[str]) -> str:
         if len(hosts) <= _MAX_NAMED_HOSTS or self._output.verbosity:
@@ -171,6 +183,17 @@ class PlanText:
         )
 
 
+def _without_part_names(step: JsonObject) -> JsonObject:
+    """If `step` is delegated and only may change something, return it with each `FILE#PART` shortened to `FILE#…`."""
+    if step["settled"] or step["verdict"] != "none" or not step["scope"]:
+        return step
+    resources = [
+        item if item["kind"] == "path" else {**item, "id": re.sub(r"(?s)#.*", "#…", item["id"])}
+        for item in step["resources"]
+    ]
+    return {**step, "resources": resources}
+
+
 def summary(document: JsonObject) -> str:
     """Return the last line of a plan."""
     totals = document["totals"]
@@ -180,7 +203,7 @@ def summary(document: JsonObject) -> str:
     planned = pluralize(hosts.pop("planned"), "host")
     left_out = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in hosts.items() if count)
     end = f" Not planned: {left_out}." if left_out else ""
-    if orphans := totals_text(document["orphans"]):
+    if orphans := totals_text(document["orphans"], is_probed=document["orphans"]["prunes"]):
         end += f" Orphans: {orphans}" + ("." if document["orphans"]["prunes"] else ", but only with --prune.")
     if left_out and all(group["status"] != "planned" for group in document["groups"]):
         return f"No plan was made: {left_out}."

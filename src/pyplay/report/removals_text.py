@@ -24,35 +24,44 @@ _FATES = {  # by fate: the sign, its colour, the text after the resource's name,
     "keep": ("=", "", ", kept", "to keep"),
     "fail": ("x", "error", ", fails", "failed"),
 }
+_UNPROBED_FATES = _FATES | {  # only the host knows whether a removal is safe
+    "remove": ("-", "diff-", ", may be removed", "may be removed"),
+    "restore": ("~", "changed", ", may be restored", "may be restored"),
+}
+_UNPROBED_NOTE = "An orphan stays if it was edited or holds other files. A plan with --prune checks this on the hosts."
 _MAX_NAMED_HOSTS = 6
 _MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
 
 
-def write_removals(output: Output, document: Mapping[str, Any], heading: str = "") -> None:
+def write_removals(output: Output, document: Mapping[str, Any], heading: str = "", *, is_probed: bool = True) -> None:
     """Write one block for each set of hosts with identical removals, then the notes.
 
-    `heading` is printed before the host names of each block.
+    `heading` is printed before the host names of each block. `is_probed` says whether the hosts have tried the removals
+    in check mode. If they have not, the text promises no removal.
     """
     for group in document["groups"]:
         hosts = group["hosts"]
         is_abridged = len(hosts) > _MAX_NAMED_HOSTS and not output.verbosity
         names = f"{', '.join(hosts[:3])} and {len(hosts) - 3} more hosts" if is_abridged else ", ".join(hosts)
         title = output.painted(one_line(f"{heading}{names}:"), "highlight")
-        output.out("\n".join((title, *removal_lines(output, group["removals"]), "", "")))
+        output.out("\n".join((title, *removal_lines(output, group["removals"], is_probed=is_probed), "", "")))
+    if not is_probed and (document["totals"]["remove"] or document["totals"]["restore"]):
+        output.line(_UNPROBED_NOTE + "\n")
     for note in document["notes"]:
         output.line(one_line(note))
 
 
-def totals_text(document: Mapping[str, Any]) -> str:
+def totals_text(document: Mapping[str, Any], *, is_probed: bool = True) -> str:
     """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
-    return ", ".join(f"{count} {_FATES[fate][3]}" for fate, count in document["totals"].items() if count)
+    fates = _FATES if is_probed else _UNPROBED_FATES
+    return ", ".join(f"{count} {fates[fate][3]}" for fate, count in document["totals"].items() if count)
 
 
-def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]]) -> Iterator[str]:
+def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_probed: bool = True) -> Iterator[str]:
     """Yield the lines for `removals`, including their `before_destroy` and `after_destroy` actions."""
     implied_counts: Counter[str] = Counter()
     for removal in removals:
-        sign, colour, suffix, _ = _FATES[removal["fate"]]
+        sign, colour, suffix, _ = (_FATES if is_probed else _UNPROBED_FATES)[removal["fate"]]
         yield from _action_lines(output, removal, "before_destroy")
         if removal["implied"] and (removal["kind"], removal["fate"]) == ("path", "remove") and not output.verbosity:
             implied_counts[removal["task"]] += 1

@@ -168,3 +168,21 @@ def test_hosts_that_edit_one_file_of_a_delegate_lose_no_line(pyplay: Any) -> Non
     pyplay.write({"site.yml": json.dumps([play]), "pool": ""})
     assert "Applied: 3 created." in pyplay("apply", "site.yml", "-ia,b,c", "--auto-approve").out
     assert sorted((pyplay.root / "pool").read_text().split()) == ["a", "b", "c"]
+
+
+def test_hosts_whose_lines_on_a_delegate_only_may_change_share_a_block(pyplay: Any) -> None:
+    task = {"lineinfile": {"path": "pool", "line": "{{ inventory_hostname }}"}, "delegate_to": "localhost"}
+    pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}]), "pool": "a\nb\n"})
+    shown = pyplay("plan", "site.yml", "-ia,b,c").out
+    assert f"a, b:\n    = part {pyplay.root}/pool#…, may change" in shown
+    assert "1 to create or update, 2 may change." in shown
+    assert "#…" not in pyplay("plan", "site.yml", "-ia,b,c", "-v").out
+    assert "#…" not in pyplay("plan", "site.yml", "-ia,c").out, "one host's part keeps its name"
+
+
+def test_a_resource_that_several_hosts_report_as_created_counts_once(pyplay: Any) -> None:
+    always = """#!/bin/sh\n# WANT_JSON, check_mode\necho '{"changed": true}'\n"""
+    tasks = [{"bucket": {"name": "{{ item }}", "region": "north"}, "loop": ["shared", "{{ inventory_hostname }}"]}]
+    play = {"hosts": "all", "connection": "local", "gather_facts": False, "tasks": tasks}
+    pyplay.write({"site.yml": json.dumps([play]), "library/bucket": always, "resources.yml": DECLARED})
+    assert "Applied: 4 created." in pyplay("apply", "site.yml", "-ia,b,c", "--auto-approve").out

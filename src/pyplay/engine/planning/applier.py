@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from pyplay.engine.iterator import PlayIterator
     from pyplay.plan.replacements.model import Replacement
     from pyplay.playbook.model import Task
+    from pyplay.resources.model import Resource
     from pyplay.workers.contract.messages import Round, TaskResult
 
 
@@ -67,6 +68,7 @@ class Applier(Observer):
         self.replacing = ReplacementProgress() if any(plan.replacements) else None
         self.unplanned = UnplannedTasks(plan)
         self.contradicted: dict[str, TaskResult] = {}
+        self._first_reporters: dict[int, str] = {}  # the first host that reported a change, by the change's hash
         self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)
 
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
@@ -91,7 +93,9 @@ class Applier(Observer):
             # The old resource is removed later, if at all, so count only the change to the new resource.
             removes_later = step.replacement and step.replacement.change is Change.CREATE_THEN_REMOVE
             self.changes.update(
-                resource.change if removes_later else step.change_of(resource) for resource in step.resources
+                resource.change if removes_later else step.change_of(resource)
+                for resource in step.resources
+                if not self._is_duplicate(result.host, step, resource)
             )
             if step.replacement is None:
                 self.actions += step.verdict is Verdict.ACTION
@@ -99,6 +103,16 @@ class Applier(Observer):
                 self.actions += step.replacement.actions
             ran = result.ignored if step.verdict is Verdict.FAILURE else not step.open_ended
             self._done[result.host][stable_address(step.address)] += ran
+
+    def _is_duplicate(self, host: str, step: Step, resource: Resource) -> bool:
+        """Whether another host has already reported this change in the same task.
+
+        If several hosts delegate a task to one machine at the same time, each may find the resource missing.
+        """
+        if not resource.changes:
+            return False
+        change = hash((resource.endpoint or step.scope or host, resource.id, resource.change, step.address))
+        return self._first_reporters.setdefault(change, host) != host
 
     def needs_planned_order(self, task: Task) -> bool:
         """Whether the plan expects `task` to fail or to remove an old resource.

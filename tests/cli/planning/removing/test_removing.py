@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
+import zipfile
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -251,3 +253,37 @@ def test_undo_follows_what_was_renamed_after_the_run(pyplay: CommandLine) -> Non
     apply(pyplay, [copy("made")])
     assert pyplay("ledger", "mv", "stack:site.yml", "stack:main.yml").code == 0
     assert "Done: 1 removed." in pyplay("undo", "last", "--auto-approve").out
+
+
+def test_only_a_plan_that_asks_the_host_promises_a_removal(pyplay: CommandLine) -> None:
+    apply(pyplay, [{"file": {"path": "made", "state": "directory"}}])
+    pyplay.write({"made/theirs": "", "site.yml": "- {hosts: localhost, gather_facts: false}"})
+    listed = pyplay("plan", "site.yml").out
+    assert "/made, may be removed" in listed
+    assert "Orphans: 1 may be removed, but only with --prune." in listed
+    assert "Orphans: 1 to forget." in pyplay("plan", "site.yml", "--prune").out
+
+
+@pytest.mark.slow
+def test_published_modules_remove_only_what_they_added(pyplay: CommandLine) -> None:
+    path = os.environ.get("PYPLAY_ANSIBLE_WHEEL") or pytest.skip("PYPLAY_ANSIBLE_WHEEL names no wheel of ansible")
+    with zipfile.ZipFile(path) as wheel:
+        folder = "ansible_collections/community/general/plugins/modules"
+        wheel.extractall(pyplay.root / "collections", [f"{folder}/ini_file.py", f"{folder}/git_config.py"])
+    theirs = "[s]\nold = 0\nmany = 0\n"
+    pyplay.write({"t/ini": theirs, "t/git": theirs})
+    ini, git = {"path": "t/ini", "section": "s", "value": "1"}, {"file": f"{pyplay.root}/t/git", "scope": "file"}
+    tasks = [
+        *({"community.general.ini_file": ini | {"option": name}} for name in ("old", "new", "edited")),
+        *(
+            {"community.general.git_config": git | {"name": f"s.{name}", "value": "1"}}
+            for name in ("old", "new", "edited")
+        ),
+        {"community.general.ini_file": ini | {"option": "many", "exclusive": False}},
+        {"community.general.git_config": git | {"name": "s.many", "value": "1", "add_mode": "add"}},
+    ]
+    assert apply(pyplay, tasks).code == 0
+    pyplay.write({f"t/{name}": text.replace("edited = 1", "edited = 2") for name, text in tree(pyplay).items()})
+    assert "Done: 2 removed, 6 forgotten." in pyplay("destroy", "site.yml", "--auto-approve").out
+    for text in tree(pyplay).values():
+        assert sorted(map(str.strip, text.splitlines())) == ["[s]", "edited = 2", "many = 0", "many = 1", "old = 1"]
