@@ -6,12 +6,14 @@
     python benchmarks/overhead.py drift HOSTS    drift, against the run that made W1's files
 
 A first run makes the files and fills the ledger, so that the pairs change nothing. The order within a pair alternates.
+With `ledger --first`, each run starts with empty hosts and an empty ledger instead.
 """
 
 from __future__ import annotations
 
 import argparse
 import os
+import shutil
 import statistics
 import sys
 import tempfile
@@ -51,8 +53,14 @@ class Project:
             "drift": (["drift", *where], says(f"{count} host")),
         }
 
-    def measure(self, name: str) -> dict[str, float]:
-        """Return the figures of the command `name`. Raises SystemExit if it did not do the work."""
+    def measure(self, name: str, *, first: bool = False) -> dict[str, float]:
+        """Return the figures of the command `name`. Raises SystemExit if it did not do the work.
+
+        If `first` is true, W1's files and the ledger are deleted beforehand.
+        """
+        if first:
+            shutil.rmtree(self._hosts.work, ignore_errors=True)
+            Path(self._files["PYPLAY_LEDGER_URL"]).unlink(missing_ok=True)
         words, is_done = self._commands[name]
         environment = {**self._files, "PYPLAY_LEDGER": "always" if name == "ledger" else "apply"}
         figures, output = measure(Call([sys.executable, "-m", "pyplay", *words], environment), self._hosts)
@@ -72,13 +80,13 @@ def project(count: int, times: int) -> Generator[Project]:
         yield Project(hosts, Path(name), times)
 
 
-def compare(w1: Project, name: str, pairs: int) -> None:
+def compare(w1: Project, name: str, pairs: int, *, first: bool) -> None:
     """Print the median ratios of the command `name` to its baseline."""
     baseline = BASELINES[name]
     for step in ("ledger", "save") if name == "apply" else ("ledger",):
         w1.measure(step)
     orders = [(name, baseline) if number % 2 else (baseline, name) for number in range(pairs)]
-    measured = [{each: w1.measure(each) for each in order} for order in orders]
+    measured = [{each: w1.measure(each, first=first) for each in order} for order in orders]
     for figure, title in FIGURES.items():
         ratios = sorted(pair[name][figure] / pair[baseline][figure] for pair in measured)
         seconds = statistics.median(pair[baseline][figure] for pair in measured)
@@ -99,12 +107,15 @@ def main() -> None:
     parser.add_argument("hosts", type=int)
     parser.add_argument("--pairs", type=int, default=9)
     parser.add_argument("--times", type=int, default=1, help="repeat W1's 30 tasks")
+    parser.add_argument("--first", action="store_true", help="measure first runs, which change everything")
     options = parser.parse_args()
+    if options.first and options.command != "ledger":
+        parser.error("--first works only with `ledger`")
     with project(options.hosts, options.times) as w1:
         if options.command == "drift":
             drift(w1)
         else:
-            compare(w1, options.command, options.pairs)
+            compare(w1, options.command, options.pairs, first=options.first)
 
 
 if __name__ == "__main__":
