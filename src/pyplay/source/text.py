@@ -16,7 +16,19 @@ _new, _text = str.__new__, str.__str__  # hot path: called for every string that
 _tuple: Any = tuple.__new__  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]
 
 
-class Trusted(str):
+class MarkedText(str):
+    """The base class of strings whose type says something about their text. No method passes that type on.
+
+    Jinja's sandbox runs `format` itself, and gives the result the type of the string that the method belongs to. A
+    host's text would become trusted that way. So these two methods belong to a plain copy.
+    """
+
+    __slots__ = ()
+    format: Any = property(lambda self: _text(self).format)
+    format_map: Any = property(lambda self: _text(self).format_map)
+
+
+class Trusted(MarkedText):
     """A string that the user wrote, with its `origin` (None if unknown). All `str` methods return plain strings."""
 
     __slots__ = ("origin",)

@@ -157,8 +157,9 @@ class JinjaEnvironment(SandboxedEnvironment):
                 if type(value) is Undefined and not is_lazy(obj):
                     return value
         result = super().call(context, obj, *args, **kwargs)
-        # If this was a method of a secret string, such as `split`, then its result is secret, too.
-        if self.owner.secrets and isinstance(text := getattr(obj, "__self__", None), str):
+        # If this was a method of a secret string, such as `split`, then its result is secret, too. The sandbox wraps
+        # the method `format`.
+        if self.owner.secrets and isinstance(text := getattr(getattr(obj, "__wrapped__", obj), "__self__", None), str):
             self.owner.secrets.derive((text, *args), result)
         return result
 

@@ -9,6 +9,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, NoReturn
 
+from pyplay.source.text import MarkedText
+
 if TYPE_CHECKING:
     from typing import Self
 
@@ -16,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultText
 
 
-class DecryptedText(str):
+class DecryptedText(MarkedText):
     """A decrypted inline value. It acts as a plain string, but keeps its ciphertext in `sealed` for `to_yaml`."""
 
     __slots__ = ("sealed",)
