@@ -111,3 +111,27 @@ def test_pip_imports_nothing_from_its_working_directory(module: RunModule, home:
     command = f"{sys.executable} -m venv --help"
     module("pip", name="a", chdir=home, virtualenv=home / "new", virtualenv_command=command)
     assert not (home / "ran").exists()
+
+
+@pytest.mark.parametrize("new_id", ["owner", "group"])
+@pytest.mark.parametrize(
+    ("name", "args", "mode"),
+    [
+        ("file", {"mode": "go-w"}, 0o755),
+        ("file", {"mode": "go-w", "state": "touch"}, 0o755),
+        ("lineinfile", {"line": "a"}, 0o755),
+        ("blockinfile", {"block": "a", "mode": "+x"}, 0o755),
+        ("replace", {"regexp": "b"}, 0o755),
+        ("file", {"mode": "u+s"}, 0o4755),
+        ("lineinfile", {"line": "a", "mode": "6755"}, 0o6755),
+    ],
+)
+def test_a_users_set_id_bits_do_not_pass_to_a_new_owner(
+    module: RunModule, home: Path, new_id: str, name: str, args: dict[str, Any], mode: int
+) -> None:
+    program = home / "program"
+    program.write_text("b\n")
+    os.chown(program, NOBODY, NOBODY)
+    program.chmod(0o6755)
+    assert module(name, path=program, **{**args, new_id: "0"})["changed"]
+    assert program.stat().st_mode & 0o7777 == mode

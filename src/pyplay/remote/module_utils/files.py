@@ -491,7 +491,7 @@ def _apply_mode(
 ) -> None:
     if wanted.mode is None or stat.S_ISLNK(file_stat.st_mode):
         return
-    mode = _mode(wanted, file_stat, display_path)
+    mode = _mode(wanted, file_stat, changes, display_path)
     old_mode = stat.S_IMODE(file_stat.st_mode)
     if mode != old_mode:
         changes.add("mode", format_mode(old_mode), format_mode(mode))
@@ -507,15 +507,24 @@ def _stat_now(path: str) -> object:
     return os.stat(path) if path.startswith(_PROC_FD) else os.lstat(path)
 
 
-def _mode(wanted: WantedAttributes, file_stat: object, display_path: str) -> int:
+def mode_after_chown(mode: int) -> int:
+    """Return the bits that a file keeps when it gets another owner or group. Source: chown(2)."""
+    return mode & ~(stat.S_ISUID | (stat.S_ISGID if mode & stat.S_IXGRP else 0))
+
+
+def _mode(wanted: WantedAttributes, file_stat: object, changes: Changes, display_path: str) -> int:
     """Return the permission bits that a file should get. `file_stat` is its stat result. Raises ModuleFailed.
 
-    If no mode is wanted, the file keeps its current bits.
+    If no mode is wanted, the file keeps its current bits. But if `changes` has a new owner or group, only the wanted
+    mode can set the setuid and setgid bits. Otherwise the former owner would get a program that runs as the new one.
     """
+    mode, is_directory = stat.S_IMODE(file_stat.st_mode), stat.S_ISDIR(file_stat.st_mode)
+    if not is_directory and ("owner" in changes.after or "group" in changes.after):
+        mode = mode_after_chown(mode)
     if wanted.mode is None:
-        return stat.S_IMODE(file_stat.st_mode)
+        return mode
     try:
-        return parse_mode(wanted.mode, file_stat.st_mode, stat.S_ISDIR(file_stat.st_mode))
+        return parse_mode(wanted.mode, mode, is_directory)
     except ModeError as error:
         return fail(display_path, str(error), details=str(error))
 
@@ -957,7 +966,7 @@ class Replacement:
         )
         _apply_owner(self.path, wanted, before, changes, True, self.path)
         _apply_mode(self.path, wanted, before, changes, True, self.path)
-        mode = _mode(wanted, before, self.path)
+        mode = _mode(wanted, before, changes, self.path)
         inherited_ids = [
             -1 if wanted.owner is not None else file_stat.st_uid,
             -1 if wanted.group is not None else file_stat.st_gid,

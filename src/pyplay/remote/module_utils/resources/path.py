@@ -92,7 +92,10 @@ def want_attributes(target, args):
     if mode_from_zero == modes.parse_mode(mode, 0o7777, directory):  # the result does not depend on the old mode
         target.wanted["mode"] = modes.format_mode(mode_from_zero)
     elif "mode" in before:
-        target.derived["mode"] = modes.format_mode(modes.parse_mode(mode, int(before["mode"], 8), directory))
+        old_mode, after = int(before["mode"], 8), dict(before, **dict(target.derived, **target.wanted))
+        if not directory and any(after.get(name) != before.get(name) for name in ("owner", "group")):
+            old_mode = files.mode_after_chown(old_mode)
+        target.derived["mode"] = modes.format_mode(modes.parse_mode(mode, old_mode, directory))
     else:
         target.unknown.append("mode")
 
