@@ -15,6 +15,7 @@ NAMES = [
 PATHS = ["../a", "/etc/a", " /a", "~/a", "~root", ".", "a/../../b", "$HOME", "1./etc/a", "a/. ./b", ["/a"], {"/a": 1}]
 PATHS += ["Host_vars", "fetched/db1", "vars/db/vault", "a vars/sidney", "/sid", "*", "db[12]", "x" * 300]
 PATHS += ["a ~", "a .", "a -rf", "'.''.'", '".""."']
+PATHS += ["a,.password,b", "a,password,b", "a:.hidden", "a:~"]  # `first_found` splits names at these characters
 SYNTAX = ["a;b", "a|b", "a&b", "`a`", "a>b", "a<b", "a\nb", "a\\", "a file=b", "-oProxyCommand", "{a,b}", "\ud800"]
 
 
@@ -54,4 +55,5 @@ def test_dates_and_addresses_are_names(name: str, key: str, honest: str) -> None
 
 def test_other_modules_may_use_a_standard_name_for_a_structure() -> None:
     facts = {"system": {"root": "/srv"}, "domain": ["example.com"]}
-    assert sanitize({"ansible_facts": {**facts, "kernel": {"a": "/../b"}}})["ansible_facts"] == facts
+    for text in ("/../b", "`a`", "';a;'", "a|b"):
+        assert sanitize({"ansible_facts": {**facts, "kernel": {"a": text}}})["ansible_facts"] == facts

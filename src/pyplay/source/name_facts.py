@@ -45,8 +45,12 @@ _NEVER_EMPTY = (
 )
 """Real systems always have these. An empty one would turn `{{ ansible_hostname }}/etc` into `/etc`."""
 _MAX_LENGTH = 255
-_NAME = late_pattern(r"(?:[\w .,:+~@#!%^()/\x80-\U0010ffff-]|(?<=\w)'(?=\w))*")
-"""The characters of a name. None of them starts a command in a shell, is a wildcard, or sets an option of a lookup."""
+_NAME = late_pattern(r"(?:[\w .:+~@#!%^()/\x80-\U0010ffff-]|(?<=\w)'(?=\w))*")
+"""The characters of a name. None of them starts a command in a shell, is a wildcard, or sets an option of a lookup.
+
+There is no comma, because `first_found` and other lists would make several names of one.
+"""
+_UNSAFE_IN_STRUCTURE = late_pattern(r"\.\.|[$`;|&<>]")
 _HOST_NAME = late_pattern(r"[\w.:+@()-]*")
 _WORD_WITH_SLASH = late_pattern(
     r"(?i)n/a|gnu/\w+|[\w.]*\w/(?:sid|ceres|unstable)|os/\d+|z/os|pr/sm|[\d.(]*\d(?:/\d+)+\)?"
@@ -69,7 +73,7 @@ def _is_harmless(name: str, value: Any) -> bool:
     if name in _NAME_KEYS:
         return not is_map(value) or all(_is_name(value.get(key)) for key in _NAME_KEYS[name])
     if not name.startswith("ansible_") and (is_map(value) or is_list(value)):  # perhaps another module's unrelated fact
-        return ".." not in str(value) and "$" not in str(value) and all(_is_name(str(member)) for member in value)
+        return not _UNSAFE_IN_STRUCTURE.search(str(value)) and all(_is_name(str(member)) for member in value)
     if name.endswith(_NEVER_EMPTY) and (value is None or not str(value).strip()):
         return False
     return _is_name(value) and (not name.endswith(_HOST_NAME_ENDINGS) or _HOST_NAME.fullmatch(str(value)) is not None)
@@ -79,8 +83,9 @@ def _is_name(value: Any) -> bool:
     text = str(value)
     if isinstance(value, (dict, list)) or len(text) > _MAX_LENGTH or not text.isprintable():
         return False
-    # In a command, each word is an argument of its own.
-    if any(word.startswith((".", "~", "-")) for word in text.split()) or ".." in text or not _NAME.fullmatch(text):
+    # In a command, each word is an argument of its own. In the `paths` of `first_found`, a colon starts another path.
+    words = text.replace(":", " ").split()
+    if any(word.startswith((".", "~", "-")) for word in words) or ".." in text or not _NAME.fullmatch(text):
         return False
     if _VARS_DIRECTORY.search(text):  # as in "{{ ansible_distribution }}/{{ ansible_distribution_version }}.yml"
         return False
