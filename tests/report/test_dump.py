@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyplay.report.dump import dump
+from pyplay.report.dump import dump, dump_utf8
 from pyplay.source.text import Trusted
 
 SCALARS: st.SearchStrategy[Any] = st.text() | st.booleans() | st.none() | st.integers() | st.just(Trusted("t"))
@@ -33,3 +33,8 @@ def test_times_are_shown_in_iso_form(other: dict[Any, Any]) -> None:
 )
 def test_the_output_matches_the_json_library(value: dict[str, Any], indent: int | None) -> None:
     assert dump(value, indent=indent) == json.dumps(value, indent=indent, sort_keys=True, ensure_ascii=False)
+
+
+def test_json_for_programs_cannot_control_a_terminal_or_split_a_line() -> None:
+    text = "ä\x1b\x9b\x85\u2028\udc80"
+    assert dump_utf8(text) == r'"ä\u001b\u009b\u0085\u2028\udc80"'

@@ -10,7 +10,7 @@ from typing import Any, cast
 from pyplay.startup.patterns import late_pattern
 
 _JSON_LITERALS: dict[Any, str] = {True: "true", False: "false", None: "null"}
-_SURROGATES = late_pattern("[\ud800-\udfff]")
+_UNSAFE = late_pattern("[\x80-\x9f\u2028\u2029\ud800-\udfff]")
 _FLAT_TYPES = frozenset({str, bool, type(None)})
 _MAX_DECIMAL_BITS = 4096  # longer numbers are shown in hexadecimal, because Python limits conversion to decimal
 
@@ -29,9 +29,12 @@ def dump(value: Any, *, indent: int | None = None, separators: tuple[str, str] |
 
 
 def dump_utf8(value: Any, *, indent: int | None = None, separators: tuple[str, str] | None = None) -> str:
-    """Return `value` as `dump` does, in valid UTF-8: lone surrogates become JSON escapes."""
+    """Return `value` as `dump` does, in valid UTF-8 that is safe to show and to split into lines.
+
+    Lone surrogates, control characters and line separators become JSON escapes.
+    """
     text = dump(value, indent=indent, separators=separators)
-    return text if text.isascii() else _SURROGATES.sub(lambda surrogate: f"\\u{ord(surrogate[0]):04x}", text)
+    return text if text.isascii() else _UNSAFE.sub(lambda match: f"\\u{ord(match[0]):04x}", text)
 
 
 def _dump_flat(value: dict[Any, Any], indent: str) -> str | None:

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from pyplay.engine.interactive.stepper import QuitRun
+from pyplay.engine.interactive.stepper import QuitRun, Stepper
 
 
 def once_failed(stage: Any) -> Any:
@@ -69,3 +69,10 @@ def test_quit_ends_the_run(stage: Any) -> None:
     stage.terminal.answers = ["q"]
     with pytest.raises(QuitRun):
         stage.run(["one"], "a", lambda h, t: "failed", strategy="debug")
+
+
+def test_a_task_name_cannot_control_the_terminal(stage: Any) -> None:
+    stage.terminal.answers = ["c", "y"]
+    stage.run(["one\x1b[2J"], "a", lambda h, t: "failed", strategy="debug")
+    Stepper(stage.terminal, active=True).confirm("one\x1b[2J")
+    assert [r"one\x1b[2J" in text for text in stage.terminal.shown] == [True, True]

@@ -10,6 +10,7 @@ from enum import Enum
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.render import escape
 from pyplay.engine.interactive.stepper import QuitRun
 from pyplay.source.text import Trusted
 from pyplay.startup.dataclass import replace
@@ -73,7 +74,7 @@ class Debugger:
         }
         while True:
             name = self._batch.renderer.name(self._original_task, self._result.host)
-            question = f"[{self._result.host}] TASK: {name} (debug)> "
+            question = escape(f"[{self._result.host}] TASK: {name} (debug)> ")
             if not self._terminal.interactive:
                 self._terminal.show(question)
                 return DebuggerChoice.CONTINUE
@@ -107,7 +108,7 @@ class Debugger:
         try:
             return repr(self._evaluate(expression))
         except AuthorError as error:
-            return str(error)
+            return escape(str(error))
 
     def _evaluate(self, expression: str) -> Any:
         context = self._batch.context
@@ -120,7 +121,7 @@ class Debugger:
         try:
             target[assignment["key"]] = self._evaluate(assignment["value"])
         except AuthorError as error:
-            self._terminal.show(str(error))
+            self._terminal.show(escape(str(error)))
 
     def _update(self) -> None:
         """Do nothing. The command exists for compatibility with Ansible; `_finish` always applies the changes."""

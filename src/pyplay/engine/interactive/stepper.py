@@ -29,7 +29,9 @@ class Stepper:
         """Whether to run the task `name`. Raises QuitRun on "quit" or if there is no answer."""
         if not self._active:
             return True
-        answer = self._terminal.ask(f"Perform task: {name} (N)o/(y)es/(c)ontinue/(q)uit: ", echo=True)
+        from pyplay.diagnostics.render import escape  # noqa: PLC0415  # few runs need it
+
+        answer = self._terminal.ask(f"Perform task: {escape(name)} (N)o/(y)es/(c)ontinue/(q)uit: ", echo=True)
         if answer is None:
             raise QuitRun("the end of input at the --step prompt")
         word = answer.strip().lower()
