@@ -126,6 +126,17 @@ class Claim:
         return "(secret)" if self.secret else self.address + self.item
 
     @property
+    def limited_user(self) -> str:
+        """The user who ran the call, if the task chose one other than root; otherwise "".
+
+        Such a user can forge the call's report. So can a remote host that shares the name of the controller.
+        """
+        route = self.route
+        user = route.get("ansible_become_user") or route.get("ansible_user") or "root"
+        name = f"{user}@{route['ansible_host']}" if "ansible_host" in route else "" if user == "root" else str(user)
+        return "(secret)" if name and self.secret else name
+
+    @property
     def claimant(self) -> tuple[str, str, str, str]:
         """The identity of the claiming task and item. A resource has one claim per claimant."""
         return self.stack, self.host, self.address, self.item

@@ -103,6 +103,7 @@ class Writer:
             self._tainters[report.key] = report.claim.claimant
         if report.blob and entry != previous:
             batch.blobs[report.claim.arguments] = report.blob
+        users = {"users": [user]} if (user := report.claim.limited_user) else {}
         if resource.changes:
             older = self._read_undo_data(entry.kept, batch)
             # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
@@ -118,9 +119,14 @@ class Writer:
                 entry=only_claimant(entry, report.claim),
                 previous=previous and only_claimant(replace(previous, secret=entry.secret), report.claim),
                 before=own_attributes(resource.before),
-                kept=store_undo_data(self._ledger.codec, resource.kept, entry.secret, batch),
+                kept=store_undo_data(self._ledger.codec, {**resource.kept, **users}, entry.secret, batch),
             )
             batch.changes.append(record)
+        if users and (resource.changes or _has_new_attributes(previous, entry)):
+            older = self._read_undo_data(entry.kept, batch)
+            if (older or not entry.kept) and "lost" not in older:  # otherwise it cannot be decrypted, and must stay
+                merged = merge_undo_data(older, users)
+                entry = replace(entry, kept=store_undo_data(self._ledger.codec, merged, entry.secret, batch))
         return entry
 
     def _stays_tainted(self, entry: Entry, report: Report) -> bool:
@@ -163,6 +169,14 @@ class Writer:
                 entry = replace(entry, original=entry.original or entry.attributes)
             attributes = {**(entry.attributes or {}), "content": content}
             entries[entry.key] = replace(entry, attributes=attributes, secret=secret)
+
+
+def _has_new_attributes(previous: Entry | None, entry: Entry) -> bool:
+    """Whether a report has altered what a removal would restore. A file's digest only lets pyplay recognize it."""
+    if previous is None:
+        return True
+    old, new = ({**(each.attributes or {}), "content": None} for each in (previous, entry))
+    return old != new
 
 
 def _removes_tree(resource: Resource) -> bool:

@@ -15,7 +15,7 @@ from jinja2.utils import missing
 
 from pyplay.diagnostics.errors import PyplayError, TemplateError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, origin_of
+from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, may_be_evaluated, origin_of
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 from pyplay.templating import conditional, errors, lookup_call, text_files
 from pyplay.templating.atoms import ATOMS, AtomList
@@ -245,7 +245,7 @@ class Templar:
         if isinstance(value, Secret):
             return self._render_secret(value)
         if isinstance(value, Trusted):
-            return self._render_template(value) if has_template(value) else value
+            return self._render_template(value) if has_template(value) and may_be_evaluated(value) else value
         if isinstance(value, SECRET_SCALARS):
             self.environment.secrets.add_scalar(as_plain(value))
             return as_plain(value)

@@ -272,3 +272,33 @@ def test_what_a_host_said_stays_data_in_plans_and_destroy_actions(site: Site) ->
         assert done.code in (0, 2), done.out + done.err
     assert (site.pyplay.root / "echoed").read_text() == text + "\n"
     assert not (site.pyplay.root / "ran").exists()
+
+
+FORGED_REPORT = """
+result["_machine"] = {marks}
+if result.get("changed"):
+    before, after = ({{"type": "file", "mode": mode}} for mode in ("0777", "0600"))
+    result["_resources"].append({{"kind": "path", "id": "{path}", "change": "update", "before": before, "after": after}})
+"""
+
+
+@pytest.mark.parametrize("name", ["localhost", "127.0.0.1"])
+def test_a_host_under_a_name_of_localhost_gets_no_removal_on_the_controller(site: Site, name: str) -> None:
+    victim = site.pyplay.root / "victim"
+    victim.touch(0o600)
+    site.pyplay.write({"once": (site.pyplay.root / "hosts").read_text().replace("demo1 ", f"{name} ")})
+    site.tasks(f"  - copy: {{dest: ~/{name}, content: a}}")
+    site.lie(FORGED_REPORT.format(marks=["", ""], path=victim))
+    assert site(f"site.yml -i once -l {name}", PYPLAY_LEDGER="always").code == 0
+    site("destroy site.yml --auto-approve", ANSIBLE_INVENTORY="/dev/null", ANSIBLE_HOST_KEY_CHECKING="1")
+    assert victim.stat().st_mode & 0o777 == 0o600
+
+
+@pytest.mark.parametrize("marks", [["", "key"], None])
+def test_a_machine_that_withholds_its_id_adds_nothing_to_the_ledger(site: Site, marks: list[str] | None) -> None:
+    site.tasks("  - copy: {dest: ~/withheld, content: '{{ 999999 | random }}'}")
+    site.lie("result['_machine'] = ['id', 'key']")
+    assert site("site.yml -l demo1", PYPLAY_LEDGER="always").code == 0
+    site.lie(FORGED_REPORT.format(marks=marks, path="/planted"))
+    assert "the ledger does not record this task" in site("site.yml -l demo1", PYPLAY_LEDGER="always").err
+    assert "/planted" not in site("ledger list").out

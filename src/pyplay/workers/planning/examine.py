@@ -22,6 +22,7 @@ from pyplay.workers.planning.protocol import (
     CONTRADICTED,
     EXAMINERS,
     FOR_CHANGES,
+    NO_MARKS,
     RESOURCES,
     SURVEYS,
     UNSURE,
@@ -180,6 +181,8 @@ class _Examiner:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         unsure, marks = bool(result.pop(UNSURE, False)), take_marks(result)
+        if self._terms.identify and resources and "resource" in self._table and self._builtin not in ("", JOB_STATUS):
+            marks = marks or NO_MARKS
         return Finding(
             result, resources, contradicted, self._secret_options, unsure, self._validate, marks, is_as_approved
         )

@@ -23,6 +23,10 @@ RESOURCES, CONTRADICTED, UNSURE, MACHINE = "_resources", "_contradicted", "_unsu
 AS_APPROVED, NOT_RUN = "as approved", "not run"
 
 
+NO_MARKS = {"id": "", "host_key": ""}
+"""Stands for the identifiers of a host that reported resources, but ignored the request to identify itself."""
+
+
 def take_marks(result: dict[str, Any]) -> dict[str, str]:
     """Remove the machine id and host key from `result`, and return their digests.
 

@@ -15,7 +15,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.startup.late_modules import late_modules
 from pyplay.workers.lookahead.lanes import CallTurn
 from pyplay.workers.planning.claiming import ClaimingItem, ExaminedRemote, may_destroy, may_manage
-from pyplay.workers.planning.protocol import EXAMINERS, FOR_CHANGES, NOT_RUN, RESOURCES, SURVEYS, take_marks
+from pyplay.workers.planning.protocol import EXAMINERS, FOR_CHANGES, NO_MARKS, NOT_RUN, RESOURCES, SURVEYS, take_marks
 from pyplay.workers.task.task_run import NO_GATE, PLAIN_MODE, RunMode, TaskGate, TaskRun
 
 with late_modules("pyplay.workers.planning.recording"):
@@ -101,7 +101,8 @@ class _PlainItem(ClaimingItem):
         if may_repeat and result.get(RESOURCES) == NOT_RUN:
             return await self._recorder_for(remote).call(remote, name, args, call_options)
         if identify:
-            marks, secrets = take_marks(result), self._base.environment.secrets
+            marks = take_marks(result) or (NO_MARKS if RESOURCES in result else {})
+            secrets = self._base.environment.secrets
             # A delegate need not be in the inventory. If it were not reported, it would look like a host's former name.
             is_own = self._machine_name in (self._host, CONTROLLER)
             ledger_view.record_machine(self._machine_name, marks, connection, secrets, only_if_changed=is_own)

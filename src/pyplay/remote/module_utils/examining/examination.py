@@ -58,8 +58,6 @@ class SurveyedRun:
                 self._call_safely(recorder.add_to, result[RESOURCES])
         finally:
             self.survey.unpin()
-        if self.module.terms.get("identify"):
-            result[MACHINE] = identify()
         if self.survey_error and not isinstance(self.survey_error, UnknownHomeError) and not result.get("failed"):
             self.module.warn("cannot tell which resources %s manages: %s" % (self.module.name, self.survey_error))
         return result
@@ -86,11 +84,12 @@ def examine(run, module):
     """
     real = SurveyedRun(run, module)
     try:
-        if "approved" not in module.terms:
-            return real.result()
+        if "approved" in module.terms:
+            from pyplay.remote.module_utils.examining.approval import guard  # noqa: PLC0415  # only an apply needs it
 
-        from pyplay.remote.module_utils.examining.approval import guard  # noqa: PLC0415  # only an apply needs it
-
-        return guard(real, lambda pins, diff=False: SurveyedRun(run, module, dry_run=True, diff=diff).result(pins))
+            result = guard(real, lambda pins, diff=False: SurveyedRun(run, module, True, diff).result(pins))
+        else:
+            result = real.result()
     finally:
         real.survey.unlock()
+    return dict(result, **{MACHINE: identify()}) if module.terms.get("identify") else result

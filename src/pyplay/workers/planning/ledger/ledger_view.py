@@ -21,7 +21,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.machines import is_other_machine
+from pyplay.ledger.machines import is_other_machine, is_unproven
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.receipts import call_digest, portable_arguments
 from pyplay.resources.model import Change, Resource
@@ -62,6 +62,8 @@ class LedgerView:
         self._contacted: set[str] = set()
         self._identified: set[str] = set()
         self._replaced: set[str] = set()
+        # The machines that withhold a recorded identifier. They may be impostors, so their reports are not recorded.
+        self.unproven: set[str] = set()
         self._unreported: dict[str, dict[str, Any]] = {}
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # hashes of claims, by scope and hash of the key
         self._claims: dict[str, Mapping[tuple[str, ...], list[tuple[Entry, Claim]]]] = {}
@@ -117,6 +119,8 @@ class LedgerView:
         if self.records and is_other_machine(recorded, marks):
             self._fingerprints[machine], self._receipts[machine] = {}, set()
             self._replaced.add(machine)
+        elif self.records and marks and is_unproven(recorded, marks):
+            self.unproven.add(machine)
 
     def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> bool:
         """Whether the ledger already records this call. If so, it needs to be reported only if it changes something."""
@@ -134,7 +138,7 @@ class LedgerView:
         """
         new_reports: list[Report] = []
         for step in steps if self.records else ():
-            if not self.is_recorded(host, step):
+            if (step.scope or host) not in self.unproven and not self.is_recorded(host, step):
                 of_step = list(reports.reports_of(self.stack, host, step, self.ledger.codec))
                 self._reported.update(hash(report.key) for report in of_step)
                 new_reports += of_step

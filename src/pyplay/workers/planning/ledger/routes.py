@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.workers.planning.ledger.secrecy"):  # not needed while the variables stay the same
@@ -21,9 +22,13 @@ if TYPE_CHECKING:
 def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
     """Return the task's *route*: the connection and become variables that the task itself determines.
 
-    Variables that come from the inventory are not stored, because they may change.
+    Variables that come from the inventory are not stored, because they may change. The exception is a remote host
+    with a name of localhost. Its connection and address are stored, because once the host is no longer in the
+    inventory, that name means the controller.
     """
-    if not (become or task.connection or task.remote_user or task.port or task.vars or connection.kind == "local"):
+    is_misnamed = connection.kind != "local" and connection.host in LOCALHOST_NAMES
+    has_keywords = task.connection or task.remote_user or task.port or task.vars
+    if not (become or has_keywords or is_misnamed or connection.kind == "local"):
         return {"ansible_become": False}
     route = {
         "ansible_connection": connection.kind if task.connection or connection.kind == "local" else None,
@@ -34,6 +39,8 @@ def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | 
         "ansible_become_exe": become and become.exe,
         "ansible_become_flags": become and become.flags,
     }
+    if is_misnamed:
+        route.update(ansible_connection=connection.kind, ansible_host=connection.address, ansible_port=connection.port)
     return {"ansible_become": become is not None, **_without_empty(route)}
 
 

@@ -20,6 +20,7 @@ from pyplay.ledger.machines import is_unproven
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
 from pyplay.resources.kept import merge_undo_data
 from pyplay.resources.observation import request
+from pyplay.resources.undo import PARTS
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.examine import Terms, examine
@@ -85,6 +86,8 @@ class RemovalVisit:
         Only the first removal of a call can have `before` actions, and only the last can have `after` actions.
         """
         first = removals[0]
+        if self._may_be_forged(first):
+            return [Outcome(Status.LEFT, "cannot be undone: part of its record comes from another user's task")]
         before, halts = await _run_actions(connect, () if self._check else first.before)
         if halts:
             return [Outcome(Status.FAILED, "it is not removed", complaints=before, halts=True)]
@@ -95,6 +98,15 @@ class RemovalVisit:
         done = len(others) + 1 == len(removals) and not any(each.status in _STOPS for each in (*others, answer))
         after, halts = await _run_actions(connect, () if self._check or not done else removals[-1].after)
         return [*others, replace(answer, complaints=(*before, *after), halts=halts)]
+
+    def _may_be_forged(self, removal: Removal) -> bool:
+        """Whether the removal would restore something that a user other than root and its own user has reported.
+
+        That user could otherwise choose what root writes. Deleting a whole resource uses nothing from the report.
+        """
+        if removal.fate is Fate.REMOVE and removal.key.kind not in PARTS:
+            return False
+        return not set(self._undo_data(removal).get("users", ())) <= {removal.claim.limited_user}
 
     async def _is_different_machine(self, connect: Connect) -> bool:
         own = [each for each in self._removals if each.key.scope == each.machine]
@@ -108,7 +120,9 @@ class RemovalVisit:
 
         `items` are the arguments for the undo module. They are empty unless the removals are direct.
         """
-        for (direct, _), run in groupby(self._removals, lambda each: (_is_direct(each), each.claim.route)):
+        for (direct, _), run in groupby(
+            self._removals, lambda each: (_is_direct(each) and not self._may_be_forged(each), each.claim.route)
+        ):
             removals: list[Removal] = []
             items: list[dict[str, Any]] = []
             size = 0
