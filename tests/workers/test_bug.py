@@ -38,3 +38,24 @@ def test_a_bug_is_reported(tmp_path: Path, more: list[str], traceback: Any) -> N
     assert f"please report this bug and attach {report}" in done.stdout
     assert "ZeroDivisionError: a bug" in report.read_text()
     assert ("Traceback" in done.stderr) is traceback
+
+
+def test_a_bug_outside_of_a_loop_item_fails_only_its_own_host(tmp_path: Path) -> None:
+    (tmp_path / "site.yml").write_text("- {hosts: all, gather_facts: false, tasks: [{debug: , loop: [1, 2]}]}")
+    broken = """
+        import sys
+        from pyplay.cli.main import main
+        from pyplay.workers.task.task_run import TaskRun
+
+        async def pause(self):
+            1 / (self._host != "a")
+
+        TaskRun._pause = pause
+        main(sys.argv[1:])
+    """
+    command = [sys.executable, "-c", dedent(broken), "site.yml", "-i", "a,b", "-f", "1"]
+    done = subprocess.run(
+        command, cwd=tmp_path, env={"HOME": str(tmp_path)}, capture_output=True, text=True, check=False
+    )
+    assert "Task failed: unexpected ZeroDivisionError" in done.stdout
+    assert "ok: [b] => (item=2)" in done.stdout

@@ -90,6 +90,11 @@ class ItemOutcome:
         self.include = None
 
 
+def unexpected_failure(error: Exception) -> dict[str, Any]:
+    """Return the result of a task that raised `error`, which no code expected. Call it while handling `error`."""
+    return outcome.failure(f"Task failed: unexpected {type(error).__name__}: {error}", exception=traceback.format_exc())
+
+
 def merge_outcomes(outcomes: Sequence[ItemOutcome]) -> ItemOutcome:
     """Merge the display and notification fields of `outcomes`. The last delegate is the one shown."""
     delegated = next((item_outcome for item_outcome in reversed(outcomes) if item_outcome.delegate), None)
@@ -157,9 +162,7 @@ class ItemRun:
         try:
             self._outcome.result = await self._result()
         except Exception as error:  # noqa: BLE001  # the top-level handler of a host's task
-            self._outcome.result = outcome.failure(
-                f"Task failed: unexpected {type(error).__name__}: {error}", exception=traceback.format_exc()
-            )
+            self._outcome.result = unexpected_failure(error)
         add_notices(self._outcome.result, self._base.take_notices())
         self._expose_result(self._outcome.result)
         task = self._task

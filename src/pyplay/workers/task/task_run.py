@@ -21,7 +21,7 @@ from pyplay.workers.contract import outcome
 from pyplay.workers.contract.messages import ItemResult, Round, TaskResult
 from pyplay.workers.contract.values import add_notices, author_failure, explain, number
 from pyplay.workers.task.gate import Gate
-from pyplay.workers.task.item_run import ItemOutcome, ItemRun, LoopState, merge_outcomes
+from pyplay.workers.task.item_run import ItemOutcome, ItemRun, LoopState, merge_outcomes, unexpected_failure
 from pyplay.workers.task.keywords import delegate_of, first_false, flag, lenient_flag
 from pyplay.workers.task.loops import Loop, evaluate_loop, has_loop
 from pyplay.workers.task.projections import TASK, project, projections, reads_own_result, task_variable
@@ -138,6 +138,8 @@ class TaskRun:
             result, label = await self._run()
         except AuthorError as error:
             result, label = author_failure(error), None
+        except Exception as error:  # noqa: BLE001  # a host's data may cause it, and must not end the worker's other hosts
+            result, label = unexpected_failure(error), None
         return await self._finish(result, label)
 
     async def _run(self) -> tuple[dict[str, Any], Any]:
