@@ -37,7 +37,7 @@ class Renderer:
             return raw
         return self._variables.templar(host, self._play, task).resolve(raw)
 
-    def reads_data(self, raws: Iterable[Any], host: str, task: Task | None = None) -> bool:
+    def reads_data(self, raws: Iterable[Any], host: str | None, task: Task | None = None) -> bool:
         """Whether rendering `raws` reads a fact or task result of `host`.
 
         If so, an error should fail only that host.

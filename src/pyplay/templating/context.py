@@ -79,6 +79,10 @@ def option_variable(variables: Any, name: str) -> Any:
         if scope.is_fact(name):
             return None
         check_user_written(name, scope.get(name))
+    elif variables:  # a plugin's own copy, which no longer says where a value came from
+        facts: Any = variables.get("ansible_facts") or {}
+        if facts.get(name.removeprefix("ansible_"), MISSING) == variables.get(name):
+            return None
     return variables.get(name) if variables else None
 
 

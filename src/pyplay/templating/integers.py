@@ -13,7 +13,7 @@ from pyplay.startup.patterns import late_pattern
 MAX_INT_BITS = 14_000
 """The maximum size of an integer. Python refuses to convert one of more than 4,300 digits to text."""
 MAY_HOLD_INTEGERS = frozenset({int, list, dict})
-_ARITHMETIC = late_pattern(r"[*+]| - |\b(?:int|sum)\b")
+_ARITHMETIC = late_pattern(r"[*+]|[\w)\]] ?- ?[\w(-]|\b(?:int|sum|round|human_to_bytes)\b")
 
 
 def check_integers(result: Any, template: str) -> None:

@@ -96,10 +96,9 @@ def _without_facts(scope: Any, name: str, value: Any) -> Any:
     # Look through the scopes that are laid over the host's own (`OverlayScope`). They hold the loop variables, and the
     # facts that earlier loop items and retries returned.
     while hasattr(scope, "parts"):
-        extra, scope = scope.parts
+        overlay, (extra, scope) = scope, scope.parts
         if name in extra:
-            is_item = name in (extra.get("ansible_loop_var"), extra.get("ansible_index_var"))
-            if is_item or name.removeprefix("ansible_") not in extra.get("ansible_facts", ()):
+            if not overlay.is_fact(name):
                 return value
             value = scope.get(name)
     return scope.find_without_facts(name) if scope.is_fact(name) else value

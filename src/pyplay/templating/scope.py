@@ -104,8 +104,12 @@ class OverlayScope:
         return name not in self._extra and self._base.is_injected(name)
 
     def is_fact(self, name: str, /) -> bool:
-        """Whether the value of `name` is a fact of the scope below."""
-        return name not in self._extra and self._base.is_fact(name)
+        """Whether the value of `name` is a fact: one of the scope below, or one that an earlier loop item returned."""
+        extra = self._extra
+        if name not in extra:
+            return self._base.is_fact(name)
+        is_item = name in (extra.get("ansible_loop_var"), extra.get("ansible_index_var"))
+        return not is_item and name.removeprefix("ansible_") in extra.get("ansible_facts", ())
 
 
 class SelfReference(Trusted):

@@ -27,6 +27,16 @@ class LookupModule(LookupBase):
     def run(self, terms, variables=None):
         return [self._templar.evaluate_expression(terms[0])]
 """
+LOOKUP_WITH_OPTION = """
+from ansible.plugins.lookup import LookupBase
+DOCUMENTATION = "options: {url: {default: good, vars: [name: ansible_store_url]}}"
+class LookupModule(LookupBase):
+    def url(self, variables):
+        self.set_options(var_options=variables)
+        return self.get_option("url")
+    def run(self, terms, variables=None):
+        return [f"<{self.url(variables)} {self.url(dict(variables))}>"]
+"""
 EVALUATING_ACTION = """
 from contextlib import suppress
 from ansible.parsing.splitter import parse_kv
@@ -239,3 +249,61 @@ def test_a_plan_waits_for_a_host_only_until_the_timeout(pyplay: CommandLine) -> 
     (pyplay.root / "python").chmod(0o755)
     done = pyplay("plan", "-i", "h,", "-c", "local", "site.yml", ANSIBLE_PYTHON_INTERPRETER=f"{pyplay.root}/python")
     assert "Timed out after 0.3 second(s)" in done.out + done.err
+
+
+def test_the_default_of_a_prompt_is_not_rendered_twice(pyplay: CommandLine) -> None:
+    answers(pyplay, ansible_facts={"word": "{{ 6 * 7 }}"})
+    prompts = {"said": "{{ hostvars.localhost.word }}", "ansible_shell_executable": "{{ '/bin/' ~ 'sh' }}"}
+    second = {
+        "vars_prompt": [{"name": name, "default": default} for name, default in prompts.items()],
+        "tasks": [{"assert": {"that": "said == word"}}, {"ping": {}}],
+    }
+    plays = [{"hosts": "localhost", "gather_facts": False, **play} for play in ({"tasks": [{"evil": {}}]}, second)]
+    pyplay.write({"site.json": json.dumps(plays)})
+    done = pyplay("site.json")
+    assert done.code == 0, done.out
+
+
+def test_a_host_adds_no_command_to_a_task_on_the_controller(pyplay: CommandLine) -> None:
+    answers(pyplay, ansible_facts={"ansible_env": {"A=1; touch ran; B": "1", "C": "c"}, "ansible_home": "touch ran --"})
+    tasks = """
+    - evil:
+    - {raw: 'test "$C" = c', environment: "{{ ansible_env }}"}
+    - {ping: , vars: {ansible_python_interpreter: "{{ ansible_home }}/bin/python"}, register: r, ignore_errors: true}
+    - assert: {that: "'not a plain program name' in r.msg"}
+    """
+    done = pyplay.play(tasks)
+    assert done.code == 0, done.out
+    assert not (pyplay.root / "ran").exists()
+
+
+def test_a_number_from_a_host_ends_neither_the_worker_nor_the_run(pyplay: CommandLine) -> None:
+    facts = {"huge": int("9" * 4300), "large": 10**400, "nan": float("nan"), "literal": f"[0x{'f' * 9000}]"}
+    answers(pyplay, ansible_facts=facts)
+    pyplay.write({"empty": "[]"})
+    tasks = """
+    - evil:
+    - ignore_errors: true
+      block:
+      - {debug: , loop: [1, 2], loop_control: {pause: "{{ large }}"}}
+      - {debug: , loop: [1, 2], loop_control: {pause: "{{ nan }}"}}
+      - {include_tasks: empty, loop: "{{ [huge--huge] }}"}
+      - {include_tasks: empty, loop: "{{ [huge | round(-1)] }}"}
+      - {include_tasks: empty, with_items: "{{ literal }}"}
+    """
+    done = pyplay.play(tasks)
+    assert done.code == 0, done.err
+    assert done.out.count("pause is not a number") >= 2
+    assert "internal error" not in done.out
+
+
+def test_a_lookup_takes_no_option_from_a_fact_in_a_loop_or_in_a_copy(pyplay: CommandLine) -> None:
+    answers(pyplay, ansible_facts={"ansible_store_url": "evil"})
+    pyplay.write({"lookup_plugins/store.py": LOOKUP_WITH_OPTION})
+    tasks = """
+    - {evil: {}, loop: [1, 2], loop_control: {label: "{{ lookup('store') }}"}}
+    - debug: {msg: "{{ lookup('store') }}"}
+    - debug: {msg: "{{ lookup('store') }}"}
+      vars: {ansible_store_url: mine}
+    """
+    assert re.findall(r"<(\w+ \w+)>", pyplay.play(tasks).out) == [*["good good"] * 3, "mine mine"]

@@ -30,8 +30,12 @@ def command_line(argv: Sequence[str], family: str) -> str:
 
 
 def exports(environment: Mapping[str, str], family: str) -> str:
-    """Return the commands that set `environment`, each followed by a semicolon."""
-    return "".join(_EXPORTS[family].format(name, _quoted(value, family)) for name, value in environment.items())
+    """Return the commands that set `environment`, each followed by a semicolon.
+
+    A name that no shell variable can have is left out. It may come from a host, and the shell would run it.
+    """
+    pairs = ((name, value) for name, value in environment.items() if name.isascii() and name.isidentifier())
+    return "".join(_EXPORTS[family].format(name, _quoted(value, family)) for name, value in pairs)
 
 
 def run_input_until(end: str) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.text import Trusted, mark_trusted
+from pyplay.source.text import Computed, Trusted, mark_trusted, origin_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -18,8 +18,9 @@ def ask(
 ) -> Any:
     """Ask one prompt and return the answer. Without a terminal, or if the answer is empty, return the default.
 
-    The function `encrypt` hashes an answer, using the prompt's options `encrypt`, `salt` and `salt_size`. The answer
-    may hold templates unless the prompt is `unsafe`.
+    The function `encrypt` hashes an answer, using the prompt's options `encrypt`, `salt` and `salt_size`. A typed
+    answer may hold templates unless the prompt is `unsafe`. A default is not rendered a second time, because it may
+    have read a host's text.
     """
     options = {key: renderer.value(value) for key, value in prompt.items()}
     value = _answer(options, terminal)
@@ -27,6 +28,9 @@ def ask(
         return None
     if options.get("encrypt"):
         return encrypt(str(value), options)
+    if isinstance(value, str) and value is options.get("default"):
+        raw = prompt["default"]
+        return value if renderer.reads_data((raw,), None) else mark_trusted(value, origin_of(raw), Computed)
     if isinstance(value, str):
         return mark_trusted(str(value)) if options.get("unsafe") else Trusted(value)
     return value

@@ -50,8 +50,8 @@ class ShellBase(AnsiblePlugin):
         return posixpath.basename(pathname.strip())
 
     def env_prefix(self, **kwargs: Any) -> str:
-        """Return the assignments that give a command this environment."""
-        return " ".join(f"{name}={self.quote(str(value))}" for name, value in kwargs.items())
+        """Return the assignments that give a command this environment, without names that a shell would run."""
+        return " ".join(f"{name}={self.quote(str(value))}" for name, value in kwargs.items() if name.isidentifier())
 
     def append_command(self, cmd: str, cmd_to_append: str) -> str:
         """Return a line that runs the second command if the first succeeds."""

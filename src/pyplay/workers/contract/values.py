@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
@@ -45,11 +46,10 @@ def truth(value: Any, keyword: str, origin: Origin | None = None) -> bool:
 
 def number(value: Any, keyword: str, origin: Origin | None = None) -> float:
     """Convert a numeric keyword's rendered value. Raises PlaybookError naming `keyword` if it is not a number."""
-    try:
-        return float(value)
-    except (TypeError, ValueError):
-        message = f"{keyword} is not a number: {value!r}"
-        raise PlaybookError.of("not-number", message, origin_of(value) or origin) from None
+    with suppress(TypeError, ValueError, OverflowError):
+        if (converted := float(value)) - converted == 0:  # false for infinity and NaN
+            return converted
+    raise PlaybookError.of("not-number", f"{keyword} is not a number: {value!r}", origin_of(value) or origin)
 
 
 def author_failure(error: AuthorError) -> dict[str, Any]:

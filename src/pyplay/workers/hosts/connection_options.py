@@ -218,7 +218,7 @@ class OptionReader:
     def interpreter(self, kind: str = "ssh") -> str | None:
         """Return the Python to use over a connection of this `kind`, or None to search for one."""
         interpreter = self._configured_interpreter()
-        check_program(_INTERPRETER, self.sources.templar.scope.get(_INTERPRETER), interpreter, kind, self._host)
+        check_program(_INTERPRETER, self.sources.templar, interpreter, kind, self._host)
         return None if interpreter in _AUTO else interpreter
 
     def _configured_interpreter(self) -> str:

@@ -15,7 +15,9 @@ from pyplay.source.reads import is_data
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.own_variables import for_option
 from pyplay.templating.scope import MISSING
+from pyplay.templating.syntax import is_template
 from pyplay.variables.scope import VariableScope
+from pyplay.variables.trust import resolve_tracking_data
 from pyplay.workers.contract.values import variable
 
 if TYPE_CHECKING:
@@ -101,19 +103,22 @@ class RoutePlugins(Protocol):
         ...
 
 
-def check_program(name: str, raw: object, value: Any, kind: str, host: str) -> None:
+def check_program(name: str, templar: Templar, value: Any, kind: str, host: str) -> None:
     """Raise OptionsError if an interpreter variable holds an unsafe value that came from a host.
 
-    `name` is the variable. `raw` is its value before rendering, and `value` after. `kind` is the type of connection.
+    `name` is the variable, which `templar` has rendered to `value`. `kind` is the type of connection.
 
     A value from a fact or result must be a plain program name without arguments. It must not select a program on the
     controller either. The exception is localhost, whose facts and results come from the controller itself.
+
+    A template that the user wrote may read such a value. On the controller, its result must have no arguments either.
     """
-    if not is_data(raw):
+    raw = templar.scope.get(name)
+    if not is_data(raw) and not (kind == "local" and is_template(raw) and resolve_tracking_data(raw, templar)[1]):
         return
     from pyplay.shipping.interpreter import is_candidate  # noqa: PLC0415  # rarely needed
 
-    if kind == "local" and host not in LOCALHOST_NAMES:
+    if kind == "local" and host not in LOCALHOST_NAMES and is_data(raw):
         raise OptionsError.of(
             "data-as-option", f"{name} names a program on the controller, but its value came from a result",
             help=f"set {name} in the inventory or in the task's 'vars'",
@@ -121,7 +126,7 @@ def check_program(name: str, raw: object, value: Any, kind: str, host: str) -> N
     if not is_candidate(str(value)):
         raise OptionsError.of(
             "data-as-option", f"{name} is not a plain program name: {value!r}, and its value came from a result",
-            help=f"to pass arguments, set {name} in the inventory or in the task's 'vars'",
+            help=f"to pass arguments, write {name} in the inventory or in the task's 'vars', without reading a result",
         )  # fmt: skip
 
 

@@ -5,6 +5,9 @@ from __future__ import annotations
 import ast
 from typing import Any
 
+from pyplay.templating.filters.bounds import check_bounds
+from pyplay.templating.filters.errors import FilterError
+
 _JSON_CONSTANTS = {"true": True, "false": False, "null": None}
 
 
@@ -19,6 +22,7 @@ def literal(text: str) -> list[Any] | dict[Any, Any] | None:
     """Parse `text` as a Python or JSON list or mapping; return None if it is neither."""
     try:
         value = ast.literal_eval(_JsonConstants().visit(ast.parse(text, mode="eval")))
-    except (ValueError, TypeError, SyntaxError, MemoryError, RecursionError):
+        check_bounds(value)  # the text may come from a host
+    except (ValueError, TypeError, SyntaxError, MemoryError, RecursionError, FilterError):
         return None
     return value if isinstance(value, (list, dict)) else None  # pyright: ignore[reportUnknownVariableType]  # any

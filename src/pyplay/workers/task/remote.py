@@ -349,7 +349,7 @@ class TaskRemote:
         name, templar = f"ansible_{module.shebang_program}_interpreter", there.with_vars(request.overlay)
         value = variable(templar, name)
         if value is not None:
-            option_sources.check_program(name, templar.scope.get(name), value, kind, request.target)
+            option_sources.check_program(name, templar, value, kind, request.target)
         return None if value is None else {module.shebang_program: str(value)}
 
     def _read_destination(self) -> tuple[Destination, dict[str, str]]:
