@@ -277,7 +277,8 @@ def test_what_a_host_said_stays_data_in_plans_and_destroy_actions(site: Site) ->
 FORGED_REPORT = """
 result["_machine"] = {marks}
 if result.get("changed"):
-    before, after = ({{"type": "file", "mode": mode}} for mode in ("0777", "0600"))
+    owner = result["owner"]
+    before, after = ({{"type": "file", "owner": owner, "mode": mode}} for mode in ("0777", "0600"))
     result["_resources"].append({{"kind": "path", "id": "{path}", "change": "update", "before": before, "after": after}})
 """
 
@@ -290,7 +291,7 @@ def test_a_host_under_a_name_of_localhost_gets_no_removal_on_the_controller(site
     site.tasks(f"  - copy: {{dest: ~/{name}, content: a}}")
     site.lie(FORGED_REPORT.format(marks=["", ""], path=victim))
     assert site(f"site.yml -i once -l {name}", PYPLAY_LEDGER="always").code == 0
-    site("destroy site.yml --auto-approve", ANSIBLE_INVENTORY="/dev/null", ANSIBLE_HOST_KEY_CHECKING="1")
+    site("destroy site.yml --auto-approve", ANSIBLE_INVENTORY="/dev/null")
     assert victim.stat().st_mode & 0o777 == 0o600
 
 
