@@ -89,6 +89,14 @@ def test_inheritance_and_imports(templar: Templar, tmp_path: Path) -> None:
     assert templar.render_text("{% from 'm.j2' import hi with context %}{{ hi(1) }}") == "hi 1 A 5"
 
 
+def test_an_imported_file_keeps_its_variables_only_within_one_rendering(templar: Templar, tmp_path: Path) -> None:
+    (tmp_path / "m.j2").write_text(
+        "{% set seen = [] %}{% macro count() %}{{ seen.append(0) or seen | length }}{% endmacro %}"
+    )
+    text = "{% import 'm.j2' as a %}{% from 'm.j2' import count %}{{ a.count() }} {{ count() }}"
+    assert [templar.render_text(text), templar.render_text(text)] == ["1 2", "1 2"]
+
+
 def test_a_newline_at_the_end_of_an_included_file_is_left_out(templar: Templar, tmp_path: Path) -> None:
     (tmp_path / "w.txt").write_text("w\n\n")
     assert templar.render_text("{% include 'w.txt' %}!\n\n") == "w\n!\n\n"

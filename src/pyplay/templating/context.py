@@ -180,6 +180,18 @@ class ScopedTemplate(jinja2.Template):
         del shared  # nothing is copied either way
         return derive(self.environment, self.name, self.blocks, vars, locals)
 
+    def _get_default_module(self, ctx: Context | None = None) -> Any:
+        """Return this file as a module, for `import`.
+
+        Jinja would keep the module for ever. But macros can change its variables, and the next rendering must not see
+        those changes.
+        """
+        del ctx  # all templates have the same globals
+        imports = cast("Any", self.environment).owner.state.imports
+        if self not in imports:
+            imports[self] = self.make_module()
+        return imports[self]
+
     def open(self, templar: Renderer, local: dict[str, Any] | None = None) -> Iterator[Any]:
         """Render the template with the variables of `templar`, yielding the output part by part."""
         context = ScopeContext(self.environment, local or {}, self.name, self.blocks, None, templar)

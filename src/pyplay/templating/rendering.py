@@ -39,6 +39,7 @@ class RenderState(threading.local):
         template: The text of the innermost template.
         sink: The list that collects warnings for the outermost template.
         templar: The templar whose search path is used to find included and imported files.
+        imports: The files that the current template has imported, as Jinja's modules.
     """
 
     def __init__(self, secrets: SecretTexts) -> None:
@@ -47,6 +48,7 @@ class RenderState(threading.local):
         self.template = ""
         self.sink: list[Diagnostic] | None = None
         self.templar: Renderer | None = None
+        self.imports: dict[jinja2.Template, Any] = {}
         self._depth = self._failures = 0
 
     def enter(self, template: str, notices: list[Diagnostic]) -> str:
@@ -74,12 +76,13 @@ class RenderState(threading.local):
 
     @contextmanager
     def loading_for(self, templar: Renderer) -> Generator[None]:
-        """Use the search path of `templar` to find included files while the `with` block runs."""
-        outer, self.templar = self.templar, templar
+        """During the block, find included files on the search path of `templar`, and import files afresh."""
+        outer = self.templar, self.imports
+        self.templar, self.imports = templar, {}
         try:
             yield
         finally:
-            self.templar = outer
+            self.templar, self.imports = outer
 
 
 class CompiledFile(Protocol):
