@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import json
+import re
 import shlex
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
@@ -54,6 +55,20 @@ def test_a_vault_value_is_decrypted_when_it_is_used_and_remembered(make_templar:
     assert templar.condition(Trusted("v | length == 19"))
     assert "not used" not in list(environment.secrets)
     assert environment.secrets.mask("it is deep {{ n }} secret.") == f"it is {MASK}."
+
+
+def test_a_secret_that_another_thread_adds_while_the_pattern_is_compiled_is_masked() -> None:
+    secrets = SecretTexts()
+    secrets.add("first secret")
+
+    def compile_slowly(pattern: str, compile_now: Callable[[str], Any] = re.compile) -> Any:
+        secrets.add("second secret")
+        return compile_now(pattern)
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(re, "compile", compile_slowly)
+        secrets.mask("text")
+    assert secrets.mask("a second secret") == f"a {MASK}"
 
 
 def test_text_of_an_encrypted_file_is_a_template_as_in_any_file(make_templar: Callable[..., Templar]) -> None:

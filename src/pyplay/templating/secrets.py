@@ -206,16 +206,32 @@ class SecretTexts:
         - The text is a `SecretWord`.
         - The text contains an older secret.
         """
-        if (
+        is_stale = (
             self._pattern is None
             or isinstance(text, SecretWord)
             or len(self._pending_forms) > MAX_PENDING_FORMS
             or self._mask_literals(text) != text
-        ):
+        )
+        self._pattern_secrets.append(text)  # first, so that `_compile` notices it in another thread
+        if is_stale:
             self._pattern = None
         else:
             self._pending_forms.update(dict.fromkeys(forms.forms_of(text)))
-        self._pattern_secrets.append(text)
+
+    def _compile(self) -> re.Pattern[str]:
+        """Return a new pattern. It is kept for later, unless another thread has added a secret meanwhile."""
+        self._pending_forms.clear()
+        secrets = self._pattern_secrets.copy()
+        spellings = {
+            form for secret in secrets if not isinstance(secret, SecretWord) for form in forms.forms_of(secret)
+        }
+        words = [forms.word_pattern(secret) for secret in secrets if isinstance(secret, SecretWord)]
+        pattern = self._pattern = re.compile(
+            "|".join([*([forms.alternation_pattern(spellings)] if spellings else []), *words]) or "(?!)"
+        )
+        if len(self._pattern_secrets) != len(secrets):
+            self._pattern = None
+        return pattern
 
     def derive(self, arguments: Iterable[Any], result: Any) -> None:
         """If any of the `arguments` of a call contains a secret, add the new strings in its `result` as secrets.
@@ -313,23 +329,14 @@ class SecretTexts:
             return text
         if isinstance(text, short.SecretPair):
             return MASK if text in self._texts else text
-        if self._pattern is None or (self._index and self._pending_forms):
-            self._pending_forms.clear()
-            spellings = {
-                form
-                for secret in self._pattern_secrets
-                if not isinstance(secret, SecretWord)
-                for form in forms.forms_of(secret)
-            }
-            words = [forms.word_pattern(secret) for secret in self._pattern_secrets if isinstance(secret, SecretWord)]
-            self._pattern = re.compile(
-                "|".join([*([forms.alternation_pattern(spellings)] if spellings else []), *words]) or "(?!)"
-            )
-        spans = _spans_of(self._pending_forms, text) if self._pending_forms else []
-        match = self._pattern.search(text)
+        pattern = self._pattern  # a template in another thread may add a secret at any moment
+        if pattern is None or (self._index and self._pending_forms):
+            pattern = self._compile()
+        spans = _spans_of(list(self._pending_forms), text) if self._pending_forms else []
+        match = pattern.search(text)
         while match:  # secrets may overlap, and a host can choose one that covers only the start of another
             spans.append(match.span())
-            match = self._pattern.search(text, match.start() + 1)
+            match = pattern.search(text, match.start() + 1)
         if self._index:
             spans += self._index.spans(text)
         if spans:
