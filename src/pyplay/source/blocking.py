@@ -8,14 +8,21 @@ to be slow. The worker then evaluates the template again in a thread; see `worke
 from __future__ import annotations
 
 from contextvars import ContextVar
-from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
 T = TypeVar("T")
-_UNDO_STEPS: ContextVar[list[Callable[[], None]] | None] = ContextVar("undo_steps", default=None)
-"""What to undo if the current attempt is aborted, or None outside of `without_blocking`."""
+
+
+class _Attempt(list["Callable[[], None]"]):
+    """One call of `without_blocking`. Its items are the steps that undo it."""
+
+    is_slow = was_interrupted = False
+
+
+_ATTEMPT: ContextVar[_Attempt | None] = ContextVar("attempt", default=None)
 
 
 class BlockingLookup(BaseException):
@@ -31,18 +38,18 @@ class SlowRendering(BlockingLookup):
 
 def without_blocking(function: Callable[..., T], *args: Any) -> T:
     """Return `function(*args)`. Raises BlockingLookup if the function is slow, or is about to do something slow."""
-    steps: list[Callable[[], None]] = []
-    token = _UNDO_STEPS.set(steps)
+    attempt = _Attempt()
+    token = _ATTEMPT.set(attempt)
     try:
         value = function(*args)
-        if _interrupted in steps:  # a plugin has swallowed the exception, so the value may be wrong
+        if attempt.was_interrupted:  # a plugin has swallowed the exception, so the value may be wrong
             raise SlowRendering
     except BlockingLookup:
-        for step in steps:
+        for step in attempt:
             step()
         raise
     finally:
-        _UNDO_STEPS.reset(token)
+        _ATTEMPT.reset(token)
     return value
 
 
@@ -52,23 +59,25 @@ def require_thread() -> None:
         raise BlockingLookup
 
 
-def interrupt() -> NoReturn:
-    """Abort the current attempt of `without_blocking`, because it is slow."""
-    undo_if_aborted(_interrupted)
-    raise SlowRendering
+def mark_slow() -> None:
+    """Within `without_blocking`, make the next call of `interrupt_if_slow` abort the attempt."""
+    if (attempt := _ATTEMPT.get()) is not None:
+        attempt.is_slow = True
+
+
+def interrupt_if_slow() -> None:
+    """Raise SlowRendering if the current attempt of `without_blocking` was marked as slow."""
+    if (attempt := _ATTEMPT.get()) is not None and attempt.is_slow:
+        attempt.was_interrupted = True
+        raise SlowRendering
 
 
 def undo_if_aborted(step: Callable[[], None]) -> None:
     """Within `without_blocking`, have `step` called if the attempt is aborted."""
-    steps = _UNDO_STEPS.get()
-    if steps is not None:
-        steps.append(step)
+    if (attempt := _ATTEMPT.get()) is not None:
+        attempt.append(step)
 
 
 def must_not_block() -> bool:
     """Whether the caller runs within `without_blocking`."""
-    return _UNDO_STEPS.get() is not None
-
-
-def _interrupted() -> None:
-    """Mark an attempt as interrupted, by being one of its steps."""
+    return _ATTEMPT.get() is not None

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import functools
 import itertools
 import time
 from typing import TYPE_CHECKING, Any
@@ -20,9 +21,9 @@ from pyplay.templating.environment import TemplateEnvironment
 from pyplay.templating.filters.regex import regex_search
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
-from pyplay.templating.watch import RenderWatch
+from pyplay.templating.watch import SLOW_SECONDS, RenderWatch
 from pyplay.workers.lookahead.guard import NotAhead, refuse_ahead, running_ahead
-from pyplay.workers.task.evaluate import Evaluator
+from pyplay.workers.task.evaluate import Evaluator, seconds_on_loop
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -50,8 +51,8 @@ def swallow(_: object) -> str:
     return "interrupted"
 
 
-def render(text: str) -> Any:
-    filters = {"regex_search": regex_search, "spin": spin, "swallow": swallow}
+def render(text: str, **plugins: Callable[..., Any]) -> Any:
+    filters = {"regex_search": regex_search, "spin": spin, "swallow": swallow, **plugins}
     templar = Templar(TemplateEnvironment(Settings(), filters=filters), MapScope(DATA))
     return templar.resolve(Trusted(text, Origin("site.yml", 7, 3)))
 
@@ -129,7 +130,28 @@ def test_waiting_does_not_count_as_computing() -> None:
 
 
 def test_the_value_of_a_plugin_that_swallows_the_interruption_is_not_used() -> None:
-    assert watched(lambda evaluator: evaluator.run(render, "{{ 1 | swallow }}"))[0] == "complete"
+    assert watched(lambda evaluator: evaluator.run(render, "{{ 1 | swallow }}"), limit=0.3)[0] == "complete"
+
+
+def test_a_slow_plugin_is_interrupted_only_between_two_calls() -> None:
+    calls: list[str] = []
+
+    def plugin(value: int) -> int:
+        calls.append("began" if must_not_block() else "began in a thread")
+        deadline = time.thread_time() + 2 * SLOW_SECONDS
+        while must_not_block() and time.thread_time() < deadline:
+            sum(range(10_000))
+        calls.append("ended")
+        return value + 1
+
+    call = functools.partial(render, "{{ 1 | plugin | plugin }}", plugin=plugin)
+    assert watched(lambda evaluator: evaluator.run(call), limit=120)[0] == 3
+    assert calls == ["began", "ended", *["began in a thread", "ended"] * 2]
+
+
+@pytest.mark.parametrize(("limit", "seconds"), [(0, 0), (1, 1), (60, 5), (120, 5), (1200, 50)])
+def test_the_limit_on_the_event_loop_follows_template_timeout(limit: float, seconds: float) -> None:
+    assert seconds_on_loop(limit) == seconds
 
 
 def test_many_quick_renderings_let_the_loop_run() -> None:

@@ -18,6 +18,7 @@ from jinja2 import filters as jinja_filters
 from jinja2 import tests as jinja_tests
 
 from pyplay.diagnostics.errors import PyplayError
+from pyplay.source.blocking import interrupt_if_slow
 from pyplay.source.outside import view
 from pyplay.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
 from pyplay.templating.atoms import ATOMS
@@ -136,6 +137,7 @@ def wrap_function(
         if name in _SHALLOW_FUNCTIONS and function is _JINJA_FUNCTIONS[name]
         else _argument_preparer(name, function)
     )
+    run = function if is_builtin_function(function) else functools.partial(call_plugin, function)
 
     @functools.wraps(function)
     def call(*args: Any, **kwargs: Any) -> Any:
@@ -144,8 +146,8 @@ def wrap_function(
                 # `default` must not hide a vault value that could not be decrypted.
                 if args and type(args[0]) is Sealed and not is_marked_lazy:
                     args[0].fail()
-                return args[0] if args and is_failed(args[0]) else function(*args, **kwargs)
-            result = function(
+                return args[0] if args and is_failed(args[0]) else run(*args, **kwargs)
+            result = run(
                 *[arg if type(arg) in ATOMS else prepare(arg) for arg in args],
                 **{key: prepare(arg) for key, arg in kwargs.items()} if kwargs else {},
             )
@@ -165,6 +167,15 @@ def wrap_function(
     if mark is not None:
         setattr(call, _PASS_ARG, mark)
     return call
+
+
+def call_plugin(function: Function, /, *args: Any, **kwargs: Any) -> Any:
+    """Call a third party's filter or test. `templating.watch` looks for this function on the stack.
+
+    A plugin that is interrupted may keep a half-filled cache. So a slow rendering is aborted here, between two calls.
+    """
+    interrupt_if_slow()
+    return function(*args, **kwargs)
 
 
 def _splits_text(name: str, args: tuple[Any, ...], secrets: SecretTexts) -> bool:

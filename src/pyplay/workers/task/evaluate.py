@@ -7,7 +7,7 @@ That is safe, because rendering has no side effects before its first lookup. A r
 repeated in a thread, too (`templating.watch`).
 
 Some values, such as names, are rendered without the `Evaluator`. They cannot be retried, so their lookups run on the
-loop, and they fail after computing for `MAX_SECONDS_ON_LOOP`.
+loop, and they have a lower time limit (`seconds_on_loop`).
 """
 
 from __future__ import annotations
@@ -30,7 +30,6 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 
-MAX_SECONDS_ON_LOOP = 5
 _TICKS_PER_TURN = 2  # many quick renderings in a row let the event loop run after about 0.1 s
 _PAUSE_SECONDS = 0.001
 
@@ -95,6 +94,11 @@ class GuardedLookup:
             raise BlockingLookup
 
 
+def seconds_on_loop(limit: float) -> float:
+    """Return how long one template may hold up the event loop, if `template_timeout` is `limit`. 0 means no limit."""
+    return max(min(limit, 5), limit / 24)
+
+
 class Evaluator:
     """Runs rendering functions on the event loop, or in a thread if they may block or are slow.
 
@@ -124,7 +128,7 @@ class Evaluator:
             self._ticks += 1
             self.is_overdue = self._ticks > _TICKS_PER_TURN
 
-        return RenderWatch(MAX_SECONDS_ON_LOOP, adjustable=False, on_tick=on_tick).watching()
+        return RenderWatch(seconds_on_loop(self._limit), on_tick=on_tick).watching()
 
     async def run(self, function: Callable[..., T], *args: Any) -> T:
         """Return `function(*args)`. The function may be aborted in a template or a lookup, and then called again."""
