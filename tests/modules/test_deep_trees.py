@@ -5,6 +5,9 @@ from __future__ import annotations
 import os
 import resource
 import subprocess
+import sys
+import tarfile
+import traceback
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -56,6 +59,26 @@ def test_find_reports_where_paths_become_too_long(module: RunModule, tmp_path: P
     result = module("find", paths=[str(tmp_path / "deep")], recurse=True)
     assert result["examined"] > 1500
     assert list(result["skipped_paths"].values()) == ["cannot be searched: File name too long"]
+
+
+@pytest.mark.parametrize("name", ["copy", "unarchive"])
+def test_modules_that_recurse_say_that_a_tree_is_too_deep(module: RunModule, tmp_path: Path, name: str) -> None:
+    os.close(nest(tmp_path / "deep", 150))
+    (tmp_path / "deep").joinpath(*"d" * 150, "new").touch()
+    with tarfile.open(tmp_path / "deep.tar", "w") as archive:
+        archive.add(tmp_path / "deep", "deep")
+    (tmp_path / "dest").mkdir()
+    os.close(nest(tmp_path / "dest/deep", 150))
+    src = tmp_path / ("deep" if name == "copy" else "deep.tar")
+    assert module(name, src=src, dest=tmp_path / "dest", remote_src=True, check=True)["changed"]  # imports everything
+    limit = sys.getrecursionlimit()
+    sys.setrecursionlimit(len(traceback.extract_stack()) + 100)
+    try:
+        result = module(name, src=src, dest=tmp_path / "dest", remote_src=True)
+    finally:
+        sys.setrecursionlimit(limit)
+    assert result["msg"].endswith(f"{src}: its directories are nested too deeply")
+    assert {path.name for path in (tmp_path / "dest").iterdir()} == {"deep"}  # no temporary files
 
 
 def test_file_reaches_directories_below_those_that_stay_open(module: RunModule, tmp_path: Path) -> None:

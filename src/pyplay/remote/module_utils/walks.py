@@ -9,6 +9,7 @@ import os
 
 _OPEN_DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 _MAX_OPEN_LEVELS = 32
+_NO_DIRECTORY = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP, errno.EMLINK)  # FreeBSD reports a symlink as EMLINK
 
 
 class Descent:
@@ -63,7 +64,7 @@ def entries(top: str, skip_unreadable: bool = False) -> object:
 
     Symlinks are not followed, not even `top`. Raises OSError, but not for a directory that disappears meanwhile.
     """
-    tolerated = (errno.ENOENT, errno.ENOTDIR, errno.ELOOP) + ((errno.EACCES, errno.EPERM) if skip_unreadable else ())
+    tolerated = _NO_DIRECTORY + ((errno.EACCES, errno.EPERM) if skip_unreadable else ())
     try:
         top_fd = os.open(top, _OPEN_DIRECTORY)
     except OSError as error:
