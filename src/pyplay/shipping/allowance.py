@@ -18,26 +18,30 @@ _SEPARATORS = b",[{\\\n\r\v\f\x1c\x1d\x1e\x85\xa8\xa9"
 
 def cost_of(output: bytes) -> int:
     """Return an estimate of the memory that a host's `output` takes once it is parsed."""
-    return len(output) + VALUE_COST * (len(output) - len(output.translate(None, _SEPARATORS)))
+    separators = len(output) - len(output.translate(None, _SEPARATORS))
+    return len(output) + VALUE_COST * (separators - output.count(b'\\"'))  # an escaped quote starts nothing
 
 
 class Allowance:
-    """How much more one host may send. `mebibytes` is the setting `max_host_data`; 0 means no limit."""
+    """How much more one host may send. `mebibytes` is the setting `max_host_data`; 0 means no limit.
 
-    __slots__ = ("_mebibytes", "_used")
+    `used` is the number of bytes counted so far.
+    """
+
+    __slots__ = ("_mebibytes", "used")
 
     def __init__(self, mebibytes: int = 0) -> None:
-        self._mebibytes, self._used = mebibytes, 0
+        self._mebibytes, self.used = mebibytes, 0
 
     def take(self, size: int) -> None:
         """Count `size` bytes. If they do not fit, raise RunnerError instead."""
-        if 0 < self._mebibytes << 20 < self._used + size:
+        if 0 < self._mebibytes << 20 < self.used + size:
             raise RunnerError(
                 f"this host's results and loop items add up to more than {self._mebibytes} MiB of memory in this run; "
                 "write large output to a file and fetch it, or raise max_host_data"
             )
-        self._used += size
+        self.used += size
 
     def give_back(self, size: int) -> None:
-        """Stop counting `size` bytes that were thrown away, so that the host can still run its `rescue` tasks."""
-        self._used -= size
+        """Stop counting `size` bytes that were thrown away."""
+        self.used -= size

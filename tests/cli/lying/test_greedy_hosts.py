@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from pyplay.shipping.allowance import VALUE_COST, cost_of
+
 if TYPE_CHECKING:
     from conftest import CommandLine
 
@@ -39,6 +41,18 @@ def run(pyplay: CommandLine, tasks: list[dict[str, Any]], **environ: str) -> str
 )
 def test_results_may_not_add_up_without_limit(pyplay: CommandLine, tasks: list[dict[str, Any]]) -> None:
     assert "more than 1 MiB of memory in this run" in run(pyplay, tasks, PYPLAY_MAX_HOST_DATA="1")
+
+
+@pytest.mark.slow
+def test_the_attempts_that_until_throws_away_do_not_add_up(pyplay: CommandLine) -> None:
+    task = {"command": "seq 5000", "register": "said", "until": "said.attempts == 8", "retries": 9, "delay": 0}
+    pyplay.write({"site.json": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": [task]}])})
+    assert "failed=0" in pyplay("site.json", "-i", "a,", "-c", "local", PYPLAY_MAX_HOST_DATA="1").out
+
+
+def test_quotes_in_output_do_not_count_as_values() -> None:
+    output = json.dumps({"stdout": '"a" "b"\n"c"'}).encode()
+    assert cost_of(output) == len(output) + 2 * VALUE_COST
 
 
 @pytest.mark.slow

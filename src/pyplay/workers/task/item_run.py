@@ -283,9 +283,9 @@ class ItemRun:
 
     async def _attempts(self, attempts: int) -> dict[str, Any]:
         """Run the action up to `attempts` times, until it succeeds or `until` holds."""
-        attempt = 0
+        attempt, allowance = 0, self._context.allowance_of(self._host)
         while True:
-            attempt += 1
+            attempt, used_before = attempt + 1, allowance.used
             result, final = await self._attempt()
             if final:
                 return result
@@ -303,6 +303,8 @@ class ItemRun:
                 explained = result.get("msg") or "_ansible_verbose_always" in result  # debug shows only its output
                 message = {} if explained else {"msg": _until_message(self._task.until, attempts - 1)}
                 return {**result, "failed": True, "attempts": attempts - 1, **message}
+            if not result.get("ansible_facts"):  # facts stay, but the next attempt replaces everything else
+                allowance.give_back(allowance.used - used_before)
             retried = {**result, "retries": attempts - 1}
             self._on_retry(replace(self._outcome, result=retried))
             await self._context.sleep(await self._context.evaluator.run(delay_of, self.templar(), self._task))
