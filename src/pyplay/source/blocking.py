@@ -20,6 +20,7 @@ class _Attempt(list["Callable[[], None]"]):
     """One call of `without_blocking`. Its items are the steps that undo it."""
 
     is_slow = was_interrupted = False
+    is_repeatable = True
 
 
 _ATTEMPT: ContextVar[_Attempt | None] = ContextVar("attempt", default=None)
@@ -36,9 +37,14 @@ class SlowRendering(BlockingLookup):
     """A template has computed for too long on the event loop."""
 
 
-def without_blocking(function: Callable[..., T], *args: Any) -> T:
-    """Return `function(*args)`. Raises BlockingLookup if the function is slow, or is about to do something slow."""
+def without_blocking(function: Callable[..., T], *args: Any, repeatable: bool = True) -> T:
+    """Return `function(*args)`. Raises BlockingLookup if the function is slow, or is about to do something slow.
+
+    If the caller cannot repeat the call in a thread, it sets `repeatable` to false. Being slow then does not abort it.
+    """
     attempt = _Attempt()
+    if not repeatable:
+        attempt.is_repeatable = False
     token = _ATTEMPT.set(attempt)
     try:
         value = function(*args)
@@ -76,6 +82,11 @@ def undo_if_aborted(step: Callable[[], None]) -> None:
     """Within `without_blocking`, have `step` called if the attempt is aborted."""
     if (attempt := _ATTEMPT.get()) is not None:
         attempt.append(step)
+
+
+def is_repeatable() -> bool:
+    """Whether the caller runs within `without_blocking`, and would be run again in a thread."""
+    return (attempt := _ATTEMPT.get()) is not None and attempt.is_repeatable
 
 
 def must_not_block() -> bool:

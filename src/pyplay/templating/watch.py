@@ -16,7 +16,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.diagnostics.errors import TemplateError
-from pyplay.source.blocking import interrupt_if_slow, mark_slow, must_not_block, without_blocking
+from pyplay.source.blocking import interrupt_if_slow, is_repeatable, mark_slow, without_blocking
 from pyplay.source.text import origin_of
 from pyplay.templating.compiler.calls import call_plugin
 
@@ -49,6 +49,7 @@ _STATEFUL_MODULES = (
     "pyplay.templating.secrecy.",
     "pyplay.templating.secrets",
     "pyplay.variables.store",
+    "subprocess",
 )
 """Code that changes shared state. Nothing that it calls is interrupted, since the change would be left half done."""
 
@@ -151,7 +152,7 @@ class RenderWatch:
             return
         seconds = time.thread_time() - self._began
         is_over_limit = 0 < self._limit <= seconds
-        if not must_not_block():
+        if not is_repeatable():
             if is_over_limit:
                 raise too_slow(self._limit, rendering.origin)
         elif seconds >= SLOW_SECONDS or rendering.origin in self._slow_origins:

@@ -14,7 +14,7 @@ import pytest
 from pyplay.diagnostics.errors import TemplateError
 from pyplay.diagnostics.model import Origin
 from pyplay.plan.snapshot.occasions import Occasion
-from pyplay.source.blocking import must_not_block, require_thread
+from pyplay.source.blocking import must_not_block, require_thread, without_blocking
 from pyplay.source.settings import Settings
 from pyplay.source.text import Trusted
 from pyplay.templating.environment import TemplateEnvironment
@@ -123,6 +123,12 @@ def test_a_cancelled_task_stops_its_thread() -> None:
 def test_a_template_that_cannot_leave_the_main_thread_is_stopped_there(text: str) -> None:
     with RenderWatch(0.05).watching(), pytest.raises(TemplateError, match="was stopped"):
         render(text)
+
+
+def test_a_slow_rendering_that_would_not_be_repeated_goes_on_until_the_limit() -> None:
+    """A plan renders the arguments of an undecided task in this way. Its verdict must not depend on timing."""
+    with RenderWatch(2 * SLOW_SECONDS).watching(), pytest.raises(TemplateError, match="was stopped"):
+        without_blocking(render, ENDLESS["loops"], repeatable=False)
 
 
 def test_waiting_does_not_count_as_computing() -> None:

@@ -190,7 +190,9 @@ class PlannedItem(ProbedItem):
         """
         if self._arguments is None and self._position != WHOLE_TASK:
             with suppress(AuthorError, BlockingLookup):
-                self._arguments = without_blocking(render_arguments, self._task, self.templar(), self._context.names)
+                self._arguments = without_blocking(
+                    render_arguments, self._task, self.templar(), self._context.names, repeatable=False
+                )
         return self._arguments or {}
 
     def _set_unknown(self, names: list[str], unknown: Unknown) -> None:
