@@ -16,20 +16,23 @@ from collections import Counter
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Mapping, Sequence
 
     from pyplay.ledger.codec import Codec
     from pyplay.ledger.model import Entry
 
-_CONTROLLER_SPECIFIC = ("_source", "_diff_limit")
 _SCALARS = frozenset({bool, int, type(None)})
 _dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True, default=str, check_circular=False).encode
 
 
 def portable_arguments(args: Mapping[str, Any]) -> dict[str, Any]:
     """Return `args` without the ones that differ between checkouts of a project, such as local paths."""
-    dropped = (*_CONTROLLER_SPECIFIC, "src") if "_source" in args else _CONTROLLER_SPECIFIC
+    dropped = _local_names(args)
     return {name: value for name, value in args.items() if name not in dropped}
+
+
+def _local_names(args: Mapping[str, Any]) -> set[str]:
+    return {"_source", "_diff_limit", "src"} if "_source" in args else {"_diff_limit"}
 
 
 def call_digest(codec: Codec, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> str:
@@ -38,9 +41,8 @@ def call_digest(codec: Codec, caller: Sequence[str], module: str, args: Mapping[
     `caller` identifies the host, task and loop item that make the call (see `plan/reports.py`). A plain run computes
     this for every call, so only values that need it are encoded as JSON.
     """
-    args = portable_arguments(args) if "_source" in args or "_diff_limit" in args else args
     try:
-        names = sorted(args)
+        names = sorted(args.keys() - _local_names(args) if "_source" in args or "_diff_limit" in args else args)
         values = [value if isinstance(value := args[name], str) else _tagged(value) for name in names]
         text = "\0".join([*caller, module, *names, *values])
     except TypeError:  # keys that cannot be sorted
@@ -65,15 +67,15 @@ def valid_receipts(entry: Entry) -> str:
     return " ".join(f"{_stack_tag(claim.stack)}:{claim.receipt}" for claim in valid)
 
 
-def recorded_calls(rows: Iterable[str], stack: str) -> set[str]:
+def recorded_calls(receipts: str, stack: str) -> set[str]:
     """Return the digests of the calls of `stack` that are fully recorded.
 
-    `rows` holds the result of `valid_receipts` for each entry. A call is fully recorded if each of its resources has a
-    valid receipt.
+    `receipts` holds the results of `valid_receipts` for all entries of a scope, separated by spaces. A call is fully
+    recorded if each of its resources has a valid receipt.
     """
-    fields, wanted = " ".join(rows).replace(":", " ").split(), _stack_tag(stack)
-    counts = Counter(zip(fields[::3], fields[1::3], fields[2::3], strict=True))
-    return {digest for (tag, digest, resources), count in counts.items() if tag == wanted and count >= int(resources)}
+    tag, counts = _stack_tag(stack), Counter(receipts.split())
+    fields = zip([receipt.split(":") for receipt in counts], counts.values(), strict=True)
+    return {digest for (of, digest, needed), count in fields if of == tag and (needed == "1" or count >= int(needed))}
 
 
 def _stack_tag(stack: str) -> str:

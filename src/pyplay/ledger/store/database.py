@@ -20,6 +20,7 @@ class Database(ABC):
 
     NOW: str  # seconds since 1970, by the database's clock
     BYTES: str  # the type of a binary column
+    JOIN_TEXTS: str  # the aggregate function that joins texts with a separator
     CLUSTERED: str  # the suffix of CREATE TABLE that stores rows in key order
     HAS_SCHEMA: str  # returns a row if the ledger's tables exist
     ERRORS: tuple[type[Exception], ...]

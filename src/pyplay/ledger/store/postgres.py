@@ -22,6 +22,7 @@ class Postgres(Database):
 
     NOW = "extract(epoch FROM clock_timestamp())"
     BYTES = "BYTEA"
+    JOIN_TEXTS = "string_agg"
     CLUSTERED = ""
     HAS_SCHEMA = "SELECT 1 FROM pg_tables WHERE tablename = 'pyplay_schema' AND schemaname = current_schema()"
     ERRORS = (psycopg.Error,)

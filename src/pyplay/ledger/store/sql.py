@@ -95,8 +95,8 @@ class SqlLedger:
 
     def recorded_calls(self, scope: str, stack: str) -> set[str]:
         """Return the digests of the module calls of `stack` that are already recorded in `scope`."""
-        rows = self._select("receipts", "entries", "AND scope = ?", scope)
-        return recorded_calls([receipts for (receipts,) in rows], stack)
+        rows = self._select(f"{self.database.JOIN_TEXTS}(receipts, ' ')", "entries", "AND scope = ?", scope)
+        return recorded_calls(rows[0][0] or "", stack) if rows else set()
 
     def stacks(self) -> list[str]:
         """Return the stacks that have ever had a claim."""

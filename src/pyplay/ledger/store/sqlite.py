@@ -26,6 +26,7 @@ class Sqlite(Database):
 
     NOW = "((julianday('now') - 2440587.5) * 86400.0)"
     BYTES = "BLOB"
+    JOIN_TEXTS = "group_concat"
     CLUSTERED = "WITHOUT ROWID"
     HAS_SCHEMA = "SELECT 1 FROM sqlite_master WHERE name = 'pyplay_schema'"
     ERRORS = (sqlite3.Error, OSError)

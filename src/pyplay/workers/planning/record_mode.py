@@ -64,10 +64,16 @@ class _PlainTask(TaskRun):
         return super()._finish(result, label, **fields)
 
 
+class _NeedsRecording(Exception):  # noqa: N818  # a normal outcome, not an error
+    """A call cannot take the fast path. It has not been sent."""
+
+
 class _PlainItem(ClaimingItem):
     """An item that creates a `Step` (a summary of its calls) only if it may have something new for the ledger."""
 
     _recorder: recording.CallRecorder | None = None
+    _identifies: bool  # whether the current call asks the host for its machine id
+    _may_repeat: bool  # whether the current call may be sent a second time
 
     async def run(self) -> ItemOutcome:
         """Run the item, and add its step to the outcome if a call was recorded."""
@@ -82,35 +88,58 @@ class _PlainItem(ClaimingItem):
     async def _call_module(
         self, remote: TaskRemote, name: str, args: Mapping[str, Any], **call_options: Any
     ) -> dict[str, Any]:
-        ledger_view, (connection, become) = self._context.ledger_view, await remote.route()
-        self._take_route(connection, become)
+        try:
+            examiner = partial(self._prepare_fast_call, remote, name, args)
+            result = await remote.module(name, args, examiner=examiner, **call_options)
+        except _NeedsRecording:
+            return await self._recorder_for(remote).call(remote, name, args, call_options)
+        if self._identifies or RESOURCES in result:
+            return await self._take_report(remote, name, args, result, call_options)
+        return result
+
+    def _prepare_fast_call(
+        self, remote: TaskRemote, name: str, args: Mapping[str, Any], module: BuiltModule, builder: ModuleBuilder
+    ) -> tuple[BuiltModule, dict[str, Any] | None]:
+        """Act as the `Examiner` of a call on the fast path. Raises _NeedsRecording if the call cannot take it."""
+        ledger_view, destination = self._context.ledger_view, remote.destination
+        self._take_route(destination.connection, destination.become)
         if (
-            self._task.async_seconds
+            not module.builtin
+            or "resource" not in (module.options or ())
+            or self._task.async_seconds
             or (may_destroy(args) and ledger_view.lifecycle.protections(self._machine_name))
             or not self._has_receipt(ledger_view, name, args)
-            or not (module := remote.build(name)).builtin
-            or "resource" not in (module.options or ())
         ):
-            return await self._recorder_for(remote).call(remote, name, args, call_options)
-        identify = not ledger_view.is_identified(self._machine_name)
+            raise _NeedsRecording
+        self._identifies = not ledger_view.is_identified(self._machine_name)
         # With look-ahead, later calls may already have been sent. The call must not be repeated then, because it would
         # run after them.
-        may_repeat = self._gate is NO_GATE or not isinstance(self._gate, CallTurn)
-        examiner = _examiner(identify=identify, may_repeat=may_repeat)
-        result = await remote.module(name, args, examiner=examiner, **call_options)
-        if may_repeat and result.get(RESOURCES) == NOT_RUN:
+        self._may_repeat = self._gate is NO_GATE or not isinstance(self._gate, CallTurn)
+        return _examiner(identify=self._identifies, may_repeat=self._may_repeat)(module, builder)
+
+    async def _take_report(
+        self,
+        remote: TaskRemote,
+        name: str,
+        args: Mapping[str, Any],
+        result: dict[str, Any],
+        call_options: Mapping[str, Any],
+    ) -> dict[str, Any]:
+        """Process what the host reported about its machine and the call's resources, and return the call's result."""
+        if self._may_repeat and result.get(RESOURCES) == NOT_RUN:
             return await self._recorder_for(remote).call(remote, name, args, call_options)
-        if identify:
-            marks = take_marks(result) or (NO_MARKS if RESOURCES in result else {})
+        if self._identifies:
+            ledger_view, machine = self._context.ledger_view, self._machine_name
             secrets = self._base.environment.secrets
+            marks = take_marks(result) or (NO_MARKS if RESOURCES in result else {})
             # A delegate need not be in the inventory. If it were not reported, it would look like a host's former name.
-            is_own = self._machine_name in (self._host, CONTROLLER)
-            ledger_view.record_machine(self._machine_name, marks, connection, secrets, only_if_changed=is_own)
-            self._outcome.identified_machine = self._machine_name
-            if RESOURCES not in result and ledger_view.is_replaced(self._machine_name):
+            is_own = machine in (self._host, CONTROLLER)
+            ledger_view.record_machine(machine, marks, remote.destination.connection, secrets, only_if_changed=is_own)
+            self._outcome.identified_machine = machine
+            if RESOURCES not in result and ledger_view.is_replaced(machine):
                 await self._recorder_for(remote).record_unchanged(remote, name, args, call_options)
         if RESOURCES in result:
-            self._recorder_for(remote).take_report(module, name, args, result, call_options)
+            self._recorder_for(remote).take_report(remote.build(name), name, args, result, call_options)
         return result
 
     def _recorder_for(self, remote: TaskRemote) -> recording.CallRecorder:

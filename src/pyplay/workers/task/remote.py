@@ -135,8 +135,8 @@ class TaskRemote:
     ) -> dict[str, Any]:
         """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
         module = self.build(name)
-        module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
         destination = await self._prepare()
+        module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
         self._check_lost()
         gate = self._request.gate
         gate.before_call(module, destination, args)
@@ -201,6 +201,12 @@ class TaskRemote:
     def request(self) -> RemoteRequest:
         """The request that this remote was created for."""
         return self._request
+
+    @property
+    def destination(self) -> Destination:
+        """Where and as whom the task runs. Read it only after a call has resolved it, as in an `Examiner`."""
+        assert self._destination is not None  # noqa: S101  # see above
+        return self._destination
 
     @property
     def environment(self) -> Mapping[str, str]:
