@@ -194,8 +194,8 @@ def test_an_address_from_data_cannot_hold_shell_syntax(pyplay: CommandLine, addr
     )
     shown, left = start(pyplay, {"word": address}, tasks)
     assert left == []
-    if name == "ansible_host" or address != "x y":
-        assert "contains shell syntax or starts with '-'" in shown
+    is_two_words = name == "ansible_user" and address == "x y"
+    assert ("contains a space" if is_two_words else "contains shell syntax or starts with '-'") in shown
 
 
 def test_a_host_cannot_set_magic_variables(pyplay: CommandLine) -> None:

@@ -205,6 +205,8 @@ def _remote_path(path: str, login: Mapping[str, Any], *, with_user: bool) -> str
     host = str(login["host"])
     host = f"[{host}]" if ":" in host else host
     user = f"{login['user']}@" if with_user and login.get("user") else ""
+    if ":" in user or "/" in user + host:  # rsync would see another host, or a local path
+        raise ActionFailed(f"rsync cannot log in as {user}{host}: a user cannot contain ':' or '/', nor an address '/'")
     return f"{user}{host}:{path}"
 
 

@@ -7,6 +7,8 @@ import re
 import sys
 from typing import TYPE_CHECKING, Any
 
+import pytest
+
 if TYPE_CHECKING:
     from conftest import CommandLine
 
@@ -307,3 +309,14 @@ def test_a_lookup_takes_no_option_from_a_fact_in_a_loop_or_in_a_copy(pyplay: Com
       vars: {ansible_store_url: mine}
     """
     assert re.findall(r"<(\w+ \w+)>", pyplay.play(tasks).out) == [*["good good"] * 3, "mine mine"]
+
+
+@pytest.mark.parametrize("directory", ["jösé", "a b"])
+def test_a_local_interpreter_may_be_in_any_directory(pyplay: CommandLine, directory: str) -> None:
+    (pyplay.root / directory).mkdir()
+    (pyplay.root / directory / "python").symlink_to(sys.executable)
+    done = pyplay.play(f"""
+    - {{command: "echo {{{{ playbook_dir }}}}", register: home}}
+    - {{ping: , vars: {{ansible_python_interpreter: "{{{{ home.stdout }}}}/{directory}/python"}}}}
+    """)
+    assert done.code == 0, done.out + done.err

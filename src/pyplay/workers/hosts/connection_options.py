@@ -28,12 +28,22 @@ from pyplay.connection.login.names import check_login
 from pyplay.connection.login.shells import shell_family
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.shipping.interpreter import CANDIDATES, is_candidate
+from pyplay.source.reads import is_data
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract.values import number, truth
 from pyplay.workers.hosts.become_options import method_name, read_become
 from pyplay.workers.hosts.engine_settings import EngineSettings
-from pyplay.workers.hosts.option_sources import OptionSources, RoutePlugins, check_program, first, secret, text, texts
+from pyplay.workers.hosts.option_sources import (
+    OptionSources,
+    RoutePlugins,
+    check_program,
+    check_user_with_spaces,
+    first,
+    secret,
+    text,
+    texts,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -160,6 +170,8 @@ class OptionReader:
         address = str(read("ansible_host", "ansible_ssh_host") or self._host)
         user = text(self._user())
         check_login(self._host, address, user)
+        if user is not None and " " in user:
+            check_user_with_spaces(self.sources, user)
         checking = read("ansible_host_key_checking", "ansible_ssh_host_key_checking")
         return ConnectionOptions(
             kind=kind,
@@ -218,7 +230,11 @@ class OptionReader:
     def interpreter(self, kind: str = "ssh") -> str | None:
         """Return the Python to use over a connection of this `kind`, or None to search for one."""
         interpreter = self._configured_interpreter()
-        check_program(_INTERPRETER, self.sources.templar, interpreter, kind, self._host)
+        templar = self.sources.templar
+        is_file = kind == "local" and interpreter.startswith("/") and os.path.isfile(interpreter)  # noqa: PTH113  # a string
+        if is_file and not is_data(templar.scope.get(_INTERPRETER)):
+            return shlex.quote(interpreter)  # one word, whatever characters its directories have
+        check_program(_INTERPRETER, templar, interpreter, kind, self._host)
         return None if interpreter in _AUTO else interpreter
 
     def _configured_interpreter(self) -> str:

@@ -130,6 +130,16 @@ def check_program(name: str, templar: Templar, value: Any, kind: str, host: str)
         )  # fmt: skip
 
 
+def check_user_with_spaces(sources: OptionSources, user: str) -> None:
+    """Raise OptionsError if the login `user` came from a host. As `%r` of a proxy command, each word is an argument."""
+    raws = (*map(sources.templar.scope.get, ("ansible_user", "ansible_ssh_user")), sources.task.remote_user)
+    if any(isinstance(raw, str) and resolve_tracking_data(raw, sources.templar)[1] for raw in raws):
+        raise OptionsError.of(
+            "bad-login", f"{sources.host}: the user {user!r} contains a space, and its value came from a result",
+            help="set ansible_user in the inventory or in 'vars', without reading a result",
+        )  # fmt: skip
+
+
 def first(*values: Any) -> Any:
     """Return the first value that is not None."""
     return next((value for value in values if value is not None), None)

@@ -1,0 +1,19 @@
+"""A user name may come from a host, and becomes the `%r` of a proxy command."""
+
+from __future__ import annotations
+
+import pytest
+
+from pyplay.connection.login.names import check_login
+from pyplay.diagnostics.errors import OptionsError
+
+
+@pytest.mark.parametrize("user", ["a-b", "CORP\\a", "John Doe", "machine$", "machine$@corp", "a@b:c", "José"])
+def test_real_names_are_accepted(user: str) -> None:
+    check_login("host", "address", user)
+
+
+@pytest.mark.parametrize("user", ["a -oX=b", "a \\-oX=b", "\\-oX=b", "a$IFS-oX=b", "a $@-oX=b", "a *", "$HOME", "a\\"])
+def test_no_word_becomes_an_option_or_a_variable(user: str) -> None:
+    with pytest.raises(OptionsError, match="not a valid user"):
+        check_login("host", "address", user)
