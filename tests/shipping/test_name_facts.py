@@ -54,6 +54,7 @@ def test_dates_and_addresses_are_names(name: str, key: str, honest: str) -> None
 
 
 def test_other_modules_may_use_a_standard_name_for_a_structure() -> None:
-    facts = {"system": {"root": "/srv"}, "domain": ["example.com"]}
-    for text in ("/../b", "`a`", "';a;'", "a|b"):
+    system = {"root": "/srv", "vendor": "Acme, Inc.", "ports": [1, 2, 3], "url": "https://a/b", "at": "12:00:01"}
+    facts = {"system": system, "domain": ["example.com", "a", "b"]}
+    for text in ("/../b", "`a`", "';a;'", "a|b", "a,password,b", "a, 1.key, b", "a:.hidden:b", "a:/etc:b"):
         assert sanitize({"ansible_facts": {**facts, "kernel": {"a": text}}})["ansible_facts"] == facts

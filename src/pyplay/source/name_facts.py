@@ -50,7 +50,8 @@ _NAME = late_pattern(r"(?:[\w .:+~@#!%^()/\x80-\U0010ffff-]|(?<=\w)'(?=\w))*")
 
 There is no comma, because `first_found` and other lists would make several names of one.
 """
-_UNSAFE_IN_STRUCTURE = late_pattern(r"\.\.|[$`;|&<>]")
+_UNSAFE_IN_STRUCTURE = late_pattern(r"\.\.|[$`;|&<>]|,[ \d]*[^]},' \d][^]},']*,|: *[.~]|:[^:'/]*/[^:']*:")
+"""In a printed list or mapping: shell syntax, or text that `first_found` would split off as a name or a path."""
 _HOST_NAME = late_pattern(r"[\w.:+@()-]*")
 _WORD_WITH_SLASH = late_pattern(
     r"(?i)n/a|gnu/\w+|[\w.]*\w/(?:sid|ceres|unstable)|os/\d+|z/os|pr/sm|[\d.(]*\d(?:/\d+)+\)?"
