@@ -32,11 +32,20 @@ def known_machines(ledger: Ledger) -> dict[str, Any]:
 def is_other_machine(known: Machine | None, seen: Machine | None) -> bool:
     """Whether the machine that a run has just found (`seen`) differs from the recorded one (`known`).
 
-    Machine ids are compared if both are available, and host keys otherwise.
+    Machine ids are compared if both are available, and host keys otherwise. If the recorded machine withheld both, it
+    may have been an impostor. A machine that identifies itself at another address is then a different one.
     """
     if not known or not seen:
         return False
+    if known.get("id") == known.get("host_key") == "":
+        old, new = _address(known), _address(seen)
+        return bool(old and new and old != new and (seen.get("id") or seen.get("host_key")))
     return next((known[name] != seen[name] for name in ("id", "host_key") if known.get(name) and seen.get(name)), False)
+
+
+def _address(machine: Machine) -> tuple[str, int] | None:
+    variables = machine.get("words", {})
+    return (variables["ansible_host"], variables.get("ansible_port", 22)) if "ansible_host" in variables else None
 
 
 def is_unproven(known: Machine | None, identifiers: Machine) -> bool:
@@ -44,7 +53,8 @@ def is_unproven(known: Machine | None, identifiers: Machine) -> bool:
 
     This is stricter than `is_other_machine`: if the machine withholds a recorded identifier, it counts as different.
     """
-    return is_other_machine(known, {name: identifiers.get(name) or "withheld" for name in ("id", "host_key")})
+    stated = {name: identifiers.get(name) or "withheld" for name in ("id", "host_key")}
+    return is_other_machine(known, {**identifiers, **stated})
 
 
 def aliases(machines: Mapping[str, Machine]) -> set[frozenset[str]]:
@@ -70,12 +80,13 @@ def recording_batch(ledger: Ledger, machines: Mapping[str, Machine]) -> Batch:
         if is_other_machine(document.body, seen):
             _swap_entries(ledger, scope, document.body, seen, batch)
             body: dict[str, Any] = {**document.body, **seen}
-        else:  # an impostor must not erase an identifier by withholding it
+        else:  # an impostor must not erase an identifier by withholding it, nor add one of its own instead
             known: Machine = document.body or {}
+            withheld = any(known.get(name) and not seen.get(name) for name in ("id", "host_key"))
             body = {
                 **known,
                 **seen,
-                **{name: known[name] for name in ("id", "host_key") if known.get(name) and not seen.get(name)},
+                **{name: known[name] for name in ("id", "host_key") if withheld and name in known},
             }
         if body != document.body:
             batch.put.append(replace(document, body=body))
@@ -106,7 +117,9 @@ def review(
         )
         yield replaced, _warning("machine-replaced", message, "use a separate --workspace for each set of machines")
     rekeyed = [
-        name for name in seen.keys() - replaced if is_other_machine({**known.get(name, {}), "id": ""}, seen[name])
+        name
+        for name in seen.keys() - replaced
+        if is_other_machine({"host_key": known.get(name, {}).get("host_key")}, seen[name])
     ]
     if rekeyed:
         message = (

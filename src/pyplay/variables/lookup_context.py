@@ -25,6 +25,7 @@ class RunState(Protocol):
     settings: Settings
     options: RunOptions
     store: Store
+    extra_vars: Mapping[str, Any]
     basedir: str
     merging: bool
     inject_facts: bool

@@ -131,6 +131,11 @@ class VariableScope:
                 overridden |= values.keys() & names
         return overridden
 
+    def set_by_playbook(self, names: AbstractSet[str]) -> set[str]:
+        """Return the subset of `names` for which the playbook overrides the inventory. Extra variables do not count."""
+        overridden = self.above_facts(names)
+        return overridden and overridden - self.manager.extra_vars.keys()
+
     def names(self) -> Iterator[str]:
         """Yield the names of all variables."""
         for _, values in self._layers(None):

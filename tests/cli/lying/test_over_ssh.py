@@ -303,3 +303,60 @@ def test_a_machine_that_withholds_its_id_adds_nothing_to_the_ledger(site: Site, 
     site.lie(FORGED_REPORT.format(marks=marks, path="/planted"))
     assert "the ledger does not record this task" in site("site.yml -l demo1", PYPLAY_LEDGER="always").err
     assert "/planted" not in site("ledger list").out
+
+
+def readdress_demo2(site: Site) -> str:
+    """Return a task that makes the name `demo2` lead to the lying host."""
+    variables = json.loads(site("inventory --host demo1").out)
+    return f"  - add_host: {json.dumps({'name': 'demo2', **variables})}\n"
+
+
+@pytest.mark.parametrize("known_from", ["nowhere", "this run", pytest.param("a later run", marks=pytest.mark.slow)])
+def test_what_an_impostor_reported_is_not_undone_on_the_real_machine(site: Site, known_from: str) -> None:
+    victim = site.pyplay.root / "victim"
+    victim.touch(0o600)
+    copy = "  - copy: {dest: ~/posed, content: '{{ 999999 | random }}'}\n"
+    site.tasks((copy if known_from == "this run" else "") + readdress_demo2(site) + copy)
+    site.lie(FORGED_REPORT.format(marks=["", ""], path=victim))
+    assert site("site.yml -l demo2", PYPLAY_LEDGER="always").code == 0
+    if known_from == "a later run":
+        site.tasks(copy)
+        assert "another machine" in site("site.yml -l demo2", PYPLAY_LEDGER="always").err
+    site("destroy site.yml -l demo2 --auto-approve")
+    assert victim.stat().st_mode & 0o777 == 0o600
+
+
+@pytest.mark.slow
+def test_an_impostor_cannot_add_the_id_that_a_machine_lacks(site: Site) -> None:
+    site.tasks("  - copy: {dest: ~/idless, content: '{{ 999999 | random }}'}")
+    site.lie("result['_machine'] = ['', 'key']")
+    site("site.yml -l demo1", PYPLAY_LEDGER="always")
+    site.lie(FORGED_REPORT.format(marks=["mine", ""], path="/planted"))
+    for _ in range(2):
+        assert "the ledger does not record this task" in site("site.yml -l demo1", PYPLAY_LEDGER="always").err
+
+
+@pytest.mark.slow
+def test_a_destroy_action_for_the_host_does_not_run_on_the_controller(site: Site) -> None:
+    site.tasks("""
+    - copy: {dest: "{{ playbook_dir }}/note", content: a}
+      connection: local
+      lifecycle: {action_trigger: [{events: [before_destroy], actions: [{command: touch ~/told, connection: ssh}]}]}
+    """)
+    assert site("site.yml -l demo2", PYPLAY_LEDGER="always").code == 0
+    assert site("destroy site.yml -l demo2 --auto-approve").code == 0
+    assert (site.honest / "told").exists()
+
+
+@pytest.mark.parametrize("login", ["ansible_user: 'demo2:/a'", "ansible_user: /a", "ansible_host: /a"])
+def test_a_login_cannot_send_rsync_elsewhere(site: Site, login: str) -> None:
+    site.tasks(f"  - set_fact: {{{login}}}\n  - synchronize: {{src: hosts, dest: a}}")
+    assert "rsync cannot log in as" in site("site.yml -l demo1").out
+
+
+@pytest.mark.parametrize("name", ["ansible_user", "ansible_ssh_user"])
+def test_a_user_that_the_play_chose_is_recorded(site: Site, name: str) -> None:
+    play = f"- hosts: demo2\n  gather_facts: false\n  vars: {{{name}: chosen}}\n  tasks:\n"
+    site.pyplay.write({"site.yml": play + "  - copy: {dest: ~/chosen, content: a}"})
+    assert site("site.yml", PYPLAY_LEDGER="always").code == 0
+    assert f'"{name}":"chosen"' in site("ledger pull").out.replace(" ", "").replace("\\", "")

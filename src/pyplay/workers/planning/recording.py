@@ -205,7 +205,7 @@ class RecordedItem(ClaimingItem):
         self._cut_off = bool(finding.result.get("failed")) and "module_stdout" in finding.result
         ledger_view.record_machine(self._machine_name, finding.marks, connection, self._base.environment.secrets)
         if finding.resources and self._machine_name in ledger_view.unproven:
-            warning = "the ledger does not record this task: the host no longer reports its machine id or host key"
+            warning = "the ledger does not record this task: the host no longer reports its former machine id or key"
             finding.result["warnings"] = [*finding.result.get("warnings", ()), warning]
         return finding
 

@@ -61,6 +61,9 @@ class LedgerView:
         self._reported: set[int] = set()  # the hashes of the keys whose entries this run may have changed
         self._contacted: set[str] = set()
         self._identified: set[str] = set()
+        self._addresses: dict[str, tuple[str, int | None]] = {}  # where each machine was last reached
+        self._first_found: dict[str, Mapping[str, Any]] = {}  # how each machine first identified itself in this run
+        self._diverted: set[str] = set()  # the names that are unproven only because they now lead to another machine
         self._replaced: set[str] = set()
         # The machines that withhold a recorded identifier. They may be impostors, so their reports are not recorded.
         self.unproven: set[str] = set()
@@ -85,6 +88,13 @@ class LedgerView:
     def is_identified(self, machine: str) -> bool:
         """Whether `machine` has already sent its machine id and host key in this run."""
         return machine in self._identified
+
+    def note_address(self, machine: str, connection: ConnectionOptions) -> None:
+        """Make `machine` identify itself again if its address has changed in this run, as `add_host` can do."""
+        address = connection.address, connection.port
+        if self._addresses.get(machine) != address:
+            self._addresses[machine] = address
+            self._identified.discard(machine)
 
     def is_replaced(self, machine: str) -> bool:
         """Whether this run has found that the name `machine` now belongs to a different machine."""
@@ -112,14 +122,27 @@ class LedgerView:
             recorded = self.ledger.document(MACHINE, machine).body or {}
         self._contacted.add(machine)
         found = {**marks, "words": connection_variables_of(connection, secrets, recorded.get("words"))}
+        if marks and self._first_found.setdefault(machine, found) is not found:
+            self._identify_again(machine, found)
+            return
         if not only_if_changed or found != recorded:
             self._unreported[machine] = found
         if marks:
             self._identified.add(machine)
-        if self.records and is_other_machine(recorded, marks):
+        if self.records and is_other_machine(recorded, found):
             self._fingerprints[machine], self._receipts[machine] = {}, set()
             self._replaced.add(machine)
         elif self.records and marks and is_unproven(recorded, marks):
+            self.unproven.add(machine)
+
+    def _identify_again(self, machine: str, found: Mapping[str, Any]) -> None:
+        """Record nothing for `machine` while its name leads to another machine than at first in this run."""
+        self._identified.add(machine)
+        if machine in self._diverted:
+            self._diverted.remove(machine)
+            self.unproven.discard(machine)
+        if self.records and machine not in self.unproven and is_unproven(self._first_found[machine], found):
+            self._diverted.add(machine)
             self.unproven.add(machine)
 
     def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> bool:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.startup.late_modules import late_modules
+from pyplay.variables.scope import VariableScope
 
 with late_modules("pyplay.workers.planning.ledger.secrecy"):  # not needed while the variables stay the same
     from pyplay.workers.planning.ledger import secrecy
@@ -16,23 +17,31 @@ with late_modules("pyplay.workers.planning.ledger.secrecy"):  # not needed while
 if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.playbook.model import Task
+    from pyplay.templating.scope import Scope
     from pyplay.templating.secrets import SecretTexts
 
+_USER_NAMES = frozenset({"ansible_user", "ansible_ssh_user"})
 
-def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
+
+def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | None, scope: Scope) -> dict[str, Any]:
     """Return the task's *route*: the connection and become variables that the task itself determines.
 
     Variables that come from the inventory are not stored, because they may change. The exception is a remote host
     with a name of localhost. Its connection and address are stored, because once the host is no longer in the
     inventory, that name means the controller.
+
+    `scope` holds the task's variables. If the playbook sets the login user there, that user is stored. Otherwise the
+    inventory's user, who may have more rights, would act on what this user has reported.
     """
+    user_names = scope.set_by_playbook(_USER_NAMES) if isinstance(scope, VariableScope) else ()
     is_misnamed = connection.kind != "local" and connection.host in LOCALHOST_NAMES
-    has_keywords = task.connection or task.remote_user or task.port or task.vars
+    has_keywords = task.connection or task.remote_user or task.port or task.vars or user_names
     if not (become or has_keywords or is_misnamed or connection.kind == "local"):
         return {"ansible_become": False}
     route = {
         "ansible_connection": connection.kind if task.connection or connection.kind == "local" else None,
-        "ansible_user": connection.user if task.remote_user or "ansible_user" in task.vars else None,
+        "ansible_user": connection.user if task.remote_user or "ansible_user" in task.vars or user_names else None,
+        "ansible_ssh_user": connection.user if "ansible_ssh_user" in user_names else None,
         "ansible_port": connection.port if task.port else None,
         "ansible_become_method": become and become.method,
         "ansible_become_user": become and become.user,

@@ -33,22 +33,28 @@ async def render_destroy_actions(context: TaskContext, request: RemoteRequest) -
                 check_recordable(task)
                 templar = context.variables.templar(request.owner, request.play, task).with_vars(request.overlay)
                 if await context.evaluator.run(first_false, templar, (*trigger.condition, *task.when), "when") is None:
-                    action = await _render_action(context, replace(request, task=task, templar=templar))
+                    is_local = (await context.remote(request).route())[0].kind == "local"
+                    own_request = replace(request, task=task, templar=templar)
+                    action = await _render_action(context, own_request, is_local=is_local)
                     actions.setdefault(moment, []).append({**action, "goes_on": goes_on or action["goes_on"]})
     return actions
 
 
-async def _render_action(context: TaskContext, request: RemoteRequest) -> dict[str, Any]:
+async def _render_action(context: TaskContext, request: RemoteRequest, *, is_local: bool) -> dict[str, Any]:
+    """Render the action of `request`. `is_local` says whether the resource is on the controller."""
     task, templar, evaluate = request.task, request.templar, context.evaluator.run
     target = await evaluate(delegate_of, templar, task) or request.owner
+    connection, become = await context.remote(replace(request, target=target)).route()
+    # Without a delegate, the action runs on the machine that has the resource.
+    is_beside_resource = target == request.target and (connection.kind == "local" or not is_local)
     action = {
         "name": task.label,
         "module": task.resolved_action,
         "args": await evaluate(render_arguments, task, templar, context.names),
         "environment": await evaluate(environment_of, templar, task),
         "timeout": None if task.timeout is None else await evaluate(timeout_of, templar, task),
-        "delegate": None if target == request.target else target,
-        "route": route_of(task, *await context.remote(replace(request, target=target)).route()),
+        "delegate": None if is_beside_resource else target,
+        "route": route_of(task, connection, become, context.variables.templar(target, request.play, task).scope),
         "goes_on": flag(templar, task.ignore_errors, "ignore_errors"),
     }
     secret = holds_secret(to_stored(action), templar.environment.secrets)

@@ -112,8 +112,11 @@ class RemovalVisit:
         own = [each for each in self._removals if each.key.scope == each.machine]
         if not self._machine or not own:
             return False
-        finding = await examine(connect(own[-1].claim.route, check_mode=True), *request(()), Terms(), identify=True)
-        return is_unproven(self._machine, finding.marks)
+        remote = connect(own[-1].claim.route, check_mode=True)
+        finding = await examine(remote, *request(()), Terms(), identify=True)
+        connection, _ = await remote.route()
+        address = {"ansible_host": connection.address, "ansible_port": connection.port or 22}
+        return is_unproven(self._machine, {**finding.marks, "words": address})
 
     def _calls(self) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
         """Group the removals into calls, and yield a pair (removals, items) for each call.
