@@ -19,7 +19,7 @@ from pyplay.inventory.members import short_hostname
 from pyplay.inventory.patterns import select_names
 from pyplay.playbook.places import search_path
 from pyplay.source import outside
-from pyplay.source.text import Trusted, mark_trusted, origin_of
+from pyplay.source.text import Computed, Trusted, mark_trusted, origin_of
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.scope import MISSING, Missing, SelfReference
 from pyplay.templating.syntax import has_template
@@ -214,8 +214,11 @@ def _as_variable_value(raw: Any) -> Any:
 
 
 def _as_trusted(text: str | None) -> str | None:
-    """Mark a string from an option or the inventory as trusted, because the user wrote it."""
-    return mark_trusted(text)
+    """Mark a string from an option or the inventory as trusted, because the user wrote it.
+
+    It is never evaluated, since `add_host` may have taken a host's name from a result.
+    """
+    return mark_trusted(text, kind=Computed)
 
 
 def _timeout(scope: LookupContext) -> Any:

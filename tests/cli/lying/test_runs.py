@@ -320,3 +320,13 @@ def test_a_local_interpreter_may_be_in_any_directory(pyplay: CommandLine, direct
     - {{ping: , vars: {{ansible_python_interpreter: "{{{{ home.stdout }}}}/{directory}/python"}}}}
     """)
     assert done.code == 0, done.out + done.err
+
+
+def test_the_name_of_an_added_host_is_not_an_expression(pyplay: CommandLine) -> None:
+    plays = """
+    - {hosts: localhost, gather_facts: false, tasks: [add_host: {name: "{{ lookup('file', 'name') }}", groups: added}]}
+    - {hosts: added, gather_facts: false, tasks: [debug: {var: "{{ ansible_host }}"}]}
+    """
+    pyplay.write({"name": "lookup('pipe', 'touch ran')", "site.yml": plays})
+    assert "not trusted" in pyplay("site.yml").out
+    assert not (pyplay.root / "ran").exists()
