@@ -256,3 +256,51 @@ def test_what_a_plugin_filter_makes_of_a_secret_is_masked(others: list[Any]) -> 
     mirror = wrap_function("filter", "mirror", lambda _, words: words[0][::-1], texts)
     assert texts.mask(mirror("", words=["public", *others])) == "cilbup"
     assert texts.mask(mirror("", words=["wombat", *others])) == MASK
+
+
+@pytest.mark.parametrize(
+    "expression",
+    [
+        "'%.8s' % v",
+        "'%s %.8s' % ('a', v)",
+        "'%(key).8s' % held",
+        "'%.8s' | format(v)",
+        "'%(key).8s' | format(key=v)",
+        "'{:.8}'.format(v)",
+        "'{key:.8}'.format(key=v)",
+        "'{key:.8}'.format_map(held)",
+        "'{0[key]:.8}'.format(held)",
+        "'%.8s' % ('a' ~ v)",
+        "'%.8s' % ('a' + v)",
+        "(v * 2)[3:20]",
+        "v | list + ['!']",
+        "v | list * 2",
+        "v.encode().hex()",
+        "v.encode()[:8].decode()",
+        "v | basename",
+        "v | dirname",
+    ],
+)
+def test_text_derived_by_operators_and_formatting_is_masked(
+    make_templar: Callable[..., Templar], expression: str
+) -> None:
+    environment, secret = TemplateEnvironment(Settings(), filters=FILTERS), sealed("wombat/bilby-quokka")
+    environment.secrets.expects_short = True
+    templar = make_templar(environment=environment, v=secret, held={"key": secret})
+    assert environment.secrets.mask(str(templar.resolve(Trusted("{{ " + expression + " }}")))) == MASK
+
+
+@pytest.mark.parametrize(
+    "template",
+    [
+        "{{ '%s:%s' % ('admin', v) }}",
+        "{{ '%s:%s' | format('admin', v) }}",
+        "{{ 'admin:' + v }}",
+        "{% for each in [1] %}{% set own = v %}{{ 'ADMIN:'.lower() }}{{ own }}{% endfor %}",
+    ],
+)
+def test_public_text_beside_a_whole_secret_stays_visible(make_templar: Callable[..., Templar], template: str) -> None:
+    environment = TemplateEnvironment(Settings())
+    environment.secrets.expects_short = True
+    templar = make_templar(environment=environment, v=sealed("wombat"))
+    assert environment.secrets.mask(templar.resolve(Trusted(template))) == f"admin:{MASK}"

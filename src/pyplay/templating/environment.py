@@ -52,6 +52,7 @@ ENGINE_FILTERS = {"ansible._protomatter.finalize": finish}
 """Filters implemented by the engine. `finalize` returns a value as a variable would store it."""
 
 _DICT_ATTRIBUTES = frozenset(dir({}))
+_JINJA_OPTIONS = ("_loop_vars", "_block_vars")  # Jinja adds these to the keyword arguments of a call
 _VARIABLE_PATH = re.compile(r"\{\{\s*([A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*)\s*\}\}\n?", re.ASCII)
 _JINJA_KEYWORDS = frozenset(
     {"true", "false", "none", "True", "False", "None", "not", "and", "or", "in", "is", "if", "else"}
@@ -159,8 +160,28 @@ class JinjaEnvironment(SandboxedEnvironment):
         result = super().call(context, obj, *args, **kwargs)
         # If this was a method of a secret string, such as `split`, then its result is secret, too. The sandbox wraps
         # the method `format`.
-        if self.owner.secrets and isinstance(text := getattr(getattr(obj, "__wrapped__", obj), "__self__", None), str):
-            self.owner.secrets.derive((text, *args), result)
+        if self.owner.secrets and isinstance(
+            text := getattr(getattr(obj, "__wrapped__", obj), "__self__", None), str | bytes
+        ):
+            options = [value for name, value in kwargs.items() if name not in _JINJA_OPTIONS]
+            self.owner.secrets.derive((text, *args, *options), result)
+        return result
+
+    @property
+    def intercepted_binops(self) -> frozenset[str]:  # pyright: ignore[reportIncompatibleVariableOverride]
+        """The operators that are compiled to `call_binop`. The common ones stay inline in runs without secrets."""
+        secrets = self.owner.secrets
+        return frozenset("%+*" if secrets or secrets.expects_short else "%")
+
+    def call_binop(self, context: Any, operator: str, left: Any, right: Any) -> Any:
+        """Apply an operator. If that disguises a secret, the result is recorded as secret, too.
+
+        `%` may cut or escape a secret. `+` and `*` leave a secret string whole, but may extend a list of its letters.
+        """
+        del context
+        result, secrets = self.binop_table[operator](left, right), self.owner.secrets
+        if secrets and (isinstance(left, str) if operator == "%" else secrets.has_split_secret((left, right))):
+            secrets.derive((left, right), result)
         return result
 
     def getslice(self, obj: Any, start: Any, stop: Any, step: Any) -> Any:

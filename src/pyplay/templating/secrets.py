@@ -1,8 +1,8 @@
 """Track the secrets that this process has decrypted, so that they can be masked in all output.
 
 Secrets are recognized by their text, not by their type, so it does not matter how one got into a value. A value derived
-from a secret, as in `password | b64encode`, is a secret too. To track this, every filter, lookup, string method and
-slice passes its arguments and result to `SecretTexts.derive`. While there are no secrets, nothing is inspected.
+from a secret, as in `password | b64encode`, is a secret too. To track this, every filter, lookup, string method, slice
+and `%` passes its arguments and result to `SecretTexts.derive`. While there are no secrets, nothing is inspected.
 
 Output is searched with one regular expression, the *pattern*. It matches each secret in all its *forms*: quoted,
 JSON-escaped, base64 and so on. Secrets that would make the pattern slow go into a `SecretIndex` instead. Hosts can
@@ -411,6 +411,8 @@ def _texts_of(value: Any, depth: int = _MAX_DEPTH, *, pairs: bool = False) -> li
     """
     if isinstance(value, str):
         return [value]
+    if isinstance(value, bytes):
+        return [value.decode("utf-8", "replace")]
     if isinstance(value, bool) or value is None or depth == 0:
         return []
     if isinstance(value, int | float | dt.date):

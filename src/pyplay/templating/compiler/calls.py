@@ -104,6 +104,7 @@ SECRET_DERIVING_FILTERS = frozenset({
     "reverse", "safe", "sha1", "shuffle", "slice", "split", "splitext", "string", "striptags", "strip_ansi", "title",
     "to_json", "to_nice_json", "to_nice_yaml", "to_uuid", "to_yaml", "tojson", "trim", "truncate", "unicode_normalize",
     "upper", "urldecode", "urlencode", "urlize", "urlsplit", "vault", "wordwrap",
+    "basename", "dirname", "format", "pprint", "win_basename", "win_dirname", "win_splitdrive", "xmlattr",
 })  # fmt: skip
 """Filters whose result is secret if an argument is secret, because the result reveals the secret or can replace it.
 
