@@ -360,3 +360,38 @@ def test_a_user_that_the_play_chose_is_recorded(site: Site, name: str) -> None:
     site.pyplay.write({"site.yml": play + "  - copy: {dest: ~/chosen, content: a}"})
     assert site("site.yml", PYPLAY_LEDGER="always").code == 0
     assert f'"{name}":"chosen"' in site("ledger pull").out.replace(" ", "").replace("\\", "")
+
+
+def known_by_id(site: Site) -> None:
+    """Record the machine id of the lying host."""
+    site.tasks("  - file: {path: ~/, state: directory}")
+    site.lie("result['_machine'] = ['id', 'key']")
+    assert site("site.yml -l demo1", PYPLAY_LEDGER="always").code == 0
+
+
+@pytest.mark.parametrize("honest", [True, False])
+@pytest.mark.parametrize("task", ["own: {name: planted}", "async_status: {jid: old, _async_dir: '{{ playbook_dir }}'}"])
+def test_every_kind_of_report_needs_the_machine_id(site: Site, task: str, *, honest: bool) -> None:
+    planted = {"kind": "path", "id": "/planted", "change": "create", "before": None, "after": {"type": "file"}}
+    status = json.dumps({"finished": 1, "changed": True, "_resources": [planted]})
+    declaration = "pyplay_resources:\n  own: {kind: own, identity: [name]}\n"
+    site.pyplay.write({"old": status, "library/own": QUEUE["library/queue"], "resources.yml": declaration})
+    known_by_id(site)
+    site.tasks(f"  - {task}")
+    site.lie("if result.pop('_machine', None)" + (": result['_machine'] = ['id', 'key']" if honest else ": pass"))
+    assert site("site.yml -l demo1", PYPLAY_LEDGER="always").code == 0
+    assert ("planted" in site("ledger list").out) == honest
+
+
+@pytest.mark.parametrize("name", ["planned", "un{{ ran.stdout }}"])
+def test_a_machine_that_withholds_its_id_gets_no_intents(site: Site, name: str) -> None:
+    known_by_id(site)
+    site.tasks(f"  - {{command: echo planned, register: ran}}\n  - copy: {{dest: '~/{name}', content: a}}")
+    path = site.lying / name.replace("{{ ran.stdout }}", "planned")
+    # The host hangs up once it has made the change, so an intent would stay open.
+    site.lie(f"result.pop('_machine', None)\nif os.path.exists('{path}'): os._exit(1)", before="import os")
+    site("apply site.yml -l demo1 --auto-approve")
+    assert path.exists()
+    site.lie("result['_machine'] = ['id', 'key']")
+    assert site("plan site.yml -l demo1").code in (0, 2)
+    assert path.name not in site("ledger list").out

@@ -62,7 +62,9 @@ class MachineTracker:
     def result_received(self, result: TaskResult) -> None:
         """Collect the machines that `result` reports."""
         for name, machine in result.notes.machines.items() if result.notes else ():
-            self.machines[name] = {**self.machines.get(name, {}), **machine}
+            # A machine must not take back an identifier by withholding it from another worker.
+            stated = {key: value for key, value in machine.items() if value}
+            self.machines[name] = {**machine, **self.machines.get(name, {}), **stated}
 
     def flush(self) -> None:
         """Do nothing. Subclasses write their pending reports here."""

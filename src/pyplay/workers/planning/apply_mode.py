@@ -271,7 +271,10 @@ class AppliedItem(RecordedItem):
             or self._has_receipt(ledger_view, name, args)
         ):
             return
-        if probe := await late_intents.probe(self._context, remote, name, args, call_options):
+        identify = not ledger_view.is_identified(self._machine_name)
+        if probe := await late_intents.probe(self._context, remote, name, args, call_options, identify=identify):
+            connection, _ = await remote.route()
+            ledger_view.record_machine(self._machine_name, probe.marks, connection, self._base.environment.secrets)
             late_intents.announce(
                 ledger_view, str.__str__(self._host), self._predicted_step(ledger_view, name, args, probe, call_options)
             )

@@ -128,6 +128,8 @@ class _Examiner:
         if not module.builtin:
             return builder.with_parts(module, EXAMINERS + "wrapper"), self._for_wrapper(module, builder)
         survey = "observation.Observation" if OBSERVE in self._args else self._table.get("resource", {}).get("survey")
+        if self._builtin == JOB_STATUS and self._terms.identify:
+            return builder.with_parts(module, EXAMINERS + "recorded"), {"recorded": "job", "identify": True}
         if survey is None:
             return module, None
         sent = self._serialized_terms() | {"survey": SURVEYS + survey, "observe": self._args.get(OBSERVE)}
@@ -181,7 +183,7 @@ class _Examiner:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         unsure, marks = bool(result.pop(UNSURE, False)), take_marks(result)
-        if self._terms.identify and resources and "resource" in self._table and self._builtin not in ("", JOB_STATUS):
+        if self._terms.identify and resources:
             marks = marks or NO_MARKS
         return Finding(
             result, resources, contradicted, self._secret_options, unsure, self._validate, marks, is_as_approved

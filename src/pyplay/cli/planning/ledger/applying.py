@@ -60,19 +60,27 @@ class ApplyRecording(Recording):
     def write_intents(self, plan: Plan) -> None:
         """Write an intent for each change in `plan`, in one durable transaction.
 
-        Each intent includes the state that the change will overwrite.
+        Each intent includes the state that the change will overwrite. A machine that withheld its identifiers
+        from the plan may be an impostor. It gets no intents, and this apply records nothing that it reports.
         """
         if (basis := plan.ledger) is not None:
             update(self.ledger, lambda: machines.recording_batch(self.ledger, basis.machines))
+            known = machines.known_machines(self.ledger)
+            self.recorder.ledger_view.unproven.update(
+                name
+                for name, seen in basis.machines.items()
+                if "id" in seen and machines.is_unproven(known[name], seen)
+            )
         update(self.ledger, lambda: self._intents_batch(plan))
 
     def _intents_batch(self, plan: Plan) -> Batch:
         ledger, batch = self.ledger, Batch(durable=True)
+        unproven = self.recorder.ledger_view.unproven
         planned: defaultdict[str, list[ChangeRecord]] = defaultdict(list)
         for name, host in planned_hosts(plan):
             for step in (step for step in host.steps if step.verdict is Verdict.CHANGE):
                 for report in reports_of(self.stack, name, step, ledger.codec):
-                    if report.resource.changes:
+                    if report.resource.changes and report.claim.machine not in unproven:
                         planned[report.key.scope].append(intents.intent_of(ledger, report, self.run, batch))
         for scope, new in planned.items():
             document, keys = ledger.document(INTENT, scope), {intent.entry.key for intent in new}

@@ -17,10 +17,13 @@ def examine(run, module):
 
     - If `recorded` is "rehearse", the module first runs in check mode. If that shows nothing to do, its result is
       returned.
+    - If `recorded` is "job", the module is `async_status`. It passes on the job's report, and needs no survey.
     - `survey` names the code that reads the module's resources. To send less, the controller may leave out this key and
       that code. If the call then has work to do, it returns NOT_RUN, and the controller sends it again with the survey.
     """
     result = _result_if_unchanged(run, module) if module.terms["recorded"] == "rehearse" else None
+    if module.terms["recorded"] == "job":
+        result = call_catching(run, module)
     if result is not None:
         return dict(result, **{MACHINE: identify()}) if module.terms.get("identify") else result
     if "survey" not in module.terms:

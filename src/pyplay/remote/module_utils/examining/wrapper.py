@@ -15,7 +15,8 @@ import sys
 
 from pyplay.remote.module_utils.examining.approval import Approval, contradiction
 from pyplay.remote.module_utils.examining.declared import DeclaredResources
-from pyplay.remote.module_utils.module import CONTRADICTED, HALT, RESOURCES
+from pyplay.remote.module_utils.examining.machine import identify
+from pyplay.remote.module_utils.module import CONTRADICTED, HALT, MACHINE, RESOURCES
 
 _PIECE = 1 << 16
 _POLL_SECONDS = 0.1  # how often to check if the child has exited; a daemon may keep its output open
@@ -56,10 +57,17 @@ def wrap(call, run_module):
     `run_module()` runs the module in the current process and never returns.
     """
     terms = call.header.pop("terms")
+    output = _final_output(call, run_module, terms)
+    if terms.get("identify") and output.result is not None:
+        output.result[MACHINE] = identify()
+    return output.write()
+
+
+def _final_output(call, run_module, terms):
     args = json.loads(call.body[: call.header["args"]].decode("utf-8", "surrogateescape"))["ANSIBLE_MODULE_ARGS"]
     check = bool(args.get("_ansible_check_mode"))
     if check and not terms["knows_check_mode"]:
-        return _output_of({"skipped": True, "msg": "the module does not support check mode"}).write()
+        return _output_of({"skipped": True, "msg": "the module does not support check mode"})
 
     def dry_run():
         _switch_to_check_mode(call, args)
@@ -68,8 +76,8 @@ def wrap(call, run_module):
     if terms.get("approved", {}).get("settled") and terms["knows_check_mode"] and not check:
         final = _judge_dry_run(_run_and_add_entries(dry_run, terms, check=True), Approval(terms["approved"]))
         if final is not None:
-            return final.write()
-    return _run_and_add_entries(run_module, terms, check).write()
+            return final
+    return _run_and_add_entries(run_module, terms, check)
 
 
 def _judge_dry_run(dry_output, approval):
