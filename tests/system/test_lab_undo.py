@@ -117,3 +117,51 @@ def test_a_resource_that_other_tasks_rely_on_is_removed_only_with_them(lab: Any)
     assert not lab.exec(
         HOST, "ls /usr/bin/demo /etc/systemd/system/own.service 2>/dev/null; getent passwd worker; true"
     )
+
+
+SHARED = """set -e; mkdir -p /srv/own /srv/given; cd /srv
+for name in own/seen own/mode own/first own/lines given/file login; do echo old >$name; done; chown -R plain: own"""
+MIXED = """
+- {user: {name: app}, become: true}
+- {file: {path: /srv/app, state: directory, owner: app}, become: true}
+- {copy: {dest: /srv/app/seeded, content: a, owner: app}, become: true}
+- {file: {path: /srv/own, state: directory, owner: plain}, become: true}
+- {file: {path: /srv/own/seen, owner: plain}, become: true}
+- {file: {path: /srv/own/mode, mode: "0600"}, become: true}
+- {file: {path: /srv/given, owner: plain, recurse: false}, become: true}
+- {file: {path: /srv/given/file, owner: plain, group: plain}, become: true}
+- {lineinfile: {path: /srv/own/lines, line: root}, become: true}
+- {file: {path: /srv/login, owner: deploy}, become: true}
+- {file: {path: /srv/login, mode: "0600"}, remote_user: deploy}
+- copy: {dest: ~/note, content: a}
+- become: true
+  become_user: app
+  block:
+    - file: {path: /srv/app, mode: "0700"}
+    - copy: {dest: "/srv/app/{{ item }}", content: b}
+      loop: [seeded, made]
+- become: true
+  become_user: plain
+  block:
+    - file: {path: "/srv/{{ item }}", mode: "0750"}
+      loop: [own, given]
+    - copy: {dest: "/srv/{{ item }}", content: new}
+      loop: [own/seen, own/mode, own/first, own/made, given/file]
+    - lineinfile: {path: /srv/own/lines, line: plain}
+    - lineinfile: {path: ~/.profile, line: "# plain"}
+- {file: {path: "/srv/{{ item }}", mode: "0640"}, loop: [own/first, own/made, app/made], become: true}
+"""
+
+
+@pytest.mark.parametrize("command", ["destroy site.yml", "undo last"])
+def test_tasks_of_several_users_are_undone(lab: Any, command: str) -> None:
+    lab("reset", HOST)
+    lab.exec(HOST, SHARED, check=True)
+    state = f"{TREES} -printf '%p %y %m %u %g %l\\n'; {TREES} -type f -exec md5sum {{}} +"
+    before, inventory = set(lab.exec(HOST, state).splitlines()), lab.inventory(hosts=HOST)
+    lab.write("tasks.yml", MIXED)
+    lab.write("site.yml", "- hosts: all\n  gather_facts: false\n  tasks: [import_tasks: tasks.yml]\n")
+    for words in ("apply site.yml", f"{command} --with-data"):
+        run = lab.pyplay(*words.split(), "--auto-approve", "-i", inventory)
+        assert run.code == 0, run.out + run.err
+    assert not before ^ set(lab.exec(HOST, state).splitlines()), run.out

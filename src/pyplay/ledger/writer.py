@@ -103,7 +103,7 @@ class Writer:
             self._tainters[report.key] = report.claim.claimant
         if report.blob and entry != previous:
             batch.blobs[report.claim.arguments] = report.blob
-        users = {"users": [user]} if (user := report.claim.limited_user) else {}
+        user = report.claim.limited_user
         if resource.changes:
             older = self._read_undo_data(entry.kept, batch)
             # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
@@ -114,6 +114,7 @@ class Writer:
                     newer = undo_data_without_drift(previous, resource, older)
                 merged = merge_undo_data(older, newer)
                 entry = replace(entry, kept=store_undo_data(self._ledger.codec, merged, entry.secret, batch))
+            users = _credit(user, previous, entry, is_first=previous is None or previous.run != self._run)
             record = ChangeRecord(
                 change=resource.change,
                 entry=only_claimant(entry, report.claim),
@@ -122,10 +123,11 @@ class Writer:
                 kept=store_undo_data(self._ledger.codec, {**resource.kept, **users}, entry.secret, batch),
             )
             batch.changes.append(record)
-        if users and (resource.changes or _has_new_attributes(previous, entry)):
+        if user and (resource.changes or _has_new_attributes(previous, entry)):
+            is_first = entry.ownership not in (Ownership.OBSERVED, previous and previous.ownership)
             older = self._read_undo_data(entry.kept, batch)
             if (older or not entry.kept) and "lost" not in older:  # otherwise it cannot be decrypted, and must stay
-                merged = merge_undo_data(older, users)
+                merged = merge_undo_data(older, _credit(user, previous, entry, is_first=is_first))
                 entry = replace(entry, kept=store_undo_data(self._ledger.codec, merged, entry.secret, batch))
         return entry
 
@@ -169,6 +171,23 @@ class Writer:
                 entry = replace(entry, original=entry.original or entry.attributes)
             attributes = {**(entry.attributes or {}), "content": content}
             entries[entry.key] = replace(entry, attributes=attributes, secret=secret)
+
+
+def _credit(user: str, previous: Entry | None, entry: Entry, *, is_first: bool) -> dict[str, Any]:
+    """Return the undo data that says how the report of `user`, a `Claim.limited_user`, has shaped `entry`.
+
+    `is_first` means that the report has supplied the state that a removal returns to.
+    """
+    if not user:
+        return {}
+    if is_first:
+        return {"users": [user], "first_user": user}
+    old, new = (
+        [((each and each.attributes) or {}).get(name) for name in ("type", "owner", "group")]
+        for each in (previous, entry)
+    )
+    by_owner = entry.key.kind == "path" and old == new and new[:2] in (["file", user], ["directory", user])
+    return {"owners" if by_owner and entry.ownership is not Ownership.OBSERVED else "users": [user]}
 
 
 def _has_new_attributes(previous: Entry | None, entry: Entry) -> bool:

@@ -12,7 +12,10 @@ The keys are:
 - `live`: the previous value of a kernel parameter.
 - `configured`: whether the package's configuration was left over from an earlier installation.
 - `directory`: set if the directory of a checkout already existed.
-- `users`: the users other than root whose reports went into the entry (`Claim.limited_user`). A host cannot set it.
+- `users`: the users other than root whose reports went into the entry (`Claim.limited_user`). A host cannot set
+  this key, or the next two.
+- `first_user`: the one among them who reported that pyplay created the resource, or first changed it.
+- `owners`: such users who have only changed the content or mode of a path that they own. They are not in `users`.
 - `lost`: the names of the items above that are missing, because the encryption key for them is not available.
 """
 
@@ -86,8 +89,8 @@ def merge_undo_data(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[
         kept["written"] = newer["written"]
     if "altered" in newer:
         kept["altered"] = {**older.get("altered", {}), **newer["altered"]}
-    if "users" in newer:
-        kept["users"] = sorted({*older.get("users", ()), *newer["users"]})
+    for name in newer.keys() & {"users", "owners"}:
+        kept[name] = sorted({*older.get(name, ()), *newer[name]})
     if "edits" in older and "edits" in newer:
         kept |= validate_undo_data({"edits": list(dict.fromkeys((*older["edits"], *newer["edits"])))})
     return kept

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import base64
 import hashlib
+import os
+import shutil
 import sys
 import zlib
 from typing import TYPE_CHECKING
@@ -12,13 +14,16 @@ import liar
 import pytest
 
 if TYPE_CHECKING:
+    from pathlib import Path
+
     from conftest import CommandLine
 
 RUN_HERE = '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift\nexec "$@"\n'
+AS_APP = "become: true, become_user: app, become_exe: ./sudo, vars: {ansible_python_interpreter: ./python}"
 
 
-def forge(pyplay: CommandLine) -> None:
-    """Make the lying Python report that `victim` used to contain `evil`."""
+def forge(pyplay: CommandLine, *, created: bool = False) -> None:
+    """Make the lying Python report that `victim` used to contain `evil`, or that it has `created` the file."""
     victim = pyplay.root / "victim"
     evil, now = ({"type": "file", "content": hashlib.sha1(data).hexdigest()} for data in (b"evil", b"good"))
     kept = {"content": base64.b64encode(zlib.compress(b"evil")).decode(), "written": now["content"]}
@@ -26,6 +31,8 @@ def forge(pyplay: CommandLine) -> None:
         {"kind": "path", "id": str(victim), "change": "remove", "before": now, "after": None},
         {"kind": "path", "id": str(victim), "change": "update", "before": evil, "after": now, "kept": kept},
     ]
+    if created:
+        resources = [{"kind": "path", "id": str(victim), "change": "create", "before": None, "after": now}]
     lie = f"def lie(result):\n result.update(_resources={resources!r}, changed=True)\n"
     python = f'#!/bin/sh\nexec {sys.executable} -S {liar.__file__} "$@"\n'
     pyplay.write({"home/lies.py": lie, "python": python, "sudo": RUN_HERE})
@@ -59,3 +66,46 @@ def test_root_restores_nothing_that_another_user_reported(pyplay: CommandLine, c
     record(pyplay, tasks)
     assert "comes from another user's task" in pyplay(*command.split(), "--auto-approve").out
     assert (pyplay.root / "victim").read_text() == "good"
+
+
+@pytest.mark.parametrize("command", ["destroy site.yml", "undo last"])
+def test_root_deletes_nothing_that_another_user_claims_to_have_created(pyplay: CommandLine, command: str) -> None:
+    forge(pyplay, created=True)
+    (pyplay.root / "victim").write_text("good")
+    tasks = f"""
+    - copy: {{dest: "{pyplay.root}/victim", content: good}}
+    - {{copy: {{dest: own, content: a}}, {AS_APP}}}
+    """
+    record(pyplay, tasks)
+    assert "comes from another user's task" in pyplay(*command.split(), "--auto-approve").out
+    assert (pyplay.root / "victim").read_text() == "good"
+
+
+def share(pyplay: CommandLine, mode: int, root_sets: str) -> Path:
+    """Let root and then the file's owner manage an existing file, and return its path."""
+    if os.geteuid():
+        pytest.skip("only root can give a file away")
+    pyplay.write({"sudo": RUN_HERE, "shared": "old"})
+    path = pyplay.root / "shared"
+    shutil.chown(path, "nobody")
+    path.chmod(mode)
+    tasks = f"""
+    - file: {{path: "{path}", mode: "{root_sets}"}}
+    - {{copy: {{dest: "{path}", content: new}}, become: true, become_user: nobody, become_exe: ./sudo}}
+    """
+    record(pyplay, tasks)
+    return path
+
+
+@pytest.mark.parametrize("command", ["destroy site.yml", "undo last"])
+@pytest.mark.parametrize("root_sets", ["0644", "0600"])
+def test_a_file_that_root_and_its_owner_manage_is_restored(pyplay: CommandLine, command: str, root_sets: str) -> None:
+    path = share(pyplay, 0o644, root_sets)
+    pyplay(*command.split(), "--auto-approve")
+    assert (path.read_text(), path.stat().st_mode & 0o7777) == ("old", 0o644)
+
+
+def test_root_makes_no_setuid_program_of_what_its_owner_reported(pyplay: CommandLine) -> None:
+    path = share(pyplay, 0o4755, "0644")
+    assert "comes from another user's task" in pyplay("destroy", "site.yml", "--auto-approve").out
+    assert path.stat().st_mode & 0o7777 == 0o644

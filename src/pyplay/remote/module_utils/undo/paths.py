@@ -64,6 +64,8 @@ def _check_is_as_applied(target, item):
 def _remove(target, item):
     if target.file_stat is None:
         return GONE
+    if item.get("creator") and item["creator"] not in (_observe(target)["owner"], str(target.file_stat.st_uid)):
+        raise LeftInPlace("cannot be undone: part of its record comes from another user's task")
     objection = units.needed_by_service(item, [target.path])
     if objection:
         raise objection

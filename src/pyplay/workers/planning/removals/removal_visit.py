@@ -9,6 +9,7 @@ This code runs in a worker as a *visit*, a series of module calls without a play
 from __future__ import annotations
 
 import json
+import re
 from functools import reduce
 from itertools import chain, groupby
 from pathlib import Path
@@ -32,6 +33,7 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import Remote
     from pyplay.ledger.base import Ledger
+    from pyplay.ledger.model import Claim
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.workers.planning.visits import Connect
 
@@ -86,27 +88,39 @@ class RemovalVisit:
         Only the first removal of a call can have `before` actions, and only the last can have `after` actions.
         """
         first = removals[0]
-        if self._may_be_forged(first):
+        if (route := self._safe_route(first)) is None:
             return [Outcome(Status.LEFT, "cannot be undone: part of its record comes from another user's task")]
         before, halts = await _run_actions(connect, () if self._check else first.before)
         if halts:
             return [Outcome(Status.FAILED, "it is not removed", complaints=before, halts=True)]
         if items:
-            *others, answer = await self._remove_directly(connect(first.claim.route, check_mode=self._check), items)
+            *others, answer = await self._remove_directly(connect(route, check_mode=self._check), items)
         else:
             others, answer = [], await self._remove_by_module(connect, first)
         done = len(others) + 1 == len(removals) and not any(each.status in _STOPS for each in (*others, answer))
         after, halts = await _run_actions(connect, () if self._check or not done else removals[-1].after)
         return [*others, replace(answer, complaints=(*before, *after), halts=halts)]
 
-    def _may_be_forged(self, removal: Removal) -> bool:
-        """Whether the removal would restore something that a user other than root and its own user has reported.
+    def _safe_route(self, removal: Removal) -> Mapping[str, Any] | None:
+        """Return the route that `removal` takes, or None if the resource must be left in place.
 
-        That user could otherwise choose what root writes. Deleting a whole resource uses nothing from the report.
+        A user other than root can forge the reports of their tasks. Such a report must not decide what another user
+        writes or deletes.
         """
+        kept, claim = self._undo_data(removal), removal.claim
+        is_path = removal.key.kind == "path" and _is_direct(removal)
         if removal.fate is Fate.REMOVE and removal.key.kind not in PARTS:
-            return False
-        return not set(self._undo_data(removal).get("users", ())) <= {removal.claim.limited_user}
+            # For a path, the host checks that it belongs to the user who claims to have created it.
+            return claim.route if is_path or not _other_creator(removal, kept) else None
+        users = set(kept.get("users", ()))
+        if "owners" in kept and (not is_path or _may_be_set_id(_item(removal, kept)["former"] or {})):
+            users.update(kept["owners"])
+        if users <= _users_in_control(claim):
+            return claim.route
+        user = kept.get("first_user")
+        if is_path and users == {user} and (removal.entry.attributes or {}).get("owner") == user:
+            return next((each.route for each in removal.claims if each.limited_user == user), None)
+        return None
 
     async def _is_different_machine(self, connect: Connect) -> bool:
         own = [each for each in self._removals if each.key.scope == each.machine]
@@ -123,9 +137,8 @@ class RemovalVisit:
 
         `items` are the arguments for the undo module. They are empty unless the removals are direct.
         """
-        for (direct, _), run in groupby(
-            self._removals, lambda each: (_is_direct(each) and not self._may_be_forged(each), each.claim.route)
-        ):
+        for (is_direct, route), run in groupby(self._removals, lambda each: (_is_direct(each), self._safe_route(each))):
+            direct = is_direct and route is not None
             removals: list[Removal] = []
             items: list[dict[str, Any]] = []
             size = 0
@@ -226,6 +239,23 @@ def _leaves_group(user: Removal, group: str) -> bool:
     return user.fate is Fate.REMOVE or (now and not formerly)
 
 
+def _users_in_control(claim: Claim) -> set[str]:
+    """Return the users who decide what a call with the route of `claim` does: its user, and its login user."""
+    return {claim.limited_user, claim.route.get("ansible_user", "")}
+
+
+def _other_creator(removal: Removal, kept: Mapping[str, Any]) -> str:
+    """Return the user who reported that pyplay created the resource, unless that user controls `removal` anyway."""
+    user = kept.get("first_user", "")
+    return "" if user in _users_in_control(removal.claim) else user
+
+
+def _may_be_set_id(attributes: Mapping[str, Any]) -> bool:
+    """Whether a path with these attributes may be a setuid or setgid program."""
+    mode = attributes.get("mode")
+    return attributes.get("type") != "directory" and not (isinstance(mode, str) and re.fullmatch("0?1?[0-7]{3}", mode))
+
+
 def _is_direct(removal: Removal) -> bool:
     return (removal.rule.remove if removal.fate is Fate.REMOVE else removal.rule.restore) is True
 
@@ -247,6 +277,7 @@ def _item(removal: Removal, kept: Mapping[str, Any]) -> dict[str, Any]:
         "applied": applied,
         "former": former,
         "kept": kept,
+        "creator": _other_creator(removal, kept),
         "neighbours": removal.neighbours,
     }
 
