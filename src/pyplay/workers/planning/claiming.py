@@ -14,6 +14,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.model import CONTROLLER
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import loop_key
+from pyplay.variables.scope import VariableScope
 from pyplay.workers.planning.ledger.routes import route_of
 from pyplay.workers.task.item_run import ItemRun
 
@@ -71,8 +72,9 @@ class ClaimingItem(ItemRun):
         return loop_key(label, self._task.role.path if self._task.role else self._play.basedir)
 
     def _take_route(self, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
-        context = self._context
-        scope = context.variables.templar(self._target, self._play, self._task).scope
+        context, scope = self._context, self._base.scope
+        if self._outcome.delegate or not isinstance(scope, VariableScope):  # look-ahead wraps the task's scope
+            scope = context.variables.scope(self._target, self._play, self._task)
         self._route = route_of(self._task, connection, become, scope)
         self._machine_name = CONTROLLER if connection.kind == "local" else str.__str__(self._target)
         if context.ledger_view is not None:
