@@ -30,7 +30,8 @@ def ask(
         return encrypt(str(value), options)
     if isinstance(value, str) and value is options.get("default"):
         raw = prompt["default"]
-        return value if renderer.reads_data((raw,), None) else mark_trusted(value, origin_of(raw), Computed)
+        is_data = value is not raw and renderer.reads_data((raw,), None)
+        return value if is_data else mark_trusted(value, origin_of(raw), Computed)
     if isinstance(value, str):
         return mark_trusted(str(value)) if options.get("unsafe") else Trusted(value)
     return value
