@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
 
 import pytest
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from linear import is_linear
 
@@ -132,6 +132,8 @@ def test_a_value_knows_that_it_was_encrypted_until_new_text_is_made_of_it(
 
 @settings(max_examples=40)
 @given(st.lists(st.text("abAB '\"\\", min_size=4, max_size=9), min_size=1, max_size=8), st.integers(0, 8))
+@example(["A \\A", "A AA"], 0)
+@example(["A AA", "A \\A"], 0)
 def test_secrets_are_masked_whenever_they_became_known(added: list[str], shown_after: int) -> None:
     """It does not matter whether a text was shown before the other secrets became known: all are masked."""
     texts = SecretTexts()

@@ -20,7 +20,7 @@ def alternation_pattern(forms: Iterable[str], depth: int = MIN_LENGTH - 1) -> st
     would be tried at each position of a text.
     """
     groups: dict[str, list[str]] = {}
-    for form in sorted(forms, key=len, reverse=True):
+    for form in sorted(forms, key=_match_length, reverse=True):
         groups.setdefault(form[0], []).append(form)
     return "|".join(
         f"{re.escape(first)}(?:{alternation_pattern([form[1:] for form in group], depth - 1)})"
@@ -28,6 +28,11 @@ def alternation_pattern(forms: Iterable[str], depth: int = MIN_LENGTH - 1) -> st
         else "|".join(map(_foldable_pattern, group))
         for first, group in groups.items()
     )
+
+
+def _match_length(form: str) -> tuple[int, int]:
+    """Rank `form` by how much it matches. Spaces and backslashes count last, since a fold changes their number."""
+    return len(form) - form.count(" ") - form.count("\\"), len(form)
 
 
 def _foldable_pattern(form: str) -> str:
