@@ -124,11 +124,14 @@ class VariableScope:
     def above_facts(self, names: AbstractSet[str]) -> set[str]:
         """Return the subset of `names` that is set in a layer with higher precedence than facts."""
         overridden: set[str] = set()
+        used = self.manager.store.used
         for layer, static_mappings in self._stack:
             if layer is FACTS:
                 break
-            for values in static_mappings or layer.read(self, None):
-                overridden |= values.keys() & names
+            if not layer.store_layer or layer.store_layer in used:
+                for values in static_mappings or layer.read(self, None):
+                    if values:
+                        overridden |= values.keys() & names
         return overridden
 
     def set_by_playbook(self, names: AbstractSet[str]) -> set[str]:
