@@ -74,7 +74,7 @@ class ClaimingItem(ItemRun):
     def _take_route(self, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
         context, scope = self._context, self._base.scope
         if self._outcome.delegate or not isinstance(scope, VariableScope):  # look-ahead wraps the task's scope
-            scope = context.variables.scope(self._target, self._play, self._task)
+            scope = context.variables.templar(self._target, self._play, self._task).scope
         self._route = route_of(self._task, connection, become, scope)
         self._machine_name = CONTROLLER if connection.kind == "local" else str.__str__(self._target)
         if context.ledger_view is not None:
