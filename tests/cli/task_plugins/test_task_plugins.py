@@ -52,16 +52,22 @@ def test_a_host_name_with_shell_syntax_reaches_no_plugin(project: CommandLine) -
     assert "'b;id' contains shell syntax" in done.out
 
 
-def test_a_login_from_a_result_reaches_a_plugin_only_as_a_plain_name(project: CommandLine) -> None:
+@pytest.mark.parametrize(
+    ("login", "refusal"),
+    [("root -oProxyCommand=$SHELL", "contains a space"), ("-oProxyCommand=$SHELL", "is not a plain name")],
+)
+def test_a_login_from_a_result_reaches_a_plugin_only_as_a_plain_name(
+    project: CommandLine, login: str, refusal: str
+) -> None:
     """The plugin documents no such option, but it finds the user in its play context."""
     word = "{{ said.stdout }}"
     ways = [{"remote_user": word}, {"vars": {"ansible_user": word}}, {"port": word, "vars": {"ansible_port": 22}}]
     uses = [{"raw": "exit 0", "connection": "piped", "ignore_errors": True, **way} for way in ways]
-    tasks = [{"raw": "printf 'root -oProxyCommand=$SHELL'", "register": "said"}, *uses]
+    tasks = [{"raw": f"printf %s '{login}'", "register": "said"}, *uses]
     project.write({"login.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}])})
     done = passes(project, "login.yml", *LOCAL)
     assert "ignored=3" in done.out
-    assert "is not a plain name" in done.out
+    assert refusal in done.out
 
 
 def test_action_plugins(project: CommandLine) -> None:
