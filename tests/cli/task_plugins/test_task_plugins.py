@@ -54,7 +54,7 @@ def test_a_host_name_with_shell_syntax_reaches_no_plugin(project: CommandLine) -
 
 @pytest.mark.parametrize(
     ("login", "refusal"),
-    [("root -oProxyCommand=$SHELL", "contains a space"), ("-oProxyCommand=$SHELL", "is not a plain name")],
+    [("root -oProxyCommand=$SHELL", "is not a valid user"), ("root*", "is not a plain name")],
 )
 def test_a_login_from_a_result_reaches_a_plugin_only_as_a_plain_name(
     project: CommandLine, login: str, refusal: str
