@@ -94,7 +94,7 @@ class _PlainItem(ClaimingItem):
         except _NeedsRecording:
             return await self._recorder_for(remote).call(remote, name, args, call_options)
         if self._identifies or RESOURCES in result:
-            return await self._take_report(remote, name, args, result, call_options)
+            return await self._finish_fast_call(remote, name, args, result, call_options)
         return result
 
     def _prepare_fast_call(
@@ -117,7 +117,7 @@ class _PlainItem(ClaimingItem):
         self._may_repeat = self._gate is NO_GATE or not isinstance(self._gate, CallTurn)
         return _examiner(identify=self._identifies, may_repeat=self._may_repeat)(module, builder)
 
-    async def _take_report(
+    async def _finish_fast_call(
         self,
         remote: TaskRemote,
         name: str,
