@@ -7,6 +7,7 @@ Jinja's sandbox, whose methods the compiled templates call.
 from __future__ import annotations
 
 import codecs
+import datetime as dt
 import re
 from functools import partial
 from types import MappingProxyType
@@ -158,13 +159,13 @@ class JinjaEnvironment(SandboxedEnvironment):
                 if type(value) is Undefined and not is_lazy(obj):
                     return value
         result = super().call(context, obj, *args, **kwargs)
-        # If this was a method of a secret string, such as `split`, then its result is secret, too. The sandbox wraps
-        # the method `format`.
+        # If this was a method of a secret, such as `split` or `strftime`, then its result is secret, too. The sandbox
+        # wraps the method `format`.
         if self.owner.secrets and isinstance(
-            text := getattr(getattr(obj, "__wrapped__", obj), "__self__", None), str | bytes
+            scalar := getattr(getattr(obj, "__wrapped__", obj), "__self__", None), str | bytes | int | float | dt.date
         ):
             options = [value for name, value in kwargs.items() if name not in _JINJA_OPTIONS]
-            self.owner.secrets.derive((text, *args, *options), result)
+            self.owner.secrets.derive((scalar, *args, *options), result)
         return result
 
     @property

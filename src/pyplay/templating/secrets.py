@@ -1,7 +1,7 @@
 """Track the secrets that this process has decrypted, so that they can be masked in all output.
 
 Secrets are recognized by their text, not by their type, so it does not matter how one got into a value. A value derived
-from a secret, as in `password | b64encode`, is a secret too. To track this, every filter, lookup, string method, slice
+from a secret, as in `password | b64encode`, is a secret too. To track this, every filter, lookup, method, slice
 and `%` passes its arguments and result to `SecretTexts.derive`. While there are no secrets, nothing is inspected.
 
 Output is searched with one regular expression, the *pattern*. It matches each secret in all its *forms*: quoted,
@@ -150,11 +150,9 @@ class SecretTexts:
         return self._originals.mask(text)
 
     def add_scalar(self, value: float | dt.date) -> None:
-        """Add a secret number or date. A date is also added in its ISO and `repr` forms."""
-        self.add(SecretWord(value))
-        if not isinstance(value, int | float):
-            self.add(SecretWord(value.isoformat()))
-            self.add(SecretWord(repr(value)))
+        """Add a secret number or date."""
+        for word in _texts_of(value):
+            self.add(word)
 
     def add_short(self, name: Any, value: Any, raw: Any = None, *, encrypted: bool = True) -> None:
         """Add the short `value` of the variable or key `name` as a secret, if it is one.
@@ -406,8 +404,8 @@ def _texts_not_in(joined: str, texts: Iterable[str]) -> Iterator[str]:
 def _texts_of(value: Any, depth: int = _MAX_DEPTH, *, pairs: bool = False) -> list[str]:
     """Return all strings in `value`, at any depth.
 
-    Numbers and dates are included as `SecretWord`. A list of very short strings is also included in joined form. If
-    `pairs` is true, dict items with short values are included as `SecretPair`.
+    Numbers and dates are included as `SecretWord`, dates in each of their spellings. A list of very short strings is
+    also included in joined form. If `pairs` is true, dict items with short values are included as `SecretPair`.
     """
     if isinstance(value, str):
         return [value]
@@ -415,8 +413,10 @@ def _texts_of(value: Any, depth: int = _MAX_DEPTH, *, pairs: bool = False) -> li
         return [value.decode("utf-8", "replace")]
     if isinstance(value, bool) or value is None or depth == 0:
         return []
-    if isinstance(value, int | float | dt.date):
+    if isinstance(value, int | float):
         return [SecretWord(value)]
+    if isinstance(value, dt.date):
+        return [SecretWord(value), SecretWord(value.isoformat()), SecretWord(repr(value))]
     # Call the methods of dict and list themselves, because a subclass may raise when an undefined item is read.
     children: Iterable[Any] = ()
     if isinstance(value, dict):

@@ -97,18 +97,11 @@ _REARRANGING_FILTERS = frozenset({
 """Filters that only rearrange or select, so trusted strings stay trusted."""
 
 
-SECRET_DERIVING_FILTERS = frozenset({
-    "b64decode", "b64encode", "capitalize", "center", "checksum", "comment", "e", "escape", "first", "forceescape",
-    "from_json", "from_yaml", "from_yaml_all", "hash", "indent", "join", "last", "list", "lower", "md5",
-    "password_hash", "quote", "random", "regex_escape", "regex_findall", "regex_replace", "regex_search", "replace",
-    "reverse", "safe", "sha1", "shuffle", "slice", "split", "splitext", "string", "striptags", "strip_ansi", "title",
-    "to_json", "to_nice_json", "to_nice_yaml", "to_uuid", "to_yaml", "tojson", "trim", "truncate", "unicode_normalize",
-    "upper", "urldecode", "urlencode", "urlize", "urlsplit", "vault", "wordwrap",
-    "basename", "dirname", "format", "pprint", "win_basename", "win_dirname", "win_splitdrive", "xmlattr",
-})  # fmt: skip
-"""Filters whose result is secret if an argument is secret, because the result reveals the secret or can replace it.
+_SPLITTING_FILTERS = frozenset({"first", "last", "list", "random", "reverse", "shuffle", "slice", "string"})
+NON_DERIVING_FILTERS = _REARRANGING_FILTERS - _SPLITTING_FILTERS | {"attr", "bool", "count", "length", "wordcount"}
+"""Built-in filters that pass a secret on unchanged, or only count.
 
-All filters from plugins are treated this way, too.
+The result of any other filter is secret if an argument is, because it may reveal the secret or be able to replace it.
 """
 
 
@@ -130,7 +123,7 @@ def wrap_function(
     `kind` is "filter" or "test". Values that a filter derives from secrets are added to `secrets`. If the function
     raises, `tolerate` turns the exception into an undefined value that fails when it is used.
     """
-    derives_secrets = kind == "filter" and (name in SECRET_DERIVING_FILTERS or not is_builtin_function(function))
+    derives_secrets = kind == "filter" and not (name in NON_DERIVING_FILTERS and is_builtin_function(function))
     is_marked_lazy = is_lazy(function)
     lazy = is_marked_lazy or name in _JINJA_LAZY
     prepare = (
