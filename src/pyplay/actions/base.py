@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.playbook.model import Task
+    from pyplay.shipping.result import CallResult
     from pyplay.source.settings import Settings
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.templar import Templar
@@ -114,6 +115,13 @@ class Remote(Protocol):
             sink: Receives the bytes that the module streams back, as fetch does.
             main: Whether this call does the task's real work, as opposed to a helper call such as gathering a fact.
                 Only such a call runs in the background if the task has `async`.
+        """
+        ...
+
+    async def accept(self, answer: CallResult) -> dict[str, Any]:
+        """Return the result of a module that the action ran by itself, within the limits for this host's results.
+
+        Raises RunnerError.
         """
         ...
 

@@ -19,7 +19,7 @@ from pyplay.actions.normal import module_name
 from pyplay.actions.options import boolean, text
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.connection.login.names import check_login
-from pyplay.shipping.result import CallResult, parse_result
+from pyplay.shipping.result import CallResult
 from pyplay.shipping.search import builtin_directory
 from pyplay.source.text import Trusted
 from pyplay.startup.dataclass import replace
@@ -102,7 +102,7 @@ async def _run_on_controller(
         )
     finally:
         await controller.close()
-    return parse_result(CallResult(status, out, errors))
+    return await call.remote.accept(CallResult(status, out, errors))
 
 
 async def _read_all(read: Callable[[int], Awaitable[bytes]]) -> bytes:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -41,6 +42,19 @@ def run(pyplay: CommandLine, tasks: list[dict[str, Any]], **environ: str) -> str
 )
 def test_results_may_not_add_up_without_limit(pyplay: CommandLine, tasks: list[dict[str, Any]]) -> None:
     assert "more than 1 MiB of memory in this run" in run(pyplay, tasks, PYPLAY_MAX_HOST_DATA="1")
+
+
+def test_the_output_of_rsync_counts_too(pyplay: CommandLine) -> None:
+    pyplay.write({"bin/rsync": '#!/bin/sh\ncase "$*" in *evil:*) seq 20000;; esac\n'})
+    task = {"synchronize": {"src": "/a", "dest": "/b"}, "connection": "ssh"}
+    out = run(pyplay, [task], PYPLAY_MAX_HOST_DATA="1", PATH=f"{pyplay.root}/bin:{os.environ['PATH']}")
+    assert "more than 1 MiB of memory in this run" in out
+
+
+def test_endless_output_through_a_connection_plugin_fails_the_task(pyplay: CommandLine) -> None:
+    pyplay.write({"connection_plugins/mine.py": "from ansible.plugins.connection.local import Connection\n"})
+    task = {"raw": f"{{{{ 'cat /dev/zero' if {EVIL} else 'true' }}}}", "connection": "mine", "timeout": 60}
+    assert "the connection plugin 'mine' was stopped because it took more than 1024 MiB" in run(pyplay, [task])
 
 
 @pytest.mark.slow

@@ -27,7 +27,7 @@ from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.plugins.containment import PluginLostError
 from pyplay.templating.plugins.process import EXIT_SECONDS, PluginProcess
 from pyplay.workers.hosts.option_sources import OptionSources, first
-from pyplay.workers.plugins.connection_guest import Guest, Prompts, marker, summary
+from pyplay.workers.plugins.connection_guest import MAX_GROWTH, Guest, Prompts, marker, summary
 from pyplay.workers.plugins.host_files import private_file
 from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
 from pyplay.workers.plugins.options import check_user_and_port, read_options
@@ -80,12 +80,12 @@ class _ConfiguredConnection:
 class _WorkerCallbacks:
     """The methods that the plugin's process may call in the worker.
 
-    They show warnings, and check output for password prompts. The attribute `method` is the become method of the
-    current command.
+    They show warnings, check output for password prompts, and report that the process has used too much memory. The
+    attribute `method` is the become method of the current command.
     """
 
-    def __init__(self, warning: Callable[[Any], None]) -> None:
-        self.warning = warning
+    def __init__(self, warning: Callable[[Any], None], on_overflow: Callable[[], None]) -> None:
+        self.warning, self.on_overflow = warning, on_overflow
         self.method: Any = None
 
     def asks(self, output: bytes, key: str) -> bool:
@@ -122,7 +122,7 @@ class PluginConnection:
     def __init__(self, options: ConnectionOptions, code: PluginCode, threads: PluginThreads) -> None:
         self._options, self._code, self._threads = options, code, threads
         self._process: PluginProcess | None = None
-        self._callbacks = _WorkerCallbacks(code.plugin_env.display.warning)
+        self._callbacks = _WorkerCallbacks(code.plugin_env.display.warning, self._on_overflow)
         self._lock = asyncio.Lock()
         self._programs: list[LocalProcess] = []
         self._resets = self._exposes_processes = False
@@ -238,6 +238,15 @@ class PluginConnection:
             self._process = PluginProcess(code.file, code.plugin_env, partial(Guest, code, self._options), session=True)
             self._process.served = self._callbacks
         return self._process
+
+    def _on_overflow(self) -> None:
+        """Kill the plugin's process, and fail the call that waits for it."""
+        self.alive = False
+        self._ensure_process().kill()
+        raise RunnerError(
+            f"the connection plugin '{self._code.file.name}' was stopped because it took more than "
+            f"{MAX_GROWTH >> 20} MiB of memory; write large output to a file on the host"
+        )
 
     def _failure(self, error: BaseException) -> BaseException:
         if isinstance(error, HostUnreachable):  # the plugin is still asked to close

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import os
+import resource
 import secrets
 import shlex
 import subprocess
+import sys
 import threading
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.connection.base import DEFAULT_SHELL, Completed, ConnectionOptions
@@ -22,11 +24,14 @@ from pyplay.templating.task_bases.become import BecomeBase
 from pyplay.workers.plugins.action_views import play_context
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Generator, Mapping
 
     from pyplay.templating.plugins.forking import Parent
     from pyplay.workers.plugins.plugin_code import PluginCode
 
+MAX_GROWTH = 4 * MAX_OUTPUT
+"""The bytes by which a plugin's process may grow. A plugin holds a command's output in memory, in several copies."""
+_WATCH_SECONDS = 0.05
 _MAX_SHOWN_CHARACTERS = 300
 
 
@@ -63,11 +68,13 @@ class Guest:
         self._code, self._options, self._parent = code, options, parent
         self._plugin: Any = None
         self._pipes: bool | None = None
+        self._max_memory = _peak_memory() + MAX_GROWTH
 
     def run(self, method: str, args: tuple[Any, ...]) -> Any:
         """Call `method` and convert the plugin's exceptions. Raises HostUnreachable, BecomeError, RunnerError."""
         try:
-            return getattr(self, method)(*args)
+            with self._memory_watched():
+                return getattr(self, method)(*args)
         except AnsibleConnectionFailure as error:
             raise HostUnreachable(self._options.host, self._options.address, str(error)) from None
         except (BecomeError, RunnerError):
@@ -139,9 +146,31 @@ class Guest:
         """Call the plugin's `close`."""
         self._plugin.close()
 
+    @contextmanager
+    def _memory_watched(self) -> Generator[None]:
+        """Tell the worker if this process outgrows its limit during the block, as it does if output never ends."""
+        is_done = threading.Event()
+
+        def watch() -> None:
+            while not is_done.wait(_WATCH_SECONDS):
+                if _peak_memory() > self._max_memory:
+                    self._parent.tell("on_overflow")
+                    return
+
+        threading.Thread(target=watch, daemon=True).start()
+        try:
+            yield
+        finally:
+            is_done.set()
+
     def _require(self, line: str, purpose: str) -> None:
         if (done := self.execute(line)).status:
             raise RunnerError(f"cannot {purpose}: {summary(done)}")
+
+
+def _peak_memory() -> int:
+    """Return the most memory that this process has used so far, in bytes."""
+    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * (1 if sys.platform == "darwin" else 1024)
 
 
 def _report_status(child: subprocess.Popen[bytes], pipe: int) -> None:

@@ -19,7 +19,7 @@ from pyplay.diagnostics.errors import PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.allowance import cost_of
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
-from pyplay.shipping.result import MAX_VALUES, has_too_many_lines, parse_result
+from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
 from pyplay.shipping.sanitizer import limit_facts
 from pyplay.source.shapes import is_map
 from pyplay.source.text import may_be_evaluated
@@ -167,10 +167,7 @@ class TaskRemote:
             answer = await gate.call(runner, call)
         except RunnerEnded as error:
             raise await self._diagnose_ended_runner(error, destination) from error
-        if len(answer.stdout) > _MAX_INLINE_PARSE_BYTES:
-            result = await self._context.evaluator.in_thread(parse_result, answer)
-        else:
-            result = parse_result(answer)
+        result = await self._parse(answer)
         if "ansible_facts" in result:
             rule = self._fact_rule(name, module, args)
             limit_facts(result, rule.allowed)
@@ -179,6 +176,16 @@ class TaskRemote:
         _add_hint(result, destination)
         self._note_interpreter(result, runner, destination)
         return result
+
+    async def accept(self, answer: CallResult) -> dict[str, Any]:
+        """Count and parse the output of a module that an action ran by itself. Raises RunnerError."""
+        self._context.allowance_of(self._request.owner).take(cost_of(answer.stdout) + cost_of(answer.stderr))
+        return await self._parse(answer)
+
+    async def _parse(self, answer: CallResult) -> dict[str, Any]:
+        if len(answer.stdout) > _MAX_INLINE_PARSE_BYTES:
+            return await self._context.evaluator.in_thread(parse_result, answer)
+        return parse_result(answer)
 
     def _fact_rule(self, called_as: str, module: BuiltModule, args: Mapping[str, Any]) -> FactRule:
         """Return the rule that says which facts a call may return.
