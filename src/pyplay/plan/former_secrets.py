@@ -7,7 +7,9 @@ the old one is a secret. But the old password stays valid until the plan is appl
 from __future__ import annotations
 
 import re
+from bisect import bisect
 from collections import defaultdict
+from functools import cache
 from itertools import pairwise, takewhile
 from typing import TYPE_CHECKING, Any
 
@@ -17,7 +19,6 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
 FORMER = "(former secret)"
-_MAX_COMPARED = 50  # the most new lines with which one old line is compared
 
 
 def without_former_secrets(diff: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -35,9 +36,15 @@ def without_former_secrets(diff: Mapping[str, Any]) -> Mapping[str, Any]:
         if MASK in line:
             by_word[_first_word(line)].append(line)
 
+    surroundings = cache(_surroundings)  # one long new line may replace many short ones
+
     def redact(line: str) -> str:
+        """Cut `line` off where it differs from its successor, unless its own secret is masked in the same position."""
         successors = by_word.get(_first_word(line)) or by_word.get("")
-        return _truncate(line, successors[:_MAX_COMPARED]) if successors and line not in new_lines else line
+        if not successors or line in new_lines:
+            return line
+        common, successor = _most_similar(line, successors)
+        return line if _surroundings(line) == surroundings(successor) else line[:common] + FORMER
 
     return {**diff, "before": "\n".join(map(redact, old))}
 
@@ -48,13 +55,11 @@ def _first_word(line: str) -> str:
     return match[0] if match else ""
 
 
-def _truncate(line: str, successors: Sequence[str]) -> str:
-    """Cut `line` off where it starts to differ from the most similar of the new lines in `successors`.
-
-    The line is left whole if its own secret is already masked in the same position.
-    """
-    common, successor = max((_common_length(line, candidate), candidate) for candidate in successors)
-    return line if _surroundings(line) == _surroundings(successor) else line[:common] + FORMER
+def _most_similar(line: str, candidates: Sequence[str]) -> tuple[int, str]:
+    """Return the length of the longest start that `line` shares with one of the sorted `candidates`, and that one."""
+    position = bisect(candidates, line)
+    adjacent = reversed(candidates[max(position - 1, 0) : position + 1])
+    return max(((_common_length(line, candidate), candidate) for candidate in adjacent), key=lambda pair: pair[0])
 
 
 def _common_length(one: str, other: str) -> int:
