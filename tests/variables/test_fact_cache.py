@@ -10,7 +10,7 @@ import pytest
 
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.source.settings import load_settings
-from pyplay.variables.fact_cache import FactCache, fact_cache
+from pyplay.variables.fact_cache import BoundedCache, FactCache, fact_cache
 from pyplay.variables.log import Delta
 from pyplay.variables.store import Store
 
@@ -92,6 +92,18 @@ def test_a_directory_that_cannot_be_written_to_is_named(tmp_path: Path) -> None:
         cache.save(host, {})
     (warning,) = warnings
     assert warning.message.startswith(f"facts are no longer cached in {tmp_path}/file: ")
+
+
+def test_one_host_neither_fills_the_cache_nor_stops_it(tmp_path: Path) -> None:
+    warnings: list[Diagnostic] = []
+    files = FactCache(str(tmp_path), on_warning=warnings.append)
+    cache, hosts = BoundedCache(files, 1, warnings.append), ["a" * 300, "a" * 301, "\U0001f600" * 70, "h2"]
+    for size in (1, 70_000, 70_001):
+        cache.save("h1", {"a": "x" * size})
+    for host in hosts:
+        cache.save(host, {"name": host})
+    assert [files.load(host) for host in ("h1", *hosts)] == [None, *({"name": host} for host in hosts)]
+    assert [each.message for each in warnings] == ["the facts of h1 are no longer cached: they take more than 64 KiB"]
 
 
 def test_a_relative_directory_is_relative_to_the_file_that_names_it(tmp_path: Path) -> None:

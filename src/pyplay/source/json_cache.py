@@ -9,6 +9,7 @@ still read. Source: observed in ansible-core 2.21.
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import stat
@@ -27,6 +28,11 @@ _TYPE, _VALUE = "__ansible_type", "value"
 
 
 _MAX_CLOCK_SKEW = 60  # seconds of clock skew allowed between machines that share the directory
+_MAX_KEY_BYTES = 200  # leaves room for prefixes in a file name of 255 bytes
+
+
+class OversizeError(Exception):
+    """A value is too large to be cached."""
 
 
 class JsonCache:
@@ -62,9 +68,9 @@ class JsonCache:
         """
         return not -_MAX_CLOCK_SKEW <= age <= self._timeout
 
-    def save(self, key: str, value: Any) -> None:
-        """Save the value of `key`, replacing the previous one atomically. Raises OSError."""
-        text = json.dumps(wrap_payload(value))
+    def save(self, key: str, value: Any, max_size: int = 0) -> None:
+        """Save the value of `key`, replacing the previous one atomically. Raises OSError, and as `wrap_payload`."""
+        text = json.dumps(wrap_payload(value, max_size))
         os.makedirs(self.directory, mode=0o700, exist_ok=True)
         fd, temporary = tempfile.mkstemp(dir=self.directory, prefix=".pyplay-")
         try:
@@ -82,23 +88,39 @@ class JsonCache:
                 os.unlink(self._path(key, schema_prefix))
 
     def _path(self, key: str, schema_prefix: str) -> str:
-        return os.path.join(self.directory, self._prefix + schema_prefix + key.replace(os.sep, "_"))
+        return os.path.join(self.directory, self._prefix + schema_prefix + short_key(key).replace(os.sep, "_"))
 
 
-def wrap_payload(value: Any) -> dict[str, str]:
+def short_key(key: str) -> str:
+    """Return `key`, or its digest if it is too long for a file name. A host may have chosen it, through `add_host`."""
+    data = key.encode("utf-8", "surrogatepass")
+    return key if len(data) <= _MAX_KEY_BYTES else hashlib.sha256(data).hexdigest()
+
+
+def wrap_payload(value: Any, max_size: int = 0) -> dict[str, str]:
     """Return `value` in the form in which it is stored: `{"__payload__": "<JSON>"}`.
 
     Keys named `__ansible_type` are dropped. On loading they would be read as ansible-core's type tags, so a host could
     use one to smuggle facts past our checks.
 
     The key `CHECKED` (see `name_facts`) is stored next to the payload rather than in it, so a host cannot forge it.
+
+    Raises OversizeError if the JSON has more than `max_size` bytes, unless that is 0.
     """
     if is_map(value) and CHECKED in value:
-        return {**wrap_payload({name: item for name, item in value.items() if name != CHECKED}), CHECKED: "yes"}
+        unmarked = {name: item for name, item in value.items() if name != CHECKED}
+        return {**wrap_payload(unmarked, max_size), CHECKED: "yes"}
+    text = _json_of(value)
+    if 0 < max_size < len(text):
+        raise OversizeError
+    return {_PAYLOAD: text}
+
+
+def _json_of(value: Any) -> str:
     with suppress(TypeError):  # raised if a key is a date or bytes; handled below
         if _TYPE not in (text := json.dumps(value, default=_json_default)):
-            return {_PAYLOAD: text}
-    return {_PAYLOAD: json.dumps(_drop_type_keys(value), default=_json_default, skipkeys=True)}
+            return text
+    return json.dumps(_drop_type_keys(value), default=_json_default, skipkeys=True)
 
 
 def unwrap_payload(data: Any) -> Any:

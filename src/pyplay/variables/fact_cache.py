@@ -56,12 +56,12 @@ class FactCache:
         facts = self._files.load(host)
         return dict(facts) if is_map(facts) else None
 
-    def save(self, host: str, facts: Mapping[str, Any]) -> None:
-        """Save the facts of `host`, replacing the previous ones atomically."""
+    def save(self, host: str, facts: Mapping[str, Any], max_size: int = 0) -> None:
+        """Save the facts of `host`, replacing the previous ones atomically. Raises OversizeError."""
         if not self._writable:
             return
         try:
-            self._files.save(host, dict(facts))
+            self._files.save(host, dict(facts), max_size)
         except OSError as error:
             self._writable = False
             message = f"facts are no longer cached in {self.directory}: {error.strerror}"
@@ -71,6 +71,40 @@ class FactCache:
     def remove(self, host: str) -> None:
         """Forget the facts of `host`."""
         self._files.remove(host)
+
+
+class BoundedCache:
+    """Writes to `cache`, but drops a host whose facts take more than a sixteenth of `max_host_data` MiB.
+
+    Cached facts are kept alongside the new ones, so a host that invents names in each run would grow without end. Facts
+    take many times their size once they are loaded.
+    """
+
+    def __init__(
+        self, cache: FactCache | PluginCache, max_host_data: int, on_warning: Callable[[Diagnostic], None]
+    ) -> None:
+        self._cache, self._max_size, self._on_warning = cache, (max_host_data << 20) // 16, on_warning
+        self._dropped: set[str] = set()
+
+    def save(self, host: str, facts: Mapping[str, Any]) -> None:
+        """Save the facts of `host`, or forget them if they are too large."""
+        from pyplay.source.json_cache import OversizeError  # noqa: PLC0415  # most runs keep no facts
+
+        if host in self._dropped:
+            return
+        try:
+            self._cache.save(host, facts, self._max_size)
+        except OversizeError:
+            self._cache.remove(host)
+            self._dropped.add(host)
+            message = f"the facts of {host} are no longer cached: they take more than {self._max_size >> 10:,} KiB"
+            hint = "gather fewer facts with gather_subset, or raise max_host_data"
+            self._on_warning(Diagnostic("fact-cache", message, help=hint, severity=Severity.WARNING))
+
+    def remove(self, host: str) -> None:
+        """Forget the facts of `host`."""
+        self._cache.remove(host)
+        self._dropped.discard(host)
 
 
 def fact_cache(

@@ -127,6 +127,7 @@ def _run_plays(
     from pyplay.engine.record import Recorder  # noqa: PLC0415
     from pyplay.engine.run import PlaybookRun  # noqa: PLC0415
     from pyplay.templating.watch import RenderWatch  # noqa: PLC0415
+    from pyplay.variables.fact_cache import BoundedCache  # noqa: PLC0415
 
     plays = [play for _, playbook_plays in playbooks for play in playbook_plays]
     variables = LazyVariables(session, plays)
@@ -135,7 +136,8 @@ def _run_plays(
     callbacks = _add_callbacks(session, playbooks, variables, log)
     check_plays(session, plays, variables, run=True)
     loader, terminal = session.loader, session.screen.terminal
-    recorder = Recorder(session.store, log, None if session.options.planning else session.store.cache)
+    cache = None if session.options.planning else session.store.cache
+    recorder = Recorder(session.store, log, cache and BoundedCache(cache, session.settings.max_host_data, session.warn))
     context = RunContext(
         options=session.options,
         settings=session.settings,

@@ -6,7 +6,7 @@ import threading
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.source.json_cache import SCHEMA_PREFIX, unwrap_payload, wrap_payload
+from pyplay.source.json_cache import SCHEMA_PREFIX, short_key, unwrap_payload, wrap_payload
 from pyplay.templating.plugins.containment import as_warning, contain_errors
 from pyplay.templating.plugins.process import PluginProcess
 
@@ -36,16 +36,16 @@ class PluginCache:
 
     def load(self, key: str) -> Any:
         """Return the value of `key`, or None."""
-        return self._call("get", SCHEMA_PREFIX + key)
+        return self._call("get", SCHEMA_PREFIX + short_key(key))
 
-    def save(self, key: str, value: Any, /) -> None:
-        """Replace the value of `key`."""
-        self._call("set", SCHEMA_PREFIX + key, wrap_payload(value))
+    def save(self, key: str, value: Any, /, max_size: int = 0) -> None:
+        """Replace the value of `key`. Raises as `wrap_payload` does."""
+        self._call("set", SCHEMA_PREFIX + short_key(key), wrap_payload(value, max_size))
 
     def remove(self, key: str) -> None:
         """Remove the value of `key`."""
         if self.load(key) is not None:  # some plugins can only delete what they have read
-            self._call("delete", SCHEMA_PREFIX + key)
+            self._call("delete", SCHEMA_PREFIX + short_key(key))
 
     def _call(self, method: str, *args: Any) -> Any:
         with self._lock:
