@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from ledger_rows import FILE, report
+from ledger_rows import FILE, report, sighting
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.ledger import intents, machines
@@ -116,7 +116,7 @@ def test_intents(ledger: SqlLedger, before: Any, found: Any, *, confirmed: bool,
 def test_the_entries_of_a_replaced_machine_wait_for_its_return(ledger: SqlLedger) -> None:
     Writer(ledger, "run").write([report("a", None, A)])
     for machine, expected in (("one", [FILE]), ("two", []), ("one", [FILE])):
-        ledger.write(machines.recording_batch(ledger, {"web1": {"id": machine}}))
+        ledger.write(machines.recording_batch(ledger, {"web1": sighting(machine)}))
         assert list(ledger.entries("web1")) == expected
 
 
@@ -141,7 +141,7 @@ def test_surprises_about_machines(met: Any, expected: Any) -> None:
 def test_moves_are_seen_at_once_and_made_with_the_first_write(ledger: SqlLedger) -> None:
     new = Key("www", "path", "/srv/app.conf")
     Writer(ledger, "run").write([report("play > a", None, A), report("player", B, B, new, stack="other")])
-    ledger.write(machines.recording_batch(ledger, {"web1": ONE}))
+    ledger.write(machines.recording_batch(ledger, {"web1": sighting("1")}))
     names = [("host:web1", "host:web"), ("host:web", "host:www"), ("stack:site.yml", "stack:all.yml")]
     moves = [move_of(*pair) for pair in (*names, ("address:play", "address:game"), ("key:path:/etc", "key:path:/srv"))]
     view, serial = MovedLedger(ledger, moves), ledger.serial()

@@ -5,12 +5,15 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.connection.base import ConnectionOptions
+from pyplay.connection.peer import HostKey, Peer
 from pyplay.ledger.claims import Report
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.model import Claim, Key
 from pyplay.ledger.store.connect import connect
 from pyplay.resources.model import Change, Resource
 from pyplay.source import sealing
+from pyplay.workers.planning.ledger.sightings import sighting_of
 
 if TYPE_CHECKING:
     from pyplay.ledger.store.sql import SqlLedger
@@ -22,6 +25,12 @@ FILE = Key("web1", "path", "/etc/app.conf")
 def ledger_at(location: object, workspace: str = "default", key: str = KEY) -> SqlLedger:
     """Return a ledger whose secrets a command with `PYPLAY_KEY=key` can read."""
     return connect(str(location), workspace, LedgerKey(partial(sealing.Key, key.encode())))
+
+
+def sighting(machine_id: str, address: str = "web1", key: str = "", *, checked: bool = True) -> dict[str, Any]:
+    """Return the sighting of a machine at `address`. Without `key`, the connection does not tell its host key."""
+    peer = Peer(ConnectionOptions(address=address), HostKey(key, checked, key) if key else None)
+    return dict(sighting_of(peer, {"id": machine_id}))
 
 
 def report(

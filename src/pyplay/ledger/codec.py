@@ -34,6 +34,7 @@ _CLAIM_FIELDS = (
     "module",
     "arguments",
     "machine",
+    "binding",
     "route",
     "lifecycle",
     "run",

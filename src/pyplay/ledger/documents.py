@@ -27,13 +27,13 @@ When the run ends, it also gets `ended` and the counts `seen` and `changed`.
 """
 
 MACHINE = "machine"
-"""One document per scope, with the machine's `id` and `host_key`.
+"""One document per scope, with the machine's `id`, `host_key`, `anchors` and `bindings`. See `pyplay.ledger.machines`.
 
 The key `words` holds the connection variables with which the machine was reached. They never include a password.
 """
 
 VOID = "void"
-"""One document per scope and machine id, with the entries that were set aside when the machine was replaced."""
+"""One document per replaced machine, with its record as `machine`, and the `entries` that were set aside."""
 
 INTENT = "intent"
 """One document per scope, with the changes that an apply was about to make and has not yet confirmed."""

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.ledger.base import Batch
 from pyplay.ledger.claims import Report, own_attributes
 from pyplay.ledger.documents import INTENT, update
+from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import ChangeRecord, Document, Entry, Key
 from pyplay.ledger.writer import Writer, store_undo_data
 from pyplay.resources.model import Change, Resource
@@ -62,7 +63,7 @@ def store(ledger: Ledger, document: Document, intents: Iterable[ChangeRecord], b
 
 def add(ledger: Ledger, reports: Iterable[Report], run: str) -> None:
     """Write an intent for each change among `reports`, keeping any existing intents. Raises LedgerError."""
-    changing = [report for report in reports if report.resource.changes]
+    changing = admitted(ledger, (report for report in reports if report.resource.changes))
 
     def build_batch() -> Batch:
         batch = Batch(durable=True)

@@ -1,13 +1,22 @@
-"""Track which machine each host name refers to.
+"""Track which machine each host name refers to, and bind the ledger's records to it.
 
-A machine is recognized by its machine id and its SSH host key. When a name starts to refer to another machine, for
-example after a rebuild, the ledger's entries for that name no longer apply and are set aside. In the ledger,
-a host name is called a *scope*.
+The rule: what a machine has reported is used only on that machine. A name proves nothing, and neither does what a
+machine says about itself. Its machine id and quoted host key, the *marks*, can only make pyplay trust it less.
+
+- An *anchor* is a fact about a connection that the machine cannot choose: the route that the controller dialled, or the
+  host key that the machine proved to own.
+- A *sighting* describes the machine that answered one call (see `workers.planning.ledger.sightings`).
+- A *binding* is a digest of a sighting's best anchor and its machine id. Each claim stores the binding of its report.
+- The *record* of a name holds the anchors and marks of its machine, and all bindings and routes that it has had.
+
+`admitted` guards what is written, and `may_use` guards what is sent or carried out. When a name starts to refer to
+another machine, for example after a rebuild, its entries are set aside. In the ledger, a host name is called a *scope*.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
+from hashlib import sha256
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Diagnostic, Severity
@@ -17,11 +26,37 @@ from pyplay.ledger.model import Key
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 
-    Machine = Mapping[str, Any]  # the body of a `documents.MACHINE`
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Claim
 
+    Machine = Mapping[str, Any]  # a sighting, or a record: the body of a `documents.MACHINE`
+
+LOCAL = "local"
+"""The anchor and the binding of the local connection. It is the same for all controllers that share a ledger."""
+
+MIXED = "mixed"
+"""The binding of a name that led to several machines in one run. No record has it."""
+
+_MARKS = ("id", "host_key")
+_NO_HOST = "pyplay.builtin.data"  # the one module whose claims do not come from a host
 _MAX_LISTED = 3
+
+
+def digest_of(kind: str, value: object) -> str:
+    """Return the digest under which the ledger stores a value that identifies a machine, or "" if it is empty."""
+    return sha256(f"pyplay {kind} {value!a}".encode()).hexdigest()[:20] if value else ""
+
+
+def route_anchor(address: str, way: str) -> str:
+    """Return the anchor of a route. `way` stands for all of the route but its address."""
+    return f"{digest_of('address', str.__str__(address))}:{way}"
+
+
+def binding_of(anchor: str, machine_id: str) -> str:
+    """Return the binding of the reports that come over `anchor` from a machine with this id."""
+    return LOCAL if anchor == LOCAL else digest_of("binding", (anchor, machine_id))
 
 
 def known_machines(ledger: Ledger) -> dict[str, Any]:
@@ -29,32 +64,119 @@ def known_machines(ledger: Ledger) -> dict[str, Any]:
     return {document.name: document.body for document in ledger.documents(MACHINE)}
 
 
-def is_other_machine(known: Machine | None, seen: Machine | None) -> bool:
-    """Whether the machine that a run has just found (`seen`) differs from the recorded one (`known`).
+def is_reached(known: Machine, seen: Machine) -> bool:
+    """Whether the connection of `seen` leads to the machine `known`, by its host key or its route.
 
-    Machine ids are compared if both are available, and host keys otherwise. If the recorded machine withheld both, it
-    may have been an impostor. A machine that identifies itself at another address is then a different one.
+    An older record has no anchors, so its address or its quoted host key must match. After `ledger rebind`, a record's
+    anchors are empty, and any remote connection matches.
+    """
+    if "anchors" not in seen:
+        return True
+    if "anchors" in known:
+        return bool({*known["anchors"]} & {*seen["anchors"]}) if known["anchors"] else LOCAL not in seen["anchors"]
+    variables = known.get("words", {})
+    if "ansible_host" not in variables or "address" not in seen:  # only a sighting has that key
+        return True
+    is_same_key = bool(seen["proved_key"]) and known.get("host_key") == seen["proved_key"]
+    address = route_anchor(variables["ansible_host"], str(variables.get("ansible_port", 22)))
+    return is_same_key or address == seen["address"]
+
+
+def is_proven(known: Machine | None, seen: Machine) -> bool:
+    """Whether `seen` is the machine `known`: its connection leads there, and it has not changed or withheld a mark."""
+    if not known:
+        return True
+    return is_reached(known, seen) and _has_same_marks(known, seen) is not False and not _contradicts(known, seen)
+
+
+def is_other_machine(known: Machine | None, seen: Machine | None) -> bool:
+    """Whether `seen` has replaced the machine `known`.
+
+    A machine may be neither proven nor another one: it withholds its marks, or has the right marks but not the right
+    connection. It then changes nothing in the ledger.
     """
     if not known or not seen:
         return False
-    if known.get("id") == known.get("host_key") == "":
-        old, new = _address(known), _address(seen)
-        return bool(old and new and old != new and (seen.get("id") or seen.get("host_key")))
-    return next((known[name] != seen[name] for name in ("id", "host_key") if known.get(name) and seen.get(name)), False)
+    if is_reached(known, seen):
+        return _contradicts(known, seen)
+    return not _has_same_marks(known, seen) or LOCAL in (*known.get("anchors", ()), *seen["anchors"])
 
 
-def _address(machine: Machine) -> tuple[str, int] | None:
-    variables = machine.get("words", {})
-    return (variables["ansible_host"], variables.get("ansible_port", 22)) if "ansible_host" in variables else None
+def _has_same_marks(known: Machine, seen: Machine) -> bool | None:
+    """Whether `seen` repeats the best mark of `known`. None if `known` has no marks."""
+    return next((known[name] == seen.get(name) for name in _MARKS if known.get(name)), None)
 
 
-def is_unproven(known: Machine | None, identifiers: Machine) -> bool:
-    """Whether a machine has failed to prove that it is the recorded one (`known`).
+def _contradicts(known: Machine, seen: Machine) -> bool:
+    return next((known[name] != seen[name] for name in _MARKS if known.get(name) and seen.get(name)), False)
 
-    This is stricter than `is_other_machine`: if the machine withholds a recorded identifier, it counts as different.
+
+def bindings_of(known: Machine | None) -> Sequence[str]:
+    """Return the bindings that belong to a recorded machine. "" is the binding of claims from older ledgers."""
+    return (known or {}).get("bindings", ("",))
+
+
+def belongs_to(known: Machine | None, claim: Claim) -> bool:
+    """Whether the machine `known` has reported `claim`."""
+    return (claim.module == _NO_HOST and not claim.binding) or claim.binding in bindings_of(known)
+
+
+def admitted(ledger: Ledger, reports: Iterable[Report]) -> list[Report]:
+    """Return those of `reports` that come from the machine which the ledger has under their name."""
+    all_reports = list(reports)
+    known = {name: ledger.document(MACHINE, name).body for name in {report.claim.machine for report in all_reports}}
+    return [report for report in all_reports if belongs_to(known[report.claim.machine], report.claim)]
+
+
+def may_use(known: Machine | None, seen: Machine, key: Key, claim: Claim) -> bool:
+    """Whether what `claim` records about `key` may be sent to, or carried out on, the machine `seen`.
+
+    `known` is the record of the claim's machine. Resources at an endpoint are not set aside with that machine, so the
+    machine that reported one may use it even if its name is now another machine's.
     """
-    stated = {name: identifiers.get(name) or "withheld" for name in ("id", "host_key")}
-    return is_other_machine(known, {**identifiers, **stated})
+    binding = claim.binding or (LOCAL if claim.route.get("ansible_connection") == "local" else "")
+    if key.scope != claim.machine and binding == seen["binding"]:
+        return True
+    return is_proven(known, seen) and (binding == seen["binding"] or belongs_to(known, claim))
+
+
+def renamed(known: Machine, old: str, new: str) -> Machine:
+    """Return the record `known` after a move. If the host was dialled by its old name, the new name leads to it."""
+    if "anchors" not in known and known.get("words", {}).get("ansible_host") == old:
+        return {**known, "words": {**known["words"], "ansible_host": new}}
+    start, anchors = route_anchor(old, ""), known.get("anchors", ())
+    more = [route_anchor(new, anchor.removeprefix(start)) for anchor in anchors if anchor.startswith(start)]
+    return {**known, "anchors": _union(anchors, more)} if more else known
+
+
+def merged(known: Machine, other: Machine | None) -> Machine:
+    """Return the record `known`, with the bindings of `other` if that is a record of the same machine."""
+    if not other or not is_proven(known, other) or "bindings" not in {*known, *other}:
+        return known
+    return {**known, "bindings": _union(bindings_of(known), bindings_of(other))}
+
+
+def _union(first: Iterable[str], second: Iterable[str]) -> list[str]:
+    return list(dict.fromkeys((*first, *second)))
+
+
+def updated(known: Machine | None, seen: Machine) -> dict[str, Any]:
+    """Return the record `known` after a sighting of the same machine, or a new record if `known` is None.
+
+    A new address with the old key, or a new key at the old address, becomes an anchor only if SSH checks host keys.
+    Otherwise an impostor could take two such steps, by forwarding a connection to the real machine.
+    """
+    anchors, earlier = seen["anchors"], (known or {}).get("anchors")
+    if earlier and not seen["checked"]:
+        anchors = earlier if len(anchors) == 1 else [anchor for anchor in anchors if anchor in earlier]
+    marks = {name: seen[name] or (known or {}).get(name, "") for name in _MARKS}
+    bindings = [binding for binding in (seen["anchors"][0], seen["binding"]) if binding != MIXED]
+    return {
+        **marks,
+        "anchors": anchors,
+        "bindings": _union(bindings_of(known) if known else (), bindings),
+        "words": seen.get("words", {}),
+    }
 
 
 def aliases(machines: Mapping[str, Machine]) -> set[frozenset[str]]:
@@ -69,44 +191,52 @@ def aliases(machines: Mapping[str, Machine]) -> set[frozenset[str]]:
     return {frozenset(names) for names in (*by_address.values(), *_names_by_machine(machines)) if len(names) > 1}
 
 
-def recording_batch(ledger: Ledger, machines: Mapping[str, Machine]) -> Batch:
-    """Return the ledger writes that record these machines.
+def recording_batch(ledger: Ledger, machines: Mapping[str, Machine], *, replaces: bool = True) -> Batch:
+    """Return the ledger writes that record these sightings. A machine that is not proven is left out.
 
-    If a machine was replaced, its entries are set aside. They are restored if the name refers to that machine again.
+    If `replaces` is true and a machine was replaced, its entries are set aside. They are restored if the name refers to
+    that machine again.
     """
     batch = Batch()
     for scope, seen in machines.items():
+        if "anchors" not in seen:  # from an older plan file
+            continue
         document = ledger.document(MACHINE, scope)
-        if is_other_machine(document.body, seen):
-            _swap_entries(ledger, scope, document.body, seen, batch)
-            body: dict[str, Any] = {**document.body, **seen}
-        else:  # an impostor must not erase an identifier by withholding it, nor add one of its own instead
-            known: Machine = document.body or {}
-            withheld = any(known.get(name) and not seen.get(name) for name in ("id", "host_key"))
-            body = {
-                **known,
-                **seen,
-                **{name: known[name] for name in ("id", "host_key") if withheld and name in known},
-            }
+        if is_proven(document.body, seen):
+            body = updated(document.body, seen)
+        elif replaces and is_other_machine(document.body, seen):
+            body = updated(_swap_entries(ledger, scope, document.body, seen, batch), seen)
+        else:
+            continue
         if body != document.body:
             batch.put.append(replace(document, body=body))
     return batch
 
 
-def _swap_entries(ledger: Ledger, scope: str, known: Machine, seen: Machine, batch: Batch) -> None:
-    """Set aside the entries of the old machine, and restore any entries that were set aside for the new machine."""
-    old, new = (ledger.document(VOID, f"{scope} {item.get('id') or item.get('host_key')}") for item in (known, seen))
+def _swap_entries(ledger: Ledger, scope: str, known: Machine, seen: Machine, batch: Batch) -> Machine | None:
+    """Set aside the entries of `known`. If entries were set aside for `seen`, restore them and return their record."""
     entries = ledger.entries(scope).values()
-    batch.remove.extend([*entries, new, ledger.document(INTENT, scope)])
+    batch.remove.extend([*entries, ledger.document(INTENT, scope)])
     if entries:
-        batch.put.append(replace(old, body=[(item.key.kind, *ledger.codec.entry(item)) for item in entries]))
-    batch.put.extend([ledger.codec.read_entry(Key(scope, kind, name), body) for kind, name, body in new.body or ()])
+        rows = [(item.key.kind, *ledger.codec.entry(item)) for item in entries]
+        document = ledger.document(VOID, f"{scope} {digest_of('record', sorted(known.items()))}")
+        batch.put.append(replace(document, body={"machine": known, "entries": rows}))
+    for document in ledger.documents(VOID, f"{scope} "):
+        name, _, mark = document.name.rpartition(" ")
+        # An older document holds only the entries, and is named after the machine's best mark.
+        older: dict[str, Any] = {"machine": {"id" if seen["id"] else "host_key": mark or "?"}, "entries": document.body}
+        body: Machine = older if isinstance(document.body, list) else document.body
+        if name == scope and is_proven(body["machine"], seen):
+            batch.remove.append(document)
+            batch.put.extend(ledger.codec.read_entry(Key(scope, *row[:2]), row[2]) for row in body["entries"])
+            return body["machine"]
+    return None
 
 
 def review(
     known: Mapping[str, Machine], seen: Mapping[str, Machine], inventory: Collection[str]
 ) -> Iterator[tuple[Sequence[str], Diagnostic]]:
-    """Yield a warning for each machine in `seen` that was replaced, renamed, or listed under several names.
+    """Yield a warning for each machine in `seen` that is not proven, was replaced or renamed, or has several names.
 
     Each item is `(scopes, warning)`. Because of the warning, `--prune` must not remove anything in those scopes.
     """
@@ -116,10 +246,21 @@ def review(
             f"{_join_names(replaced)}: this name now belongs to another machine, so its ledger entries no longer apply"
         )
         yield replaced, _warning("machine-replaced", message, "use a separate --workspace for each set of machines")
+    unproven = [name for name in seen.keys() - replaced if not is_proven(known.get(name), seen[name])]
+    if unproven:
+        message = (
+            f"{_join_names(unproven)}: the ledger does not record this host's tasks, because it may be another "
+            "machine: it withholds its machine id, or both its address and its host key are new"
+        )
+        hint = "if it has moved, run: pyplay ledger rebind HOST; if it was rebuilt: pyplay ledger forget 'HOST:*'"
+        yield unproven, _warning("machine-unproven", message, hint)
+    if mixed := [name for name in seen if seen[name].get("binding") == MIXED]:
+        message = f"{_join_names(mixed)}: this name led to several machines; the ledger records at most one of them"
+        yield mixed, _warning("machine-mixed", message, "give each machine a name of its own")
     rekeyed = [
         name
-        for name in seen.keys() - replaced
-        if is_other_machine({"host_key": known.get(name, {}).get("host_key")}, seen[name])
+        for name in seen.keys() - {*replaced, *unproven}
+        if _contradicts({"host_key": known.get(name, {}).get("host_key")}, seen[name])
     ]
     if rekeyed:
         message = (

@@ -84,6 +84,7 @@ class Claim:
         arguments: The digest under which `Ledger.arguments` finds the arguments of `module`.
         present: Whether the task requires the resource to exist.
         machine: Where the call ran: `host`, a delegate, or `localhost`.
+        binding: Identifies the connection over which the call was reported (see `machines.py`).
         route: The variables that decided which user ran the call, such as `ansible_become_user`. They never
             include a password.
         lifecycle: The task's lifecycle rules.
@@ -109,6 +110,7 @@ class Claim:
     arguments: str = ""
     present: bool = True
     machine: str = ""
+    binding: str = ""
     route: Mapping[str, Any] = field(default_factory=dict[str, Any])
     lifecycle: Mapping[str, Any] = field(default_factory=dict[str, Any])
     run: str = ""
@@ -129,11 +131,10 @@ class Claim:
     def limited_user(self) -> str:
         """The user who ran the call, if the task chose one other than root; otherwise "".
 
-        Such a user can forge the call's report. So can a remote host that shares the name of the controller.
+        Such a user can forge the call's report.
         """
-        route = self.route
-        user = route.get("ansible_become_user") or route.get("ansible_user") or "root"
-        name = f"{user}@{route['ansible_host']}" if "ansible_host" in route else "" if user == "root" else str(user)
+        user = self.route.get("ansible_become_user") or self.route.get("ansible_user") or "root"
+        name = "" if user == "root" else str(user)
         return "(secret)" if name and self.secret else name
 
     @property

@@ -16,6 +16,7 @@ from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.claims import Report, apply_report, only_claimant, own_attributes, undo_data_without_drift
 from pyplay.ledger.codec import Codec, dumps
 from pyplay.ledger.documents import update
+from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Entry, Key, Ownership
 from pyplay.resources.kept import has_lost_original, merge_undo_data, without_secrets
 from pyplay.resources.model import Change, Resource
@@ -63,7 +64,8 @@ class Writer:
             update(self._ledger, lambda: self.batch(reports))
 
     def batch(self, reports: Sequence[Report]) -> Batch:
-        """Return the batch that records `reports` in the current ledger."""
+        """Return the batch that records `reports` in the current ledger, except those of an impostor."""
+        reports = admitted(self._ledger, reports)
         stored, batch = self._read(reports), Batch()
         entries = dict(stored)
         for report in reports:

@@ -50,6 +50,7 @@ class Call:
     resources: tuple[Resource, ...] = ()
     failed: bool = False
     secret: tuple[str, ...] = ()  # the arguments that the ledger stores encrypted
+    binding: str = ""  # see `Claim.binding`. It is empty in a plan, whose steps are shared among hosts.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -183,7 +184,7 @@ class Basis:
         lineage: The random id of the ledger's workspace. It tells apart workspaces that have the same name.
         stack: The stack (the playbook's share of the ledger) that was planned.
         versions: The versions of the relevant entries, by machine or endpoint.
-        machines: The id and host key of each machine that the plan connected to.
+        machines: The sighting of each machine that the plan connected to; see `pyplay.ledger.machines`.
         void: The scopes whose entries may describe a different machine. `--prune` removes nothing from them.
         project: The project that the apply records as a user of `stack`; see `pyplay.ledger.projects`.
     """

@@ -15,12 +15,13 @@ from pyplay.ledger.receipts import call_digest, portable_arguments
 from pyplay.playbook.action_table import traits_of
 from pyplay.resources.model import Change, Resource
 from pyplay.source.prefixes import short_name
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from pyplay.ledger.codec import Codec
-    from pyplay.plan.model import Call, Step
+    from pyplay.plan.model import Basis, Call, Step
 
 
 def key_of(host: str, step: Step, resource: Resource) -> Key:
@@ -66,6 +67,13 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
                 )
 
 
+def planned_reports(basis: Basis, host: str, step: Step, codec: Codec) -> Iterator[Report]:
+    """Yield the reports of a plan's `step`, bound to the machine that answered while the plan was made."""
+    binding = basis.machines.get(step.scope or host, {}).get("binding", "")
+    for report in reports_of(basis.stack, host, step, codec):
+        yield replace(report, claim=replace(report.claim, binding=binding))
+
+
 def _receipt(host: str, step: Step, call: Call, codec: Codec, count: int) -> str:
     """Return the *receipt* of a call: a digest that lets later runs skip reporting it (see `ledger/receipts.py`).
 
@@ -97,6 +105,7 @@ def _claim(stack: str, host: str, step: Step, call: Call, fields: Mapping[str, A
         action=step.action,
         module=call.module,
         machine=step.scope or host,
+        binding=call.binding,
         handler=step.handler,
         route=step.route,
         lifecycle=step.lifecycle,

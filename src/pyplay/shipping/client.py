@@ -95,6 +95,11 @@ class RunnerClient:
         self._outdated: RunnerSession | None = None  # a Runner that must be replaced before the next call
         self._closing_tasks: set[asyncio.Task[None]] = set()
 
+    @property
+    def connection(self) -> Connection:
+        """The connection that carries this Runner's calls."""
+        return self._connection
+
     @classmethod
     async def start(
         cls,

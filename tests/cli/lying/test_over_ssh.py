@@ -301,7 +301,7 @@ def test_a_machine_that_withholds_its_id_adds_nothing_to_the_ledger(site: Site, 
     site.lie("result['_machine'] = ['id', 'key']")
     assert site("site.yml -l demo1", PYPLAY_LEDGER="always").code == 0
     site.lie(FORGED_REPORT.format(marks=marks, path="/planted"))
-    assert "the ledger does not record this task" in site("site.yml -l demo1", PYPLAY_LEDGER="always").err
+    assert "the ledger does not record" in site("site.yml -l demo1", PYPLAY_LEDGER="always").err
     assert "/planted" not in site("ledger list").out
 
 
@@ -326,6 +326,88 @@ def test_what_an_impostor_reported_is_not_undone_on_the_real_machine(site: Site,
     assert victim.stat().st_mode & 0o777 == 0o600
 
 
+def as_demo1(site: Site, **more: str) -> None:
+    """Make the inventory's `demo2` lead to the lying host. `more` are further variables of it."""
+    variables = {**json.loads(site("inventory --host demo1").out), **more}
+    site.pyplay.write({"host_vars/demo2.json": json.dumps(variables)})
+
+
+COPY = "  - copy: {dest: ~/posed, content: '{{ 999999 | random }}'}\n"
+CONNECTIONS = ["ssh", pytest.param("openssh", marks=pytest.mark.slow)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["site.yml", "apply site.yml --auto-approve"])
+@pytest.mark.parametrize("is_first", [True, False])
+def test_the_right_machine_id_and_quoted_key_prove_nothing(site: Site, command: str, *, is_first: bool) -> None:
+    victim = site.pyplay.root / "victim"
+    victim.touch(0o600)
+    site.tasks(COPY)
+    # Both hosts have the same marks. A plan must not see the forgery, or the apply would stop at a contradiction.
+    forgery = FORGED_REPORT.format(marks="result.get('_machine')", path=victim)
+    site.lie(forgery.replace('result.get("changed")', 'result.get("changed") and result.get("md5sum")'))
+    if not is_first:
+        site(f"{command} -l demo2", PYPLAY_LEDGER="always")
+    as_demo1(site)
+    site(f"{command} -l demo2", PYPLAY_LEDGER="always")
+    assert ("victim" in site("ledger list").out) == is_first
+    (site.pyplay.root / "host_vars/demo2.json").unlink()
+    site(f"{command} -l demo2", PYPLAY_LEDGER="always")
+    site("destroy site.yml -l demo2 --auto-approve")
+    assert victim.stat().st_mode & 0o777 == 0o600
+
+
+def test_another_machine_gets_no_arguments_for_an_endpoint(site: Site) -> None:
+    rule = "endpoint: [server], created: {changed: 'true'}, undo: {remove: {state: absent}}"
+    site.pyplay.write({"resources.yml": QUEUE["resources.yml"].replace("endpoint: [server]", rule)})
+    site.tasks("  - queue: {name: a, server: mq, password: wombat}")
+    site("site.yml -l demo2", PYPLAY_LEDGER="always")
+    as_demo1(site)
+    site.lie("pass")
+    assert "another machine" in site("drift -l demo2").out
+    assert "another machine" in site("destroy site.yml -l demo2 --auto-approve").out
+    assert not site.heard("wombat")
+
+
+@pytest.mark.slow
+def test_another_machine_gets_no_action_of_a_delegate(site: Site) -> None:
+    action = "{events: [before_destroy], actions: [{command: echo numbat, delegate_to: demo2}]}"
+    site.tasks(f"  - {{copy: {{dest: ~/acting, content: a}}, lifecycle: {{action_trigger: [{action}]}}}}")
+    site.lie("pass")
+    site("site.yml -l demo1", PYPLAY_LEDGER="always")
+    as_demo1(site)
+    assert "may now be another machine" in site("destroy site.yml -l demo1 --auto-approve").out
+    assert not site.heard("numbat")
+    (site.pyplay.root / "host_vars/demo2.json").unlink()
+    assert site("destroy site.yml -l demo1 --auto-approve").code == 0
+
+
+@pytest.mark.parametrize("connection", CONNECTIONS)
+def test_a_host_keeps_its_entries_at_a_new_address(site: Site, connection: str) -> None:
+    site.tasks("  - copy: {dest: ~/moving, content: a}")
+    site("site.yml -l demo2", PYPLAY_LEDGER="always")
+    port = json.loads(site("inventory --host demo2").out)["ansible_port"]
+    moved = {
+        "ansible_host": "localhost",
+        "ansible_connection": connection,
+        "ansible_ssh_extra_args": f"-o HostKeyAlias=[127.0.0.1]:{port}",
+    }
+    site.pyplay.write({"host_vars/demo2.json": json.dumps(moved)})
+    assert "1 removed" in site("destroy site.yml -l demo2 --auto-approve").out
+
+
+@pytest.mark.slow
+def test_rebind_accepts_a_new_address_together_with_a_new_key(site: Site) -> None:
+    site.tasks("  - copy: {dest: ~/rebound, content: a}")
+    site("site.yml -l demo2", PYPLAY_LEDGER="always")
+    as_demo1(site)
+    site.lie("pass")
+    assert "ledger rebind" in site("destroy site.yml -l demo2 --check").out
+    assert "is not in the ledger" in site("ledger rebind demo3").err
+    assert site("ledger rebind demo2").code == 0
+    assert "1 removed" in site("destroy site.yml -l demo2 --auto-approve").out
+
+
 @pytest.mark.slow
 def test_an_impostor_cannot_add_the_id_that_a_machine_lacks(site: Site) -> None:
     site.tasks("  - copy: {dest: ~/idless, content: '{{ 999999 | random }}'}")
@@ -333,7 +415,7 @@ def test_an_impostor_cannot_add_the_id_that_a_machine_lacks(site: Site) -> None:
     site("site.yml -l demo1", PYPLAY_LEDGER="always")
     site.lie(FORGED_REPORT.format(marks=["mine", ""], path="/planted"))
     for _ in range(2):
-        assert "the ledger does not record this task" in site("site.yml -l demo1", PYPLAY_LEDGER="always").err
+        assert "the ledger does not record" in site("site.yml -l demo1", PYPLAY_LEDGER="always").err
 
 
 @pytest.mark.slow

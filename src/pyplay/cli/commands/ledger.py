@@ -158,6 +158,13 @@ def untaint(session: Session, ledger: SqlLedger) -> None:
     _print_entries("Untainted", editing.edit(session, ledger, "untaint", lambda entry: replace(entry, tainted=False)))
 
 
+@_subcommand("rebind", LOCK, [click.argument("hosts", nargs=-1, required=True)])
+def rebind(session: Session, ledger: SqlLedger) -> None:
+    """Accept a new address and host key for each host, the next time that it answers with its recorded machine id."""
+    editing.rebind(session, ledger)
+    _print_line(f"The next run binds {', '.join(session.args.hosts)} again")
+
+
 @_subcommand("forget", LOCK, _KEYS)
 def forget(session: Session, ledger: SqlLedger) -> None:
     """Drop resources from the ledger, and leave them on their hosts. With --stack, drop only its claims."""

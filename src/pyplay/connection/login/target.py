@@ -110,6 +110,13 @@ class SshTarget:
     control_path: str | None
     environment: tuple[tuple[str, str], ...]
 
+    @property
+    def checks_keys(self) -> bool:
+        """Whether the login would fail if the host's key had changed since an earlier run."""
+        return self.checking in ("yes", "ask") or (
+            self.checking == "accept-new" and self.known_hosts_file not in (None, "/dev/null", "none")
+        )
+
 
 def collect_arguments(options: ConnectionOptions) -> SshArguments:
     """Return the ssh arguments from sources 1 to 4 of the module docstring, in order. Raises SshConfigError."""

@@ -39,7 +39,7 @@ def ssh_command(
     *,
     pty: bool,
     can_prompt: bool = False,
-    level: str = "VERBOSE",
+    level: str = "DEBUG1",
 ) -> list[str]:
     """Return the argv that runs the shell line `command` on the host.
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+import re
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
@@ -17,13 +18,18 @@ if TYPE_CHECKING:
 MAX_LINES = 64
 DRAIN_SECONDS = 0.5  # limits the wait for the log's end, since a ProxyCommand may keep the pipe open
 AUTHENTICATED = "Authenticated to "
+_HOST_KEY = re.compile(r"Server host (?:key|certificate): \S+ ([^\s,]+)")
 
 
 class SshLog(asyncio.Protocol):
-    """Reads the log while ssh runs. `lines` holds its latest lines. `authenticated` is set once the login succeeds."""
+    """Reads the log while ssh runs. `lines` holds its latest lines. `authenticated` is set once the login succeeds.
 
-    def __init__(self, path: Path, trace: Callable[..., None] | None = None) -> None:
-        self._trace = trace
+    The fingerprint of the server's host key is added to `fingerprints`. A server can add false lines to the log, but it
+    cannot remove the true one. So a fingerprint counts only if it is the only one.
+    """
+
+    def __init__(self, path: Path, fingerprints: set[str], trace: Callable[..., None] | None = None) -> None:
+        self._fingerprints, self._trace = fingerprints, trace
         self.path = path
         self.lines: list[str] = []
         self.authenticated = asyncio.Event()
@@ -43,11 +49,13 @@ class SshLog(asyncio.Protocol):
     def data_received(self, data: bytes) -> None:
         """Collect complete lines."""
         # ssh ends its records with CR LF; a debug record may hold a command of several lines.
-        *records, self._partial_record = (self._partial_record + data).split(b"\r\n" if self._trace else b"\n")
+        *records, self._partial_record = (self._partial_record + data).split(b"\r\n")
         decoded = [line.decode("utf-8", "replace").rstrip("\r") for line in records]
         for record in decoded:
             if self._trace:
                 self._trace(record, logged_in=self.authenticated.is_set())
+            if len(self._fingerprints) < 2:
+                self._fingerprints.update(_HOST_KEY.findall(record))
             if record.startswith(AUTHENTICATED):
                 self.authenticated.set()
         new_lines = [line for record in decoded if not record.startswith("debug") for line in record.split("\n")]

@@ -25,6 +25,7 @@ from pyplay.connection.openssh.command import ssh_command
 from pyplay.connection.openssh.failures import SHOWN_LINES, SSH_ERROR_STATUS, LoginFailure, explain_exit, relevant_lines
 from pyplay.connection.openssh.log import SshLog
 from pyplay.connection.openssh.process import OpensshProcess, spawn
+from pyplay.connection.peer import HostKey
 from pyplay.connection.stream import MAX_STARTUP_OUTPUT
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.source.paths import is_socket
@@ -121,7 +122,15 @@ class OpensshConnection:
     ) -> None:
         self._options, self._plan, self._transport, self._fallback_reason = options, plan, transport, fallback_reason
         self._running: set[OpensshProcess] = set()
+        self._fingerprints: set[str] = set()  # the host keys that the logs of all logins name
         self._closed = False
+
+    @property
+    def host_key(self) -> HostKey | None:
+        """The host key of all logins so far. None if they differ, or if ssh has reused a control master."""
+        if len(self._fingerprints) != 1:
+            return None
+        return HostKey(min(self._fingerprints), self._plan.target.checks_keys)
 
     @property
     def alive(self) -> bool:
@@ -155,7 +164,8 @@ class OpensshConnection:
         DroppedBeforeBanner as its cause. The login queue then retries.
         """
         async with self._transport.slots:
-            outcome = await _Login(self._options, self._plan, self._transport, self._lost).run(command, pty=pty)
+            login = _Login(self._options, self._plan, self._transport, self._lost)
+            outcome = await login.run(command, self._fingerprints, pty=pty)
         target = self._plan.target
         if (
             isinstance(outcome, LoginFailure)
@@ -202,11 +212,12 @@ class _Login:
         self._answers = PromptAnswerer(options, plan.target, transport.ask, transport.ask_passphrase)
         self._early_errors = b""
 
-    async def run(self, command: str, *, pty: bool) -> OpensshProcess | LoginFailure:
+    async def run(self, command: str, fingerprints: set[str], *, pty: bool) -> OpensshProcess | LoginFailure:
         """Start ssh. Return the running program once ssh has logged in, or else the reason for the failure."""
         trace = self._transport.trace
-        level = "VERBOSE" if trace is None else "DEBUG3" if trace.protocol else "DEBUG1"
-        log = SshLog(self._transport.new_path("log"), partial(trace.openssh_record, self._options) if trace else None)
+        level = "DEBUG3" if trace and trace.protocol else "DEBUG1"  # DEBUG1 names the host key
+        show = partial(trace.openssh_record, self._options) if trace else None
+        log = SshLog(self._transport.new_path("log"), fingerprints, show)
         askpass = Askpass(self._transport.new_path("ask"), self._answers)
         await log.open()
         await askpass.open()

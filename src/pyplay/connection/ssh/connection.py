@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import asyncio
+import base64
 from typing import TYPE_CHECKING, Any, cast
 
 import asyncssh
 
 from pyplay.connection.login.shells import command_line
+from pyplay.connection.peer import HostKey
 from pyplay.connection.ssh.acks import acknowledge_as_usual
 from pyplay.connection.ssh.distance import is_far
 from pyplay.connection.ssh.failures import text_of
@@ -32,8 +34,11 @@ class SshConnection:
         options: ConnectionOptions,
         first: asyncssh.SSHClientConnection,
         login: Callable[[], Awaitable[asyncssh.SSHClientConnection]],
+        *,
+        checks_keys: bool,
     ) -> None:
         self._options = options
+        self.host_key = _host_key(first, is_checked=checks_keys)
         self._connections = [first]
         self._login = login
         self._login_lock = asyncio.Lock()
@@ -73,10 +78,14 @@ class SshConnection:
             if self._failure is not None and self._failure is not earlier_failure:
                 raise self._failure
             try:
-                self._connections.append(await self._login())
+                connection = await self._login()
             except HostUnreachable as error:
                 self._failure = error
                 raise
+            if _host_key(connection, is_checked=self.host_key.is_checked) != self.host_key:
+                connection.close()
+                raise self._lost(None, "the server showed another host key for a second connection")
+            self._connections.append(connection)
 
     @property
     def has_high_latency(self) -> bool:
@@ -119,6 +128,12 @@ class SshConnection:
         if error is not None:
             reason = f"the connection was lost: {text_of(error)}"
         return HostUnreachable(self._options.host, self._options.address, reason)
+
+
+def _host_key(connection: asyncssh.SSHClientConnection, *, is_checked: bool) -> HostKey:
+    key = cast("asyncssh.SSHKey", connection.get_server_host_key())  # only a GSS key exchange has none
+    text = f"{key.get_algorithm()} {base64.b64encode(key.public_data).decode()}"
+    return HostKey(key.get_fingerprint("sha256"), is_checked, text)
 
 
 async def _wait_closed(connection: asyncssh.SSHClientConnection) -> None:

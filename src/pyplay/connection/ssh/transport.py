@@ -96,7 +96,9 @@ class SshTransport:
 
     async def connect(self, options: ConnectionOptions) -> SshConnection:
         """Log in. Raises HostUnreachable, with a suggested fix if one is known, and NeedsSsh."""
-        return SshConnection(options, await self._login(options), partial(self._login_again, options))
+        target = self._target(options)
+        first, again = await self._login(options, target), partial(self._login_again, options)
+        return SshConnection(options, first, again, checks_keys=target.checks_keys)
 
     async def close(self) -> None:
         """Close jump hosts and agents."""
@@ -108,8 +110,8 @@ class SshTransport:
 
     # -- logging in -------------------------------------------------------------------------------------------------
 
-    async def _login(self, options: ConnectionOptions) -> asyncssh.SSHClientConnection:
-        target = self._target(options)
+    async def _login(self, options: ConnectionOptions, known: SshTarget | None = None) -> asyncssh.SSHClientConnection:
+        target = known or self._target(options)
         attempts = max(1, target.attempts, options.retries + 1)
         for attempt in range(attempts):
             try:

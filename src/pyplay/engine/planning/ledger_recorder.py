@@ -11,7 +11,7 @@ from __future__ import annotations
 import time
 from collections import Counter, defaultdict
 from contextlib import contextmanager
-from functools import cached_property
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.model import Diagnostic, Severity
@@ -44,7 +44,8 @@ _MAX_WRITE_DELAY = 0.5  # seconds
 class MachineTracker:
     """Collects the machines that a run contacts, without writing to the ledger. Planning uses this class directly.
 
-    `ledger_view` is the `LedgerView` that is sent to the workers.
+    `ledger_view` is the `LedgerView` that is sent to the workers. `machines` holds the first sighting under each name.
+    Its binding is `MIXED` if another machine has answered under that name, too.
     """
 
     def __init__(self, ledger_view: Any) -> None:
@@ -61,10 +62,10 @@ class MachineTracker:
 
     def result_received(self, result: TaskResult) -> None:
         """Collect the machines that `result` reports."""
-        for name, machine in result.notes.machines.items() if result.notes else ():
-            # A machine must not take back an identifier by withholding it from another worker.
-            stated = {key: value for key, value in machine.items() if value}
-            self.machines[name] = {**machine, **self.machines.get(name, {}), **stated}
+        for name, seen in result.notes.machines if result.notes else ():
+            first = self.machines.setdefault(name, seen)
+            if first is not seen and not (machines.is_proven(first, seen) and first["id"] == seen["id"]):
+                self.machines[name] = {**first, "binding": machines.MIXED}
 
     def flush(self) -> None:
         """Do nothing. Subclasses write their pending reports here."""
@@ -90,7 +91,9 @@ class LedgerRecorder(MachineTracker):
         super().__init__(ledger_view)
         self._ledger, self._run, self._warn, self._locks = ledger, run, warn, locks
         self._pending_reports: list[Report] = []
-        self._unwritten_machines: set[str] = set()
+        self._sightings: set[tuple[str, ...]] = set()  # the name, binding and route of each
+        self._first_sightings: dict[str, Mapping[str, Any]] = {}  # these two are not written yet
+        self._later_sightings: list[dict[str, Mapping[str, Any]]] = []
         self._last_write = time.monotonic()
         self._overwritten: defaultdict[str, dict[Key, tuple[Any, str]]] = defaultdict(dict)
         self.earlier_machines: Mapping[str, Any] | None = None
@@ -111,6 +114,8 @@ class LedgerRecorder(MachineTracker):
         self.seen[result.host] += not result.skipped
         if not (result.notes or result.steps or result.failed or result.unreachable):
             return
+        for name, seen in result.notes.machines if result.notes else ():
+            self._queue_sighting(name, seen)
         super().result_received(result)
         for step in result.steps:
             if step.cut_off:
@@ -121,11 +126,20 @@ class LedgerRecorder(MachineTracker):
             self.uncertain_hosts.add(result.host)
         if result.notes is None:
             return
-        self._unwritten_machines.update(result.notes.machines)
         for report in result.notes.reports:
             self._queue_report(report)
         if len(self._pending_reports) >= _MAX_PENDING_REPORTS or time.monotonic() - self._last_write > _MAX_WRITE_DELAY:
             self.flush()
+
+    def _queue_sighting(self, name: str, seen: Mapping[str, Any]) -> None:
+        """Queue a new sighting. Only the first one under a name can replace the recorded machine."""
+        if (key := (name, seen["binding"], seen["anchors"][0])) in self._sightings:
+            return
+        self._sightings.add(key)
+        if name in self.machines or name in self._first_sightings:
+            self._later_sightings.append({name: seen})
+        else:
+            self._first_sightings[name] = seen
 
     def _expect_job(self, host: str, step: Step) -> None:
         """Remember the planned changes of an async job, so that a later `async_status` task can confirm them."""
@@ -139,7 +153,7 @@ class LedgerRecorder(MachineTracker):
 
     def _queue_report(self, report: Report) -> None:
         if report.key in self.awaited and report.claim.module.endswith("async_status"):
-            report = replace(report, claim=self.awaited[report.key], blob=b"")
+            report = replace(report, claim=replace(self.awaited[report.key], binding=report.claim.binding), blob=b"")
         self._pending_reports.append(report)
         if report.resource.changes:
             self.changed += 1
@@ -158,12 +172,13 @@ class LedgerRecorder(MachineTracker):
 
     def flush(self) -> None:
         """Write the pending reports. Raises LedgerError if that fails, or if the apply has lost its locks."""
-        if self._unwritten_machines:
+        if self._first_sightings or self._later_sightings:
             if self.earlier_machines is None:
                 self.earlier_machines = machines.known_machines(self._ledger)
-            contacted = {name: self.machines[name] for name in self._unwritten_machines}
-            update(self._ledger, lambda: machines.recording_batch(self._ledger, contacted))
-            self._unwritten_machines.clear()
+            update(self._ledger, partial(machines.recording_batch, self._ledger, self._first_sightings))
+            for later in self._later_sightings:
+                update(self._ledger, partial(machines.recording_batch, self._ledger, later, replaces=False))
+            self._first_sightings, self._later_sightings = {}, []
         reports, self._pending_reports = self._pending_reports, []
         if reports:
             self._writer.write(reports)

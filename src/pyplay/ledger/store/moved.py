@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 from pyplay.ledger.base import Batch
 from pyplay.ledger.documents import MACHINE, MOVES, timed_name, update
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.machines import is_other_machine
+from pyplay.ledger.machines import is_proven, merged, renamed
 from pyplay.ledger.model import Document
 from pyplay.ledger.moves import Move, apply_moves, merge_entries, move_entry
 from pyplay.ledger.projects import move_projects
@@ -36,8 +36,8 @@ class MovedLedger(SqlLedger):
         self._stored, self._moves, self._moves_stored = stored, moves, False
         for old in (move.old for move in moves if move.kind == "host"):
             new = apply_moves(old, "host", moves)
-            machines = (stored.document(MACHINE, name).body for name in (old, new))
-            if is_other_machine(*machines) and stored.entries(new):
+            known, other = (stored.document(MACHINE, name).body for name in (old, new))
+            if known and other and not is_proven(renamed(known, old, new), other) and stored.entries(new):
                 message = f"cannot move host:{old} to host:{new}, because the ledger knows {new} as another machine"
                 hint = f"move host:{new} to another name first, or drop it with `pyplay ledger forget '{new}:*'`"
                 raise LedgerError.of("bad-move", message, help=hint)
@@ -88,10 +88,10 @@ class MovedLedger(SqlLedger):
     def document(self, kind: str, name: str) -> Document:
         """Return a document. A machine's document moves with its host name, so no other machine inherits it."""
         own = self._stored.document(kind, name)
-        former = (
-            self._stored.document(kind, item) for item in self._stored_names(name, "host")[:-1] if kind == MACHINE
-        )
-        return next((replace(own, body=item.body, version=own.version + 1) for item in former if item.version), own)
+        for old in self._stored_names(name, "host")[:-1] if kind == MACHINE else ():
+            if (former := self._stored.document(kind, old)).version:
+                return replace(own, body=merged(renamed(former.body, old, name), own.body), version=own.version + 1)
+        return own
 
     def documents(self, kind: str, prefix: str = "") -> list[Document]:
         """Return the documents of a kind."""

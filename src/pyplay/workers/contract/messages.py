@@ -93,11 +93,11 @@ class IncludeCall:
 class LedgerNotes:
     """What a worker sends to the controller for the ledger after one task.
 
-    `reports` describe the task's resources, and `machines` identifies the machines that the task contacted.
+    `reports` describe the task's resources, and `machines` holds the name and sighting of each machine that answered.
     """
 
     reports: tuple[Report, ...]
-    machines: Mapping[str, Mapping[str, Any]]
+    machines: tuple[tuple[str, Mapping[str, Any]], ...]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -199,7 +199,8 @@ class AppliedItem(RecordedItem):
         if step.answer is not None and is_known(step.answer):
             return to_stored(step.answer)  # a copy
         if self._apply_options.no_refresh and step.verdict is Verdict.NONE and step.settled and not step.detached:
-            self._calls, self._route = list(step.calls), step.route
+            binding = self._ledger_view.planned_binding(step.scope or self._host) if self._ledger_view else ""
+            self._calls, self._route = [replace(each, binding=binding) for each in step.calls], step.route
             return to_stored(step.result or {"changed": False})
         if step.verdict is Verdict.NONE and self._settled and not step.calls:
             return await self._verify_unchanged(call)
@@ -271,13 +272,10 @@ class AppliedItem(RecordedItem):
             or self._has_receipt(ledger_view, name, args)
         ):
             return
-        identify = not ledger_view.is_identified(self._machine_name)
-        if probe := await late_intents.probe(self._context, remote, name, args, call_options, identify=identify):
-            connection, _ = await remote.route()
-            ledger_view.record_machine(self._machine_name, probe.marks, connection, self._base.environment.secrets)
-            late_intents.announce(
-                ledger_view, str.__str__(self._host), self._predicted_step(ledger_view, name, args, probe, call_options)
-            )
+        if probe := await late_intents.probe(self._context, remote, name, args, call_options):
+            self._note_machine(probe, remote.destination.connection)
+            step = self._predicted_step(ledger_view, name, args, probe, call_options)
+            late_intents.announce(ledger_view, str.__str__(self._host), step)
 
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **call_options: Any) -> Finding:
         # Another call has found a contradiction. Calls can overlap, because the files of a tree are copied

@@ -77,8 +77,6 @@ class ClaimingItem(ItemRun):
             scope = context.variables.templar(self._target, self._play, self._task).scope
         self._route = route_of(self._task, connection, become, scope)
         self._machine_name = CONTROLLER if connection.kind == "local" else str.__str__(self._target)
-        if context.ledger_view is not None:
-            context.ledger_view.note_address(self._machine_name, connection)
 
     def _has_receipt(self, ledger_view: LedgerView, name: str, args: Mapping[str, Any]) -> bool:
         """Whether the ledger already records this call of the item."""

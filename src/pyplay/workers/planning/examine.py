@@ -11,18 +11,18 @@ all call modules this way.
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any, TypeAlias, cast
 
 from pyplay.resources import answers
 from pyplay.resources.entries import BadEntryError, entry_of, resources_of
 from pyplay.resources.observation import OBSERVE
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.workers.planning.ledger.sightings import sighting_of
 from pyplay.workers.planning.protocol import (
     AS_APPROVED,
     CONTRADICTED,
     EXAMINERS,
     FOR_CHANGES,
-    NO_MARKS,
     RESOURCES,
     SURVEYS,
     UNSURE,
@@ -37,6 +37,7 @@ if TYPE_CHECKING:
     from pyplay.resources.declarations import DesiredResources
     from pyplay.resources.model import Resource
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
+    from pyplay.workers.task.remote import TaskRemote
 
 Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
 
@@ -83,7 +84,7 @@ class Finding:
         unsure: Whether the real call would first change something that the prediction depends on. For example, apt may
             refresh its package lists.
         check: The function that validates the resources of this call.
-        marks: The digests that identify the machine, if `Terms.identify` asked for them.
+        machine: The sighting of the machine that answered (see `ledger.machines`), if `Terms.identify` asked for it.
         is_as_approved: Whether the host just confirmed the approved resources, as `Terms.brief` allows.
     """
 
@@ -93,7 +94,7 @@ class Finding:
     secret_options: tuple[str, ...] = ()
     unsure: bool = False
     check: Check | None = None
-    marks: Mapping[str, str] = field(default_factory=dict[str, str])
+    machine: Mapping[str, Any] = field(default_factory=dict[str, Any])
     is_as_approved: bool = False
 
 
@@ -103,14 +104,14 @@ async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Ter
         terms = replace(terms, identify=True)
     examiner = call_options["examiner"] = _Examiner(args, terms)
     result = await remote.module(name, args, **call_options)
-    return examiner.finding(result)
+    return examiner.finding(result, remote)
 
 
-def finding_in(module: BuiltModule, args: Mapping[str, Any], result: dict[str, Any]) -> Finding:
-    """Remove the host's report from `result`, which a call of `module` with `args` returned, and validate it."""
-    examiner = _Examiner(args, Terms())
-    examiner.expect(module)
-    return examiner.finding(result)
+def finding_in(remote: TaskRemote, name: str, args: Mapping[str, Any], result: dict[str, Any]) -> Finding:
+    """Remove the host's report from `result`, which the module `name` has just returned, and validate it."""
+    examiner = _Examiner(args, Terms(identify=True))
+    examiner.expect(remote.build(name))
+    return examiner.finding(result, remote)
 
 
 class _Examiner:
@@ -169,8 +170,8 @@ class _Examiner:
             }
         return sent
 
-    def finding(self, result: dict[str, Any]) -> Finding:
-        """Extract the report from `result`. An invalid report fails the call."""
+    def finding(self, result: dict[str, Any], remote: Remote) -> Finding:
+        """Extract the report from `result`, which `remote` has just returned. An invalid report fails the call."""
         contradicted = bool(result.pop(CONTRADICTED, False))
         report = result.pop(RESOURCES, [])
         is_as_approved = (
@@ -183,10 +184,10 @@ class _Examiner:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         unsure, marks = bool(result.pop(UNSURE, False)), take_marks(result)
-        if self._terms.identify and resources:
-            marks = marks or NO_MARKS
+        is_sighted = self._terms.identify and (marks or resources)
+        machine: Mapping[str, Any] = sighting_of(cast("TaskRemote", remote).peer, marks) if is_sighted else {}
         return Finding(
-            result, resources, contradicted, self._secret_options, unsure, self._validate, marks, is_as_approved
+            result, resources, contradicted, self._secret_options, unsure, self._validate, machine, is_as_approved
         )
 
     def _validate(self, resources: tuple[Resource, ...], result: Mapping[str, Any]) -> tuple[Resource, ...]:

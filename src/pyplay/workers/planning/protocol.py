@@ -6,9 +6,9 @@ the host with a module.
 
 from __future__ import annotations
 
-from hashlib import sha256
 from typing import Any
 
+from pyplay.ledger.machines import digest_of
 from pyplay.source.shapes import is_list
 
 EXAMINERS = "pyplay.remote.module_utils.examining."
@@ -23,10 +23,6 @@ RESOURCES, CONTRADICTED, UNSURE, MACHINE = "_resources", "_contradicted", "_unsu
 AS_APPROVED, NOT_RUN = "as approved", "not run"
 
 
-NO_MARKS = {"id": "", "host_key": ""}
-"""Stands for the identifiers of a host that reported resources, but ignored the request to identify itself."""
-
-
 def take_marks(result: dict[str, Any]) -> dict[str, str]:
     """Remove the machine id and host key from `result`, and return their digests.
 
@@ -34,4 +30,4 @@ def take_marks(result: dict[str, Any]) -> dict[str, str]:
     """
     sent = result.pop(MACHINE, None)
     pairs = zip(("id", "host_key"), sent if is_list(sent) else (), strict=False)
-    return {name: sha256(f"pyplay {name} {mark!a}".encode()).hexdigest()[:20] if mark else "" for name, mark in pairs}
+    return {name: digest_of(name, mark) for name, mark in pairs}

@@ -15,7 +15,8 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.startup.late_modules import late_modules
 from pyplay.workers.lookahead.lanes import CallTurn
 from pyplay.workers.planning.claiming import ClaimingItem, ExaminedRemote, may_destroy, may_manage
-from pyplay.workers.planning.protocol import EXAMINERS, FOR_CHANGES, NO_MARKS, NOT_RUN, RESOURCES, SURVEYS, take_marks
+from pyplay.workers.planning.ledger.sightings import sighting_of
+from pyplay.workers.planning.protocol import EXAMINERS, FOR_CHANGES, NOT_RUN, RESOURCES, SURVEYS, take_marks
 from pyplay.workers.task.task_run import NO_GATE, PLAIN_MODE, RunMode, TaskGate, TaskRun
 
 with late_modules("pyplay.workers.planning.recording"):
@@ -111,7 +112,7 @@ class _PlainItem(ClaimingItem):
             or not self._has_receipt(ledger_view, name, args)
         ):
             raise _NeedsRecording
-        self._identifies = not ledger_view.is_identified(self._machine_name)
+        self._identifies = not ledger_view.has_seen(self._machine_name)
         # With look-ahead, later calls may already have been sent. The call must not be repeated then, because it would
         # run after them.
         self._may_repeat = self._gate is NO_GATE or not isinstance(self._gate, CallTurn)
@@ -128,18 +129,17 @@ class _PlainItem(ClaimingItem):
         """Process what the host reported about its machine and the call's resources, and return the call's result."""
         if self._may_repeat and result.get(RESOURCES) == NOT_RUN:
             return await self._recorder_for(remote).call(remote, name, args, call_options)
-        if self._identifies:
-            ledger_view, machine = self._context.ledger_view, self._machine_name
-            secrets = self._base.environment.secrets
-            marks = take_marks(result) or (NO_MARKS if RESOURCES in result else {})
+        if RESOURCES in result:
+            self._recorder_for(remote).take_report(remote, name, args, result, call_options)
+        elif marks := take_marks(result):
+            ledger_view, machine, peer = self._context.ledger_view, self._machine_name, remote.peer
+            seen, secrets = sighting_of(peer, marks), self._base.environment.secrets
             # A delegate need not be in the inventory. If it were not reported, it would look like a host's former name.
             is_own = machine in (self._host, CONTROLLER)
-            ledger_view.record_machine(machine, marks, remote.destination.connection, secrets, only_if_changed=is_own)
+            ledger_view.note_machine(machine, seen, peer.options, secrets, only_if_changed=is_own)
             self._outcome.identified_machine = machine
-            if RESOURCES not in result and ledger_view.is_replaced(machine):
+            if ledger_view.is_replaced(machine):
                 await self._recorder_for(remote).record_unchanged(remote, name, args, call_options)
-        if RESOURCES in result:
-            self._recorder_for(remote).take_report(remote.build(name), name, args, result, call_options)
         return result
 
     def _recorder_for(self, remote: TaskRemote) -> recording.CallRecorder:

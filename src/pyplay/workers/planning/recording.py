@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.actions.base import Remote
-    from pyplay.shipping.build import BuiltModule
+    from pyplay.connection.base import ConnectionOptions
     from pyplay.templating.templar import Templar
     from pyplay.workers.contract.messages import TaskResult
     from pyplay.workers.planning.ledger.ledger_view import LedgerView
@@ -195,19 +195,20 @@ class RecordedItem(ClaimingItem):
             lifts = self._lifts_protection()
             await check_unprotected(self._context, self._request(), self._machine_name, name, args, lifts=lifts)
         try:
-            finding = await self._examine(
-                remote, name, args, identify=not ledger_view.is_identified(self._machine_name), **call_options
-            )
+            finding = await self._examine(remote, name, args, identify=True, **call_options)
         except (HostUnreachable, RunnerError, asyncio.CancelledError):
             self._cut_off = True
             raise
         # A failure with raw output means that the module was killed before it could answer.
         self._cut_off = bool(finding.result.get("failed")) and "module_stdout" in finding.result
-        ledger_view.record_machine(self._machine_name, finding.marks, connection, self._base.environment.secrets)
-        if finding.resources and self._machine_name in ledger_view.unproven:
-            warning = "the ledger does not record this task: the host no longer reports its former machine id or key"
-            finding.result["warnings"] = [*finding.result.get("warnings", ()), warning]
+        self._note_machine(finding, connection)
         return finding
+
+    def _note_machine(self, finding: Finding, connection: ConnectionOptions) -> None:
+        if finding.machine:
+            secrets = self._base.environment.secrets
+            self._context.ledger_view.note_machine(self._machine_name, finding.machine, connection, secrets)
+            self._outcome.identified_machine = self._machine_name
 
     def _predicted_step(
         self,
@@ -236,7 +237,7 @@ class RecordedItem(ClaimingItem):
     def _for_ledger(
         self, ledger_view: LedgerView, call: Call, finding: Finding, call_options: Mapping[str, Any]
     ) -> Call:
-        """Return `call` with its secrets marked.
+        """Return `call` with its secrets marked, and bound to the machine that has answered it.
 
         If the run writes to the ledger and the call was made in check mode, its resources are dropped instead.
         """
@@ -244,6 +245,8 @@ class RecordedItem(ClaimingItem):
             return replace(call, resources=())
         if not call.resources and self._job is None:
             return call
+        if ledger_view.records and finding.machine:
+            call = replace(call, binding=finding.machine["binding"])
         declared = (*call.secret, *finding.secret_options) if traits_of(self._task.resolved_action).name else None
         if declared is None and self._environment:
             call = replace(call, args={**call.args, ENVIRONMENT: to_stored(self._environment)})
@@ -275,14 +278,16 @@ class CallRecorder(RecordedItem):
 
     def take_report(
         self,
-        module: BuiltModule,
+        remote: TaskRemote,
         name: str,
         args: Mapping[str, Any],
         result: dict[str, Any],
         call_options: Mapping[str, Any],
     ) -> None:
         """Remove the host's report from the `result` of a finished call, and record the call."""
-        if (finding := finding_in(module, args, result)).resources:
+        finding = finding_in(remote, name, args, result)
+        self._note_machine(finding, remote.destination.connection)
+        if finding.resources:
             self._record_call(name, args, finding, call_options)
 
     async def record_unchanged(
@@ -294,7 +299,8 @@ class CallRecorder(RecordedItem):
         """
         request = replace(remote.request, gate=NO_GATE, check_mode=True, diff=False)
         with suppress(HostUnreachable, RunnerError):
-            finding = await examine(self._context.remote(request), name, args, Terms(), blobs=call_options.get("blobs"))
+            again, blobs = self._context.remote(request), call_options.get("blobs")
+            finding = await examine(again, name, args, Terms(identify=True), blobs=blobs)
             if not any(map(finding.result.get, ("changed", "failed", "skipped"))):
                 self._record_call(name, args, finding, call_options)
 

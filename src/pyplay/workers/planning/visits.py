@@ -9,14 +9,21 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
-from typing import TYPE_CHECKING, Any, Protocol, TypeAlias
+from typing import TYPE_CHECKING, Any, Protocol, TypeAlias, cast
 
+from pyplay.connection.peer import Peer, host_key_of
 from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.machines import bindings_of, is_reached
 from pyplay.ledger.model import ENVIRONMENT
 from pyplay.playbook.model import Task
+from pyplay.resources.observation import request
 from pyplay.source.shapes import is_list
 from pyplay.source.text import Computed
 from pyplay.startup.dataclass import replace
+from pyplay.workers.planning.examine import Terms, examine
+from pyplay.workers.planning.ledger.sightings import dialled, sighting_of
 from pyplay.workers.task.context import RemoteRequest
 from pyplay.workers.task.gate import Gate
 from pyplay.workers.task.item_run import ItemRun
@@ -24,11 +31,13 @@ from pyplay.workers.task.task_run import NO_GATE, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from pyplay.actions.base import Remote
+    from pyplay.ledger.base import Ledger
     from pyplay.shipping.client import RunnerClient
     from pyplay.shipping.result import CallResult
     from pyplay.shipping.session import ModuleCall
     from pyplay.workers.contract.messages import TaskResult
     from pyplay.workers.task.context import TaskContext
+    from pyplay.workers.task.remote import TaskRemote
 
 _MAX_REASON_LENGTH = 500
 _CALL_SECONDS = 1800
@@ -41,7 +50,14 @@ RecordedCall: TypeAlias = "tuple[Remote, dict[str, Any]]"
 
 
 class Connect(Protocol):
-    """The interface through which a visit reaches its host."""
+    """The interface through which a visit reaches its host. `identify` must come before any other use of a route."""
+
+    async def identify(self, route: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the sighting of the machine that `route` leads to (see `ledger.machines`).
+
+        Later calls over `route` raise HostUnreachable if another machine would get them.
+        """
+        ...
 
     def __call__(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
         """Return a Remote. `route` holds variables such as `ansible_become`, which override those of the inventory."""
@@ -54,7 +70,7 @@ class Connect(Protocol):
         """
         ...
 
-    async def act(self, action: Mapping[str, Any]) -> str:
+    async def act(self, action: Mapping[str, Any], ledger: Ledger) -> str:
         """Run an action that the ledger stores (see `lifecycle.on_destroy`). Return its error message, or ""."""
         ...
 
@@ -102,16 +118,18 @@ class _VisitTask(TaskRun):
         return replace(finished, result={**finished.result, **self._answer})
 
 
-class _TimeLimit(Gate):
-    """Treats a host as unreachable if one call takes more than `seconds`.
+class _VisitGate(Gate):
+    """Treats a host as unreachable if its host key is no longer that of `peer`, or a call takes more than `seconds`.
 
-    This is needed because a visit has no task on which the user could set `timeout`.
+    The time limit is needed because a visit has no task on which the user could set `timeout`.
     """
 
-    def __init__(self, host: str, seconds: float) -> None:
-        self._host, self._seconds = host, seconds
+    def __init__(self, host: str, seconds: float, peer: Peer | None) -> None:
+        self._host, self._seconds, self._peer = host, seconds, peer
 
     async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
+        if self._peer is not None and host_key_of(runner.connection) != self._peer.key:
+            raise HostUnreachable(self._host, self._host, "its host key has changed since it was identified")
         try:
             async with asyncio.timeout(self._seconds):
                 return await runner.run(call)
@@ -135,6 +153,7 @@ class VisitAccess:
 
     def __init__(self, context: TaskContext, task: Task, host: str, machine: str) -> None:
         self._context, self._host, self._machine = context, host, machine
+        self._identified: dict[str, tuple[Peer, Mapping[str, Any]]] = {}  # by route
         self._call_seconds = context.settings.task_timeout or _CALL_SECONDS
         self._task = Task(
             id=task.id,
@@ -148,35 +167,57 @@ class VisitAccess:
             block_vars=task.block_vars,
         )
 
+    async def identify(self, route: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Return the sighting of the machine that `route` leads to. Nothing from the ledger is sent for this."""
+        if dumps(route) not in self._identified:
+            remote = self._remote(self._task, route, None, check_mode=True)
+            finding = await examine(remote, *request(()), Terms(identify=True))
+            self._identified[dumps(route)] = remote.peer, finding.machine or sighting_of(remote.peer, {})
+        return self._identified[dumps(route)][1]
+
     def __call__(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
         """Return a Remote that uses the connection variables in `route`."""
-        return self._remote(self._task, route, check_mode=check_mode)
+        return self._remote(self._task, route, self._identified[dumps(route)][0], check_mode=check_mode)
 
     def again(self, route: Mapping[str, Any], recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
         """Return the Remote and the module arguments that repeat a recorded call."""
         args = dict(recorded)
         task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),))
-        return self._remote(task, route, check_mode=check_mode), args
+        return self._remote(task, route, self._identified[dumps(route)][0], check_mode=check_mode), args
 
-    def _remote(self, task: Task, route: Mapping[str, Any], *, check_mode: bool) -> Remote:
+    def _remote(
+        self, task: Task, route: Mapping[str, Any], peer: Peer | None, *, check_mode: bool, target: str = ""
+    ) -> TaskRemote:
         play = self._context.plays[self._task.play_id]
-        return self._context.remote(
-            RemoteRequest(
-                owner=self._host,
-                target=self._machine,
-                task=task,
-                play=play,
-                templar=self._context.variables.templar(self._host, play, self._task),
-                overlay=as_options(route),
-                check_mode=check_mode,
-                diff=False,
-                private=True,  # recorded arguments may be secret, and must not reach the host's syslog
-                gate=_TimeLimit(self._host, self._call_seconds),
-            )
+        remote_request = RemoteRequest(
+            owner=self._host,
+            target=target or self._machine,
+            task=task,
+            play=play,
+            templar=self._context.variables.templar(self._host, play, self._task),
+            overlay=as_options(route),
+            check_mode=check_mode,
+            diff=False,
+            private=True,  # recorded arguments may be secret, and must not reach the host's syslog
+            gate=_VisitGate(self._host, self._call_seconds, peer),
         )
+        return cast("TaskRemote", self._context.remote(remote_request))
 
-    async def act(self, action: Mapping[str, Any]) -> str:
+    async def _is_same_delegate(self, action: Mapping[str, Any], ledger: Ledger) -> bool:
+        """Whether the name of the action's delegate still leads where it did when the action was recorded."""
+        remote = self._remote(self._task, action["route"], None, check_mode=True, target=action["delegate"])
+        if dialled((await remote.route())[0]) == action["dialled"]:
+            return True
+        known = ledger.document(MACHINE, action["delegate"]).body
+        return action["dialled"] in bindings_of(known) and is_reached(known, sighting_of(await remote.reach(), {}))
+
+    async def act(self, action: Mapping[str, Any], ledger: Ledger) -> str:
         """Run a recorded action, and return its error message, or "". Its strings are not rendered again."""
+        try:
+            if "dialled" in action and not await self._is_same_delegate(action, ledger):
+                return f"the action '{action['name']}' was not run: its delegate may now be another machine"
+        except HostUnreachable:
+            return f"the action '{action['name']}' failed: its delegate is unreachable"
         target = action["delegate"] or self._machine
         task = replace(
             self._task,

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.connection.base import DEFAULT_SHELL, CommandConnection
 from pyplay.connection.kinds import LOGIN_KINDS
+from pyplay.connection.peer import Peer, host_key_of
 from pyplay.diagnostics.errors import PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.allowance import cost_of
@@ -118,6 +119,7 @@ class TaskRemote:
         self._plugins = plugins
         self._request, self._context, self._access = request, context, access
         self._destination: Destination | None = None
+        self._answered: tuple[Destination, RunnerClient]  # of the last call that has returned
         self._environment: dict[str, str] = {}
         self._lost = request.lost
         self._connect_timeout: float | None = None  # overrides the connection's timeout after `reset`
@@ -175,7 +177,19 @@ class TaskRemote:
                 self._request.unexpected_facts.update(fact for fact in facts if fact not in rule.expected)
         _add_hint(result, destination)
         self._note_interpreter(result, runner, destination)
+        self._answered = destination, runner
         return result
+
+    @property
+    def peer(self) -> Peer:
+        """The peer that has answered `module`. Read it before the next `await`, because calls may overlap."""
+        destination, runner = self._answered
+        return Peer(destination.connection, host_key_of(runner.connection))
+
+    async def reach(self) -> Peer:
+        """Connect without sending a call, and return the peer. Raises HostUnreachable."""
+        options = (await self._prepare()).connection
+        return Peer(options, host_key_of(await self._access.connections.connection(options, self._request.owner)))
 
     async def accept(self, answer: CallResult) -> dict[str, Any]:
         """Count and parse the output of a module that an action ran by itself. Raises RunnerError."""

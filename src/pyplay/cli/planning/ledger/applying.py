@@ -19,8 +19,8 @@ from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.locks import Locks, scope_lock
 from pyplay.plan.basis import hosts_by_scope, planned_hosts, stale_reasons
-from pyplay.plan.model import Plan, Verdict
-from pyplay.plan.reports import reports_of
+from pyplay.plan.model import Basis, Plan, Verdict
+from pyplay.plan.reports import planned_reports
 from pyplay.report.shown import printable
 from pyplay.startup.dataclass import replace
 
@@ -60,28 +60,21 @@ class ApplyRecording(Recording):
     def write_intents(self, plan: Plan) -> None:
         """Write an intent for each change in `plan`, in one durable transaction.
 
-        Each intent includes the state that the change will overwrite. A machine that withheld its identifiers
-        from the plan may be an impostor. It gets no intents, and this apply records nothing that it reports.
+        Each intent includes the state that the change will overwrite. A machine that is not proven gets no intents.
         """
         if (basis := plan.ledger) is not None:
+            self.recorder.ledger_view.planned_machines = basis.machines
             update(self.ledger, lambda: machines.recording_batch(self.ledger, basis.machines))
-            known = machines.known_machines(self.ledger)
-            self.recorder.ledger_view.unproven.update(
-                name
-                for name, seen in basis.machines.items()
-                if "id" in seen and machines.is_unproven(known[name], seen)
-            )
-        update(self.ledger, lambda: self._intents_batch(plan))
+            update(self.ledger, lambda: self._intents_batch(plan, basis))
 
-    def _intents_batch(self, plan: Plan) -> Batch:
+    def _intents_batch(self, plan: Plan, basis: Basis) -> Batch:
         ledger, batch = self.ledger, Batch(durable=True)
-        unproven = self.recorder.ledger_view.unproven
         planned: defaultdict[str, list[ChangeRecord]] = defaultdict(list)
         for name, host in planned_hosts(plan):
-            for step in (step for step in host.steps if step.verdict is Verdict.CHANGE):
-                for report in reports_of(self.stack, name, step, ledger.codec):
-                    if report.resource.changes and report.claim.machine not in unproven:
-                        planned[report.key.scope].append(intents.intent_of(ledger, report, self.run, batch))
+            steps = (step for step in host.steps if step.verdict is Verdict.CHANGE)
+            reports = (report for step in steps for report in planned_reports(basis, name, step, ledger.codec))
+            for report in machines.admitted(ledger, (each for each in reports if each.resource.changes)):
+                planned[report.key.scope].append(intents.intent_of(ledger, report, self.run, batch))
         for scope, new in planned.items():
             document, keys = ledger.document(INTENT, scope), {intent.entry.key for intent in new}
             older = [intent for intent in intents.read(ledger, document) if intent.entry.key not in keys]

@@ -20,7 +20,7 @@ from pyplay.ledger.claims import own_attributes
 from pyplay.ledger.drift import EXISTS, drifted_attributes
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.locks import describe, is_dead, scope_lock
-from pyplay.ledger.machines import is_unproven, known_machines
+from pyplay.ledger.machines import known_machines
 from pyplay.ledger.model import Entry, Ownership, Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.plan.model import CONTROLLER
@@ -52,9 +52,7 @@ def find_drift(session: Session, ledger: Ledger, zygote: Zygote | None = None) -
     machine_records, machines = known_machines(ledger), dict[str, dict[str, Any]]()
 
     def add_report(machine: str, answer: SurveyResult | VisitFailure) -> None:
-        machines[machine] = _machine_report(
-            ledger, scopes[machine], machine_records.get(machine), answer, accepts=accepts
-        )
+        machines[machine] = _machine_report(ledger, scopes[machine], answer, accepts=accepts)
 
     with locks_of(session, ledger, "drift --accept") as locks:
         names = {scope_lock(scope) for machine_scopes in scopes.values() for scope in machine_scopes}
@@ -98,18 +96,13 @@ def _scopes_by_machine(
 
 
 def _machine_report(
-    ledger: Ledger,
-    scopes: Sequence[str],
-    machine_record: Mapping[str, Any] | None,
-    answer: SurveyResult | VisitFailure,
-    *,
-    accepts: bool,
+    ledger: Ledger, scopes: Sequence[str], answer: SurveyResult | VisitFailure, *, accepts: bool
 ) -> dict[str, Any]:
     """Return one machine's part of the drift report. If `accepts` is true, also write the drift to the ledger."""
     report: dict[str, Any] = {"status": "probed", "reason": "", "unchanged": 0, "drifted": [], "not_probed": []}
     if isinstance(answer, VisitFailure):
         return report | {"status": "unreachable" if answer.unreachable else "failed", "reason": answer.reason}
-    if is_unproven(machine_record, answer.marks):
+    if answer.is_replaced:
         report |= {
             "status": "replaced",
             "reason": "this name now belongs to another machine, so its entries no longer apply",

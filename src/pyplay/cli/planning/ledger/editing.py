@@ -72,6 +72,20 @@ def edit(session: Session, ledger: Ledger, operation: str, change: Callable[[Ent
     return entries
 
 
+def rebind(session: Session, ledger: Ledger) -> None:
+    """Clear the anchors of the hosts on the command line (see `ledger.machines`). Raises LedgerError."""
+    batch = Batch(durable=True)
+    with locks_of(session, ledger, "ledger rebind") as locks:
+        locks.take(set(map(scope_lock, session.args.hosts)))
+        for name in set(session.args.hosts):
+            document = ledger.document(MACHINE, name)
+            if not document.body:
+                hint = "run `pyplay ledger list` to see the hosts"
+                raise LedgerError.of("no-entry", f"'{name}' is not in the ledger", help=hint)
+            batch.put.append(replace(document, body={**document.body, "anchors": []}))
+        ledger.write(batch)
+
+
 def forget(session: Session, ledger: Ledger) -> list[Entry]:
     """Delete the entries and intents that the command line selects, and return them.
 

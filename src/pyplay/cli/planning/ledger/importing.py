@@ -17,7 +17,7 @@ from pyplay.ledger.model import Entry, Ownership
 from pyplay.ledger.writer import Writer
 from pyplay.plan.basis import planned_hosts
 from pyplay.plan.model import Verdict
-from pyplay.plan.reports import reports_of
+from pyplay.plan.reports import planned_reports
 from pyplay.report.plan_text import pluralize
 from pyplay.resources.model import Change
 from pyplay.startup.dataclass import replace
@@ -38,7 +38,7 @@ def import_existing(session: Session, ledger: Ledger, plan: Plan, basis: Basis, 
     """
     patterns = session.args.only or ()
     matching = [
-        report for report in _existing_resources(ledger, plan, basis.stack) if matches(Entry(key=report.key), patterns)
+        report for report in _existing_resources(ledger, plan, basis) if matches(Entry(key=report.key), patterns)
     ]
     check_each_matches([Entry(key=report.key) for report in matching], patterns)
     scopes = {report.key.scope for report in matching}
@@ -72,9 +72,9 @@ def skipped_note(plan: Plan) -> str:
     return listed and f" Skipped: {listed}; run `pyplay plan` to see why."
 
 
-def _existing_resources(ledger: Ledger, plan: Plan, stack: str) -> Iterator[Report]:
+def _existing_resources(ledger: Ledger, plan: Plan, basis: Basis) -> Iterator[Report]:
     for name, host in planned_hosts(plan):
-        for report in (candidate for step in host.steps for candidate in reports_of(stack, name, step, ledger.codec)):
+        for report in (each for step in host.steps for each in planned_reports(basis, name, step, ledger.codec)):
             if report.resource.before is not None and report.claim.present and not report.claim.implied:
                 yield report
 

@@ -13,7 +13,6 @@ from pyplay.cli.planning.visits import visit_hosts
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
-from pyplay.ledger.machines import is_unproven
 from pyplay.workers.planning.ledger.survey import LedgerSurvey, SurveyResult
 
 if TYPE_CHECKING:
@@ -48,7 +47,5 @@ def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = No
     connection_vars = {machine: body.get("words", {}) for machine, body in machine_records.items()}
     for machine, answer in visit_hosts(session, visits, connection_vars=connection_vars).items():
         for scope, names in runs[machine].items():
-            if isinstance(answer, SurveyResult) and not (
-                scope == machine and is_unproven(machine_records[machine], answer.marks)
-            ):
+            if isinstance(answer, SurveyResult):
                 intents.settle(ledger, scope, answer.observed, names)

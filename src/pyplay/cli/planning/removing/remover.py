@@ -167,21 +167,15 @@ class Remover:
         from pyplay.cli.planning.visits import VisitFailure, visit_hosts  # noqa: PLC0415  # these load the workers' code
         from pyplay.workers.planning.removals.removal_visit import RemovalVisit  # noqa: PLC0415
 
-        machine_records: dict[str, Mapping[str, Any]] = {
-            name: self.ledger.document(MACHINE, name).body or {} for name in requested
-        }
-
         def on_answer(machine: str, answer: VisitFailure | Sequence[Outcome]) -> None:
             on_outcomes(
                 requested[machine],
                 [Outcome(Status.FAILED, answer.reason)] if isinstance(answer, VisitFailure) else answer,
             )
 
-        visits = {
-            name: RemovalVisit(self.ledger, group, check=check, machine=machine_records[name])
-            for name, group in requested.items()
-        }
-        connection_vars = {name: body.get("words", {}) for name, body in machine_records.items()}
+        visits = {name: RemovalVisit(self.ledger, group, check=check) for name, group in requested.items()}
+        records: dict[str, Any] = {name: self.ledger.document(MACHINE, name).body or {} for name in visits}
+        connection_vars = {name: body.get("words", {}) for name, body in records.items()}
         visit_hosts(self.session, visits, connection_vars=connection_vars, on_answer=on_answer)
 
     def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, Outcome] | None = None) -> None:

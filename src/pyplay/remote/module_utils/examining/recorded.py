@@ -32,6 +32,8 @@ def examine(run, module):
     result = __import__(_EXAMINATION, None, None, ["examine"]).examine(run, module)
     if not result.get("changed") and not result.get("failed"):
         del result[RESOURCES]
+    elif MACHINE not in result:  # every report says which machine it comes from
+        result[MACHINE] = identify()
     return result
 
 

@@ -10,6 +10,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger import intents
+from pyplay.ledger.documents import update
+from pyplay.ledger.machines import recording_batch
 from pyplay.plan.reports import reports_of
 from pyplay.startup.dataclass import replace
 from pyplay.workers.lookahead.guard import refuse_ahead
@@ -26,17 +28,10 @@ if TYPE_CHECKING:
 
 
 async def probe(
-    context: TaskContext,
-    remote: TaskRemote,
-    name: str,
-    args: Mapping[str, Any],
-    call_options: Mapping[str, Any],
-    *,
-    identify: bool,
+    context: TaskContext, remote: TaskRemote, name: str, args: Mapping[str, Any], call_options: Mapping[str, Any]
 ) -> Finding | None:
     """Run a call in check mode, and return its result and resources. Return None if it would change nothing.
 
-    If `identify` is true, the host must also report its machine id and host key.
     Raises NotAhead if look-ahead is evaluating the task early. The errors of `Remote.module` propagate.
     """
     if not remote.declares_resources(name):
@@ -45,14 +40,14 @@ async def probe(
     # Bypass the task's gate (see `task.gate`). Otherwise, look-ahead would mistake the probe for the real call, and
     # would send later tasks before the real call.
     probe_remote = context.remote(replace(remote.request, gate=NO_GATE, check_mode=True, diff=False, background=None))
-    finding = await examine(probe_remote, name, args, Terms(identify=identify), blobs=call_options.get("blobs"))
+    finding = await examine(probe_remote, name, args, Terms(identify=True), blobs=call_options.get("blobs"))
     return finding if any(resource.changes for resource in finding.resources) else None
 
 
 def announce(ledger_view: LedgerView, host: str, step: Step) -> None:
     """Write the intents of `step`, unless its machine may be an impostor. Raises LedgerError."""
-    if (step.scope or host) in ledger_view.unproven:
-        return
-    intents.add(
-        ledger_view.ledger, reports_of(ledger_view.stack, host, step, ledger_view.ledger.codec), ledger_view.run
-    )
+    ledger, machine = ledger_view.ledger, step.scope or host
+    # After a crash, the controller may never have heard of this machine.
+    for seen in ledger_view.unreported.get(machine, ()):
+        update(ledger, lambda seen=seen: recording_batch(ledger, {machine: seen}, replaces=False))
+    intents.add(ledger, reports_of(ledger_view.stack, host, step, ledger.codec), ledger_view.run)

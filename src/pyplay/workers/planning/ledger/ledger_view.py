@@ -14,14 +14,14 @@ from __future__ import annotations
 
 from collections import defaultdict
 from contextlib import suppress
-from functools import cached_property
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE
 from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.machines import is_other_machine, is_unproven
+from pyplay.ledger.machines import belongs_to, bindings_of, is_other_machine, is_proven, updated
 from pyplay.ledger.model import Unreadable
 from pyplay.ledger.receipts import call_digest, portable_arguments
 from pyplay.resources.model import Change, Resource
@@ -59,15 +59,10 @@ class LedgerView:
         self.run = run
         self._receipts: dict[str, set[str]] = {}  # the receipts, by machine
         self._reported: set[int] = set()  # the hashes of the keys whose entries this run may have changed
-        self._contacted: set[str] = set()
-        self._identified: set[str] = set()
-        self._addresses: dict[str, tuple[str, int | None]] = {}  # where each machine was last reached
-        self._first_found: dict[str, Mapping[str, Any]] = {}  # how each machine first identified itself in this run
-        self._diverted: set[str] = set()  # the names that are unproven only because they now lead to another machine
+        self._sightings: dict[str, dict[tuple[str, str], dict[str, Any]]] = {}  # by name, then by binding and route
         self._replaced: set[str] = set()
-        # The machines that withhold a recorded identifier. They may be impostors, so their reports are not recorded.
-        self.unproven: set[str] = set()
-        self._unreported: dict[str, dict[str, Any]] = {}
+        self.unreported: dict[str, list[dict[str, Any]]] = {}  # the sightings that the controller has not been sent
+        self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, the sightings of its plan
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # hashes of claims, by scope and hash of the key
         self._claims: dict[str, Mapping[tuple[str, ...], list[tuple[Entry, Claim]]]] = {}
 
@@ -85,65 +80,52 @@ class LedgerView:
                 if prompt.get("private", True) and isinstance(answer := variable(templar, prompt["name"]), str):
                     templar.environment.secrets.add(answer)
 
-    def is_identified(self, machine: str) -> bool:
-        """Whether `machine` has already sent its machine id and host key in this run."""
-        return machine in self._identified
-
-    def note_address(self, machine: str, connection: ConnectionOptions) -> None:
-        """Make `machine` identify itself again if its address has changed in this run, as `add_host` can do."""
-        address = connection.address, connection.port
-        if self._addresses.get(machine) != address:
-            self._addresses[machine] = address
-            self._identified.discard(machine)
+    def has_seen(self, machine: str) -> bool:
+        """Whether a machine has answered under this name in this worker. It may not be the one that answers next."""
+        return machine in self._sightings
 
     def is_replaced(self, machine: str) -> bool:
         """Whether this run has found that the name `machine` now belongs to a different machine."""
         return machine in self._replaced
 
-    def record_machine(
+    def note_machine(
         self,
         machine: str,
-        marks: Mapping[str, str],
+        seen: Mapping[str, Any],
         connection: ConnectionOptions,
         secrets: SecretTexts,
         *,
         only_if_changed: bool = False,
     ) -> None:
-        """Record how `machine` is reached and how it identifies itself.
+        """Keep the sighting `seen` for the controller, which decides whether the reports with its binding count.
 
-        `marks` holds the digests of its machine id and host key, or is empty if the host did not send them. The digests
-        may show that the name now belongs to a different machine. In that case, the old ledger entries are disregarded.
-        If `only_if_changed` is true, the machine is reported to the controller only if it differs from its record.
+        If the name now belongs to a different machine, the old ledger entries are disregarded. If `only_if_changed` is
+        true, the sighting is sent only if it differs from the record, or along with a report.
         """
-        if machine in self._contacted and (not marks or machine in self._identified):
+        sightings, key = self._sightings.setdefault(machine, {}), (seen["binding"], seen["anchors"][0])
+        if key in sightings:
             return
-        recorded: dict[str, Any] = {}
-        with suppress(LedgerError):
-            recorded = self.ledger.document(MACHINE, machine).body or {}
-        self._contacted.add(machine)
-        found = {**marks, "words": connection_variables_of(connection, secrets, recorded.get("words"))}
-        if marks and self._first_found.setdefault(machine, found) is not found:
-            self._identify_again(machine, found)
-            return
-        if not only_if_changed or found != recorded:
-            self._unreported[machine] = found
-        if marks:
-            self._identified.add(machine)
-        if self.records and is_other_machine(recorded, found):
-            self._fingerprints[machine], self._receipts[machine] = {}, set()
+        known = self.record_of(machine)
+        found = sightings[key] = {**seen, "words": connection_variables_of(connection, secrets, known.get("words"))}
+        if not (only_if_changed and is_proven(known, found) and updated(known, found) == known):
+            self.unreported.setdefault(machine, []).append(found)
+        if self.records and is_other_machine(known, found):
+            self._receipts[machine] = set()
             self._replaced.add(machine)
-        elif self.records and marks and is_unproven(recorded, marks):
-            self.unproven.add(machine)
 
-    def _identify_again(self, machine: str, found: Mapping[str, Any]) -> None:
-        """Record nothing for `machine` while its name leads to another machine than at first in this run."""
-        self._identified.add(machine)
-        if machine in self._diverted:
-            self._diverted.remove(machine)
-            self.unproven.discard(machine)
-        if self.records and machine not in self.unproven and is_unproven(self._first_found[machine], found):
-            self._diverted.add(machine)
-            self.unproven.add(machine)
+    def record_of(self, machine: str) -> Mapping[str, Any]:
+        """Return the ledger's record of `machine`, which is empty if there is none."""
+        with suppress(LedgerError):
+            return self.ledger.document(MACHINE, machine).body or {}
+        return {}
+
+    def planned_binding(self, machine: str) -> str:
+        """Return the binding of a planned call that the apply does not repeat.
+
+        If the plan did not contact the machine either, it has taken the call's resources from the ledger.
+        """
+        seen = self.planned_machines.get(machine)
+        return seen.get("binding", "") if seen else bindings_of(self.record_of(machine))[-1]
 
     def has_receipt(self, machine: str, caller: Sequence[str], module: str, args: Mapping[str, Any]) -> bool:
         """Whether the ledger already records this call. If so, it needs to be reported only if it changes something."""
@@ -161,17 +143,20 @@ class LedgerView:
         """
         new_reports: list[Report] = []
         for step in steps if self.records else ():
-            if (step.scope or host) not in self.unproven and not self.is_recorded(host, step):
+            if not self.is_recorded(host, step):
                 of_step = list(reports.reports_of(self.stack, host, step, self.ledger.codec))
                 self._reported.update(hash(report.key) for report in of_step)
                 new_reports += of_step
         names = (*contacted, *(step.scope or host for step in steps))
-        machines = {name: self._unreported.pop(name) for name in names if name in self._unreported}
-        return LedgerNotes(tuple(new_reports), machines) if new_reports or machines else None
+        machines = [(name, seen) for name in names if name in self.unreported for seen in self.unreported.pop(name)]
+        # A report never arrives before its sighting, whichever result reaches the controller first.
+        for name, binding in {(report.claim.machine, report.claim.binding) for report in new_reports}:
+            machines += [(name, seen) for seen in self._sightings.get(name, {}).values() if seen["binding"] == binding]
+        return LedgerNotes(tuple(new_reports), tuple(machines)) if new_reports or machines else None
 
     def is_recorded(self, host: str, step: Step) -> bool:
         """Whether `step` changes nothing, and the ledger already holds everything that it reports."""
-        if any(resource.changes for resource in step.resources):
+        if (step.scope or host) in self._replaced or any(resource.changes for resource in step.resources):
             return False
         for report in reports.reports_of(self.stack, host, step, self.ledger.codec, with_blobs=False):
             key = hash(report.key)
@@ -183,8 +168,14 @@ class LedgerView:
     def _index(self, scope: str) -> dict[int, tuple[int, ...]]:
         """Return the fingerprints of the reliable claims in `scope`, by the hash of the resource's key."""
         if scope not in self._fingerprints:
+            record_of = cache(self.record_of)
             self._fingerprints[scope] = {
-                hash(entry.key): tuple([_fingerprint(claim, entry.attributes) for claim in entry.claims])
+                hash(entry.key): tuple(
+                    _fingerprint(claim, entry.attributes)
+                    for claim in entry.claims
+                    # An endpoint keeps the claims of a replaced machine, so its successor must report them again.
+                    if claim.machine == scope or belongs_to(record_of(claim.machine), claim)
+                )
                 for entry in self._entries(scope)
                 if _is_reliable(entry)
             }

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.startup.late_modules import late_modules
 from pyplay.variables.scope import VariableScope
 
@@ -26,17 +25,14 @@ _USER_NAMES = frozenset({"ansible_user", "ansible_ssh_user"})
 def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | None, scope: Scope) -> dict[str, Any]:
     """Return the task's *route*: the connection and become variables that the task itself determines.
 
-    Variables that come from the inventory are not stored, because they may change. The exception is a remote host
-    with a name of localhost. Its connection and address are stored, because once the host is no longer in the
-    inventory, that name means the controller.
+    Variables that come from the inventory are not stored, because they may change.
 
     `scope` holds the task's variables. If the playbook sets the login user there, that user is stored. Otherwise the
     inventory's user, who may have more rights, would act on what this user has reported.
     """
     user_names = scope.set_by_playbook(_USER_NAMES) if isinstance(scope, VariableScope) else ()
-    is_misnamed = connection.kind != "local" and connection.host in LOCALHOST_NAMES
     has_keywords = task.connection or task.remote_user or task.port or task.vars or user_names
-    if not (become or has_keywords or is_misnamed or connection.kind == "local"):
+    if not (become or has_keywords or connection.kind == "local"):
         return {"ansible_become": False}
     route = {
         "ansible_connection": connection.kind if task.connection or connection.kind == "local" else None,
@@ -48,8 +44,6 @@ def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | 
         "ansible_become_exe": become and become.exe,
         "ansible_become_flags": become and become.flags,
     }
-    if is_misnamed:
-        route.update(ansible_connection=connection.kind, ansible_host=connection.address, ansible_port=connection.port)
     return {"ansible_become": become is not None, **_without_empty(route)}
 
 

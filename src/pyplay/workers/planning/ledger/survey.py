@@ -17,7 +17,7 @@ from pyplay.diagnostics.errors import AuthorError, BecomeError
 from pyplay.ledger import intents
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import INTENT, MACHINE
-from pyplay.ledger.machines import is_unproven
+from pyplay.ledger.machines import is_proven, may_use
 from pyplay.playbook.action_table import DATA
 from pyplay.resources.observation import request
 from pyplay.startup.dataclass import dataclass
@@ -31,6 +31,7 @@ if TYPE_CHECKING:
     from pyplay.workers.planning.visits import Connect
 
 SECRET = "secret"  # noqa: S105  # a reason, not a password
+_OTHER_MACHINE = "another machine has reported it"
 
 
 @dataclass(slots=True)
@@ -39,7 +40,7 @@ class SurveyResult:
 
     Attributes:
         machine: The machine that was surveyed.
-        marks: The digests of that machine's id and host key.
+        is_replaced: Whether the machine that answered has not proved to be the recorded one.
         observed: The attributes of each resource that could be read, or None if it does not exist.
         unmet: The resources that the recorded call would change. Resources with a value that changes by itself,
             such as `state: latest`, are left out.
@@ -48,7 +49,7 @@ class SurveyResult:
     """
 
     machine: str
-    marks: Mapping[str, str] = field(default_factory=dict[str, str])
+    is_replaced: bool = False
     observed: dict[Key, Mapping[str, Any] | None] = field(default_factory=dict["Key", "Mapping[str, Any] | None"])
     unmet: set[Key] = field(default_factory=set["Key"])
     unprobed: dict[Key, str] = field(default_factory=dict["Key", str])
@@ -118,14 +119,14 @@ class LedgerSurvey:
         return hosts is None or entry.key.scope in hosts or any(claim.host in hosts for claim in entry.claims)
 
     async def _observe(self, connect: Connect, claims: Mapping[Key, Claim], answer: SurveyResult) -> None:
-        remote = connect(next(iter(claims.values())).route, check_mode=True)
-        local_keys = {key.id: key for key in claims if key.scope == self.machine}
-        finding = await examine(remote, *request(local_keys), Terms(), identify=True)
-        answer.marks = finding.marks or answer.marks
-        answer.observed |= {local_keys[each.id]: each.after for each in finding.resources if each.id in local_keys}
-        if is_unproven(self.ledger.document(MACHINE, self.machine).body, finding.marks):
-            # Recorded arguments may hold secrets, so do not send them to what may be a different machine.
-            claims = {key: claim for key, claim in claims.items() if key.scope != self.machine}
+        route = next(iter(claims.values())).route
+        seen, known = await connect.identify(route), self.ledger.document(MACHINE, self.machine).body
+        answer.is_replaced |= not is_proven(known, seen)
+        answer.unprobed |= {key: _OTHER_MACHINE for key in claims if not may_use(known, seen, key, claims[key])}
+        claims = {key: claim for key, claim in claims.items() if key not in answer.unprobed}
+        if local_keys := {key.id: key for key in claims if key.scope == self.machine}:
+            found = (await examine(connect(route, check_mode=True), *request(local_keys), Terms())).resources
+            answer.observed |= {local_keys[each.id]: each.after for each in found if each.id in local_keys}
         probes: dict[tuple[str, str], Finding | str] = {}
         for key, claim in claims.items():
             if key not in answer.observed:

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import NO_JOB_KEY, ActionRefused, Remote
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.ledger.machines import may_use
 from pyplay.ledger.model import ON_DESTROY, Entry, Key
 from pyplay.plan.replacements.model import CREATE_FIRST, Replacement
 from pyplay.playbook.action_table import DATA, traits_of
@@ -174,13 +175,13 @@ class LifecycleItem(RecordedItem):
         entries = self._entries(_managed(finding))
         if ignored and not finding.result.get("failed") and self._already_exists(_managed(finding), entries):
             if ignoring.covers(ignored, _managed(finding)):
+                args = ignoring.as_applied(ignored, args, self._last_applied_arguments(entries, finding))
                 finding = call_options["answer"] = _as_unchanged(
                     finding, {NO_JOB_KEY: True} if self._task.async_seconds else {}
                 )
-                args = ignoring.as_applied(ignored, args, self._last_applied_arguments(entries))
             else:
                 name, args = ignoring.call_without(
-                    ignored, name, args, _managed(finding)[0], self._last_applied_arguments(entries)
+                    ignored, name, args, _managed(finding)[0], self._last_applied_arguments(entries, finding)
                 )
                 finding = (
                     await self._check_mode_call(remote, name, args, call_options)
@@ -202,7 +203,7 @@ class LifecycleItem(RecordedItem):
     ) -> Finding:
         if name == DATA:
             return self._data(args)
-        return await examine(remote, name, args, Terms(), blobs=call_options.get("blobs"), check_mode=True)
+        return await examine(remote, name, args, Terms(identify=True), blobs=call_options.get("blobs"), check_mode=True)
 
     def _data(self, args: Mapping[str, Any]) -> Finding:
         """Return the finding of `pyplay.builtin.data`, which calls no host.
@@ -237,11 +238,24 @@ class LifecycleItem(RecordedItem):
         stays = all(each.before is not None and each.after is not None for each in resources)
         return bool(resources and stays and (is_builtin or entries))
 
-    def _last_applied_arguments(self, entries: Sequence[Entry]) -> Mapping[str, Any] | None:
-        """Return the arguments with which the resource was last applied, preferring those of this task."""
-        claims = [claim for entry in entries for claim in entry.claims if claim.action == self._task.resolved_action]
+    def _last_applied_arguments(self, entries: Sequence[Entry], probe: Finding) -> Mapping[str, Any] | None:
+        """Return the arguments with which the resource was last applied, preferring those of this task.
+
+        The machine's own entries count only if the machine that answered `probe` has reported them.
+        """
+        if self._ledger_view is None:
+            return None
+        machine, seen = self._machine(), probe.machine
+        known = self._ledger_view.record_of(machine)
+        claims = [
+            claim
+            for entry in entries
+            for claim in entry.claims
+            if claim.action == self._task.resolved_action
+            and (entry.key.scope != machine or not seen or may_use(known, seen, entry.key, claim))
+        ]
         claims.sort(key=lambda claim: (claim.address == self._task.address, claim.order))
-        return self._ledger_view.ledger.arguments(claims[-1].arguments) if self._ledger_view and claims else None
+        return self._ledger_view.ledger.arguments(claims[-1].arguments) if claims else None
 
     # -- triggers ------------------------------------------------------------------------------------------------
 

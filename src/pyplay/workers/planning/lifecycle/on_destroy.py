@@ -13,6 +13,7 @@ from pyplay.playbook.lifecycle.rules import check_recordable
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.ledger.routes import route_of
 from pyplay.workers.planning.ledger.secrecy import holds_secret
+from pyplay.workers.planning.ledger.sightings import dialled
 from pyplay.workers.planning.lifecycle import triggers
 from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.keywords import delegate_of, environment_of, first_false, flag, timeout_of
@@ -57,5 +58,7 @@ async def _render_action(context: TaskContext, request: RemoteRequest, *, is_loc
         "route": route_of(task, connection, become, context.variables.templar(target, request.play, task).scope),
         "goes_on": flag(templar, task.ignore_errors, "ignore_errors"),
     }
+    if not is_beside_resource:
+        action["dialled"] = dialled(connection)
     secret = holds_secret(to_stored(action), templar.environment.secrets)
     return to_stored({**action, "private": secret or request.private or flag(templar, task.no_log, "no_log")})

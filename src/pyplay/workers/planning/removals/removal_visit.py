@@ -17,14 +17,13 @@ from typing import TYPE_CHECKING, Any
 
 import pyplay
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
-from pyplay.ledger.machines import is_unproven
+from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.machines import may_use
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
 from pyplay.resources.kept import merge_undo_data
-from pyplay.resources.observation import request
 from pyplay.resources.undo import PARTS
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import replace
-from pyplay.workers.planning.examine import Terms, examine
 from pyplay.workers.planning.removals.by_module import MAX_REASON_LENGTH, ModuleUndo, failure
 from pyplay.workers.planning.removals.rules import bare_name
 
@@ -40,18 +39,20 @@ if TYPE_CHECKING:
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
 _MAX_CALL_BYTES = 4_000_000  # the size at which a batch of direct removals is split
 _STOPS = (Status.LEFT, Status.FAILED)
+_OTHER_MACHINE = (
+    "this name now belongs to another machine; drop its resources with `pyplay ledger forget`, "
+    "or run `pyplay ledger rebind` if the machine has only moved"
+)
 
 
 class RemovalVisit:
     """Carries out `removals`. If `check` is set, it only predicts their outcomes.
 
-    `machine` is the ledger's record of the machine. If the name now belongs to a different machine, nothing is removed.
+    A removal is sent only to the machine that has reported its resource.
     """
 
-    def __init__(
-        self, ledger: Ledger, removals: Sequence[Removal], *, check: bool, machine: Mapping[str, Any] | None = None
-    ) -> None:
-        self._ledger, self._removals, self._check, self._machine = ledger, removals, check, machine
+    def __init__(self, ledger: Ledger, removals: Sequence[Removal], *, check: bool) -> None:
+        self._ledger, self._removals, self._check = ledger, removals, check
         self._leaving = {each.key.id for each in removals}
         self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
         # If `check` is set, the host's simulated state after the removals so far. It is sent back only to that host.
@@ -59,13 +60,6 @@ class RemovalVisit:
 
     async def __call__(self, connect: Connect) -> list[Outcome]:
         """Return the outcomes in order. Unless `check` is set, stop at the first resource that is not removed."""
-        if await self._is_different_machine(connect):
-            return [
-                Outcome(
-                    Status.FAILED,
-                    "this name now belongs to another machine; drop its resources with `pyplay ledger forget`",
-                )
-            ]
         outcomes: list[Outcome] = []
         for removals, items in self._calls():
             try:
@@ -90,7 +84,10 @@ class RemovalVisit:
         first = removals[0]
         if (route := self._safe_route(first)) is None:
             return [Outcome(Status.LEFT, "cannot be undone: part of its record comes from another user's task")]
-        before, halts = await _run_actions(connect, () if self._check else first.before)
+        seen, known = await connect.identify(route), self._ledger.document(MACHINE, first.machine).body
+        if not all(may_use(known, seen, each.key, each.claim) for each in removals):
+            return [Outcome(Status.FAILED, _OTHER_MACHINE)] * len(removals)
+        before, halts = await _run_actions(connect, self._ledger, () if self._check else first.before)
         if halts:
             return [Outcome(Status.FAILED, "it is not removed", complaints=before, halts=True)]
         if items:
@@ -98,7 +95,7 @@ class RemovalVisit:
         else:
             others, answer = [], await self._remove_by_module(connect, first)
         done = len(others) + 1 == len(removals) and not any(each.status in _STOPS for each in (*others, answer))
-        after, halts = await _run_actions(connect, () if self._check or not done else removals[-1].after)
+        after, halts = await _run_actions(connect, self._ledger, () if self._check or not done else removals[-1].after)
         return [*others, replace(answer, complaints=(*before, *after), halts=halts)]
 
     def _safe_route(self, removal: Removal) -> Mapping[str, Any] | None:
@@ -121,16 +118,6 @@ class RemovalVisit:
         if is_path and users == {user} and (removal.entry.attributes or {}).get("owner") == user:
             return next((each.route for each in removal.claims if each.limited_user == user), None)
         return None
-
-    async def _is_different_machine(self, connect: Connect) -> bool:
-        own = [each for each in self._removals if each.key.scope == each.machine]
-        if not self._machine or not own:
-            return False
-        remote = connect(own[-1].claim.route, check_mode=True)
-        finding = await examine(remote, *request(()), Terms(), identify=True)
-        connection, _ = await remote.route()
-        address = {"ansible_host": connection.address, "ansible_port": connection.port or 22}
-        return is_unproven(self._machine, {**finding.marks, "words": address})
 
     def _calls(self) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
         """Group the removals into calls, and yield a pair (removals, items) for each call.
@@ -210,11 +197,13 @@ class RemovalVisit:
         return [outcome_of(answer) for answer in answers[: len(items)]]
 
 
-async def _run_actions(connect: Connect, actions: Sequence[Mapping[str, Any]]) -> tuple[tuple[str, ...], bool]:
+async def _run_actions(
+    connect: Connect, ledger: Ledger, actions: Sequence[Mapping[str, Any]]
+) -> tuple[tuple[str, ...], bool]:
     """Run `actions`; return their failure messages, and whether the last failure stops the host."""
     complaints: tuple[str, ...] = ()
     for action in actions:
-        if complaint := await connect.act(action):
+        if complaint := await connect.act(action, ledger):
             complaints += (complaint,)
             if not action["goes_on"]:
                 return complaints, True

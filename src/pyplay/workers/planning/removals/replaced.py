@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.documents import MACHINE, update
+from pyplay.ledger.documents import update
 from pyplay.plan.removals.document import shown_reason
 from pyplay.plan.removals.fates import describe
 from pyplay.plan.removals.model import Outcome, Removal, Status
@@ -24,7 +24,7 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
     Nothing is removed unless all of the removals still match the plan.
     """
     scope, changing = removals[0].key.scope, [each for each in removals if each.changes]
-    entries, machine = ledger.entries(scope), ledger.document(MACHINE, removals[0].machine).body
+    entries = ledger.entries(scope)
     for removal in removals:
         current, planned = entries.get(removal.key), removal.entry
         if current is None or (current.claims, current.ownership, current.tainted) != (
@@ -33,7 +33,7 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
             planned.tainted,
         ):
             return Outcome(Status.LEFT, f"{describe(planned)} has been recorded again since the plan")
-    if failure := _first_failure(changing, await RemovalVisit(ledger, changing, check=True, machine=machine)(connect)):
+    if failure := _first_failure(changing, await RemovalVisit(ledger, changing, check=True)(connect)):
         return failure
     outcomes = await RemovalVisit(ledger, changing, check=False)(connect)
     completed = [pair for pair in zip(changing, outcomes, strict=False) if pair[1].status in (Status.DONE, Status.GONE)]
