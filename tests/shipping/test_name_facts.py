@@ -15,7 +15,14 @@ NAMES = [
 PATHS = ["../a", "/etc/a", " /a", "~/a", "~root", ".", "a/../../b", "$HOME", "1./etc/a", "a/. ./b", ["/a"], {"/a": 1}]
 PATHS += ["Host_vars", "fetched/db1", "vars/db/vault", "a vars/sidney", "/sid", "*", "db[12]", "x" * 300]
 PATHS += ["a ~", "a .", "a -rf", "'.''.'", '".""."']
-PATHS += ["a,.password,b", "a,password,b", "a:.hidden", "a:~"]  # `first_found` splits names at these characters
+PATHS += [
+    "a,.password,b",
+    "a,password,b",
+    "a:.hidden",
+    "a:~",
+    "a:",
+    "a ",
+]  # `first_found` splits names at these characters
 SYNTAX = ["a;b", "a|b", "a&b", "`a`", "a>b", "a<b", "a\nb", "a\\", "a file=b", "-oProxyCommand", "{a,b}", "\ud800"]
 
 
@@ -33,7 +40,7 @@ def test_a_host_name_is_one_word(value: str, *, stays: bool) -> None:
     assert sanitize({"ansible_facts": dict(facts)})["ansible_facts"] == (facts if stays else {})
 
 
-@pytest.mark.parametrize("value", ["", " ", None])
+@pytest.mark.parametrize("value", ["", None])
 def test_a_fact_is_empty_only_if_it_can_be_on_a_real_system(value: str | None) -> None:
     facts = dict.fromkeys(("ansible_hostname", "os_family", "ansible_distribution_release"), value)
     assert sanitize({"ansible_facts": facts})["ansible_facts"] == {"ansible_distribution_release": value}
@@ -45,6 +52,7 @@ def test_a_fact_is_empty_only_if_it_can_be_on_a_real_system(value: str | None) -
         ("ansible_date_time", "iso8601", "2026-01-31T12:00:00Z"),
         ("ansible_default_ipv4", "address", "192.0.2.1"),
         ("default_ipv6", "gateway", "fe80::1%eth0"),
+        ("default_ipv6", "address", "2001:db8::"),
     ],
 )
 def test_dates_and_addresses_are_names(name: str, key: str, honest: str) -> None:
@@ -53,8 +61,7 @@ def test_dates_and_addresses_are_names(name: str, key: str, honest: str) -> None
         assert (name in facts) == (value == honest)
 
 
-def test_other_modules_may_use_a_standard_name_for_a_structure() -> None:
-    system = {"root": "/srv", "vendor": "Acme, Inc.", "ports": [1, 2, 3], "url": "https://a/b", "at": "12:00:01"}
-    facts = {"system": system, "domain": ["example.com", "a", "b"]}
-    for text in ("/../b", "`a`", "';a;'", "a|b", "a,password,b", "a, 1.key, b", "a:.hidden:b", "a:/etc:b"):
-        assert sanitize({"ansible_facts": {**facts, "kernel": {"a": text}}})["ansible_facts"] == facts
+@pytest.mark.parametrize("value", [{"files": "secrets"}, {"a": "x y z"}, ["a", "b"], {}])
+def test_no_module_can_make_a_standard_fact_a_structure(value: Any) -> None:
+    """`ansible_facts.hostname` is also the name of a fact called `hostname`, and `first_found` takes mappings."""
+    assert sanitize({"ansible_facts": {"hostname": value, "ansible_kernel": value}})["ansible_facts"] == {}

@@ -27,6 +27,11 @@ OPTIONS = {
 _OPTIONS = Options("fetch", with_module_options(OPTIONS))
 
 _CHUNK_SIZE = 1 << 20
+_FAILURE_KEYS = (
+    "changed", "deprecations", "exception", "failed", "file", "invocation", "module_stderr", "module_stdout", "msg",
+    "rc", "warnings",
+)  # fmt: skip
+"""What a host may say if it sends no file. Not `dest`: later tasks take that for a path that the playbook chose."""
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
@@ -49,7 +54,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     try:
         module_result = await call.remote.module("fetch", module_args, sink=incoming.write)
         if module_result.get("failed") or module_result.get("missing"):
-            return {key: value for key, value in module_result.items() if key not in ("missing", "sent")}
+            return {key: module_result[key] for key in _FAILURE_KEYS if key in module_result}
         result = _finish(module_result, incoming, target, src, validate=args["validate_checksum"])
         return {**result, "md5sum": await call.render(_md5, target)}
     finally:

@@ -27,6 +27,8 @@ if TYPE_CHECKING:
     from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 _KEYS = ("add_host", "add_group")  # the result keys that request a change
+MAX_GROUPS = 5000
+"""How many groups tasks may put one host in. A result may list the groups, and each takes longer than the last."""
 
 ChangeOutcome = bool | str
 """The outcome of one request: whether it changed the inventory, or an error message if it is invalid."""
@@ -85,7 +87,7 @@ class InventoryChanges:
     def add_host(self, call: Mapping[str, Any]) -> bool:
         """Add the host that an `add_host` task requests, and return whether the inventory changed.
 
-        `call` has the keys `host_name`, `groups` and `host_vars`.
+        `call` has the keys `host_name`, `groups` and `host_vars`. Raises InventoryError for too many groups.
         """
         name = str(call["host_name"])
         change: dict[str, Any] = {
@@ -93,6 +95,7 @@ class InventoryChanges:
             "groups": [str(group) for group in call.get("groups") or ()],
             "vars": dict(call.get("host_vars") or {}),
         }
+        self._check_group_count(name, change["groups"])
         existing = self.inventory.hosts.get(name)
         changed = existing is None or any(
             key not in existing.vars or existing.vars[key] != value for key, value in change["vars"].items()
@@ -105,15 +108,21 @@ class InventoryChanges:
         """Add `host` to the group that a `group_by` task requests, and return whether the inventory changed.
 
         `call` has the keys `add_group` and `parent_groups`. Raises InventoryError if the group would become its own
-        ancestor.
+        ancestor, or if the host would have too many groups.
         """
         parents = [str(group) for group in call.get("parent_groups") or ()]
         change: dict[str, Any] = {"host": host, "group": str(call["add_group"]), "parents": parents}
+        self._check_group_count(host, [change["group"], *parents])
         group = self.inventory.groups.get(self.inventory.group_name(change["group"]))
         changed = not self._are_members(host, [change["group"]])
         changed = changed or (group is not None and any(parent not in group.parents for parent in parents))
         self._record_change(host, {"add_group": change})
         return changed
+
+    def _check_group_count(self, host: str, new_groups: Sequence[str]) -> None:
+        existing = self.inventory.hosts.get(host)
+        if len(existing.groups if existing else ()) + len(new_groups) > MAX_GROUPS:
+            raise InventoryError.of("too-many-groups", f"tasks cannot put a host in more than {MAX_GROUPS} groups")
 
     def _are_members(self, host: str, groups: Iterable[str]) -> bool:
         """Whether `host` is in all of `groups` already."""

@@ -20,7 +20,7 @@ from pyplay.playbook.unused_plugins import late_plugins, unused_plugins
 from pyplay.report.events import CENSORED_ITEM
 from pyplay.source import outside
 from pyplay.source.booleans import read_boolean
-from pyplay.source.text import origin_of
+from pyplay.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -191,7 +191,9 @@ class Includes:
         if self._batch.context.failed_hosts.out_of_run.union(hosts).issuperset(self._batch.hosts):
             return False
         is_cycle = error.diagnostics[0].code == "include-cycle"  # a retry that never succeeds, for example
-        return is_cycle or self._batch.renderer.reads_data((*task.args.values(), task.loop, task.apply), hosts[0], task)
+        conditions = [Trusted(f"{{{{ {text} }}}}") for text in task.when if may_be_evaluated(text)]
+        raws = (*task.args.values(), task.loop, task.apply, *conditions)
+        return is_cycle or self._batch.renderer.reads_data(raws, hosts[0], task)
 
     def _load_blocks(self, task: Task, group: _IncludeGroup) -> list[Block]:
         call = group.call

@@ -207,7 +207,8 @@ def _text(value: Any) -> Any:
     if is_map(value) or is_list(value):
         hint = "quote strings that contain ': ' or start with '{' or '['"
         raise BadValueError(f"takes a string, not {describe(value)}", hint)
-    return Trusted(str(value))
+    # A number gets the trust of the text that it stands for. Other values may hold text that a host chose.
+    return Trusted(str(value)) if isinstance(value, (int, float)) else str(value)
 
 
 def _name(value: Any) -> Any:

@@ -4,28 +4,56 @@ from __future__ import annotations
 
 import json
 from datetime import date, datetime, time
+from itertools import chain
 from json.encoder import encode_basestring
-from typing import Any, cast
+from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.source.shapes import is_map
 from pyplay.startup.patterns import late_pattern
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
 
 _JSON_LITERALS: dict[Any, str] = {True: "true", False: "false", None: "null"}
 _UNSAFE = late_pattern("[\x80-\x9f\u2028\u2029\ud800-\udfff]")
 _FLAT_TYPES = frozenset({str, bool, type(None)})
+_CONTAINERS: Any = (dict, list, tuple)
+_MAX_INDENTED_WEIGHT = 4_000_000
 _MAX_DECIMAL_BITS = 4096  # longer numbers are shown in hexadecimal, because Python limits conversion to decimal
 
 
 def dump(value: Any, *, indent: int | None = None, separators: tuple[str, str] | None = None) -> str:
-    """Return `value` as JSON with sorted keys. Types that JSON lacks become strings; dates and times use ISO format."""
+    """Return `value` as JSON with sorted keys. Types that JSON lacks become strings; dates and times use ISO format.
+
+    A huge value is not indented, since indentation can multiply the time and the size by its depth.
+    """
     if indent and separators is None and type(value) is dict and value:
         flat = _dump_flat(cast("dict[Any, Any]", value), " " * indent)
         if flat is not None:
             return flat
+    if indent and is_heavier(value, _MAX_INDENTED_WEIGHT):
+        indent = None
     form: dict[str, Any] = {"sort_keys": True, "indent": indent, "separators": separators, "ensure_ascii": False}
     try:
         return json.dumps(value, default=_to_text, **form)
     except (TypeError, ValueError):  # mixed key types cannot be sorted, and 5,000-digit numbers cannot be written
         return json.dumps(make_serializable(value), default=_to_text, **form)
+
+
+def is_heavier(value: Any, limit: int) -> bool:
+    """Whether the depths of all members of `value` add up to more than `limit`."""
+    containers, depth = _containers_in([value]), 1
+    while containers:
+        limit -= depth * sum(map(len, containers))
+        if limit < 0:
+            return True
+        members = chain.from_iterable(each.values() if is_map(each) else each for each in containers)
+        containers, depth = _containers_in(members), depth + 1
+    return False
+
+
+def _containers_in(values: Iterable[Any]) -> list[Any]:
+    return [value for value in values if isinstance(value, _CONTAINERS)]
 
 
 def dump_utf8(value: Any, *, indent: int | None = None, separators: tuple[str, str] | None = None) -> str:

@@ -8,13 +8,14 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from pyplay.report.dump import make_serializable
+from pyplay.report.dump import dump_utf8, is_heavier, make_serializable
 from pyplay.report.shown import printable
 
 if TYPE_CHECKING:
     from pyplay.report.display_options import ResultFormat
 
 _EXACT_INDENT = 2
+_MAX_WEIGHT = 500_000
 _yaml: Any = yaml  # PyYAML's type stubs for dumping are incomplete
 
 
@@ -25,7 +26,11 @@ def dump_yaml(value: Any, form: ResultFormat) -> str:
 
     - Multi-line strings become block scalars. Trailing spaces are removed, because they would force quoting.
     - A command's `stdout_lines` and `stderr_lines` are omitted.
+
+    A huge value is written as JSON, which is also YAML and many times faster.
     """
+    if is_heavier(value, _MAX_WEIGHT):
+        return " " + dump_utf8(value)
     exact = form.pretty is False
     text: str = _yaml.dump(
         make_serializable(value) if exact else _omit_output_lines(make_serializable(value)),

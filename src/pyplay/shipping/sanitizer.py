@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Container
 
 _PRIVATE = "_ansible_"
+NOTICE_KEYS = ("warnings", "deprecations")
 MAX_NOTICES = 100
 """The maximum number of warnings, and of deprecations, that are shown for one result. The rest are only counted."""
 MAX_FACTS = 50_000
@@ -46,23 +47,25 @@ def sanitize(result: dict[str, Any]) -> dict[str, Any]:
             result[key] = bool(result[key])
     if not isinstance(result.get("rc"), int):
         result.pop("rc", None)
-    for key, normalize in (
-        ("diff", _normalize_diff),
-        ("warnings", _normalize_warnings),
-        ("deprecations", _normalize_deprecations),
-    ):
-        if key in result:
-            value = result.pop(key)
-            normalized = normalize(value)
-            if normalized or (key == "diff" and normalized is not None):
-                result[key] = normalized
-            elif value not in (None, []) and key != "diff":
-                warnings.append(
-                    f"'{key}' in the module's result is ignored: expected a list, not {type(value).__name__}"
-                )
+    if "diff" in result and (diff := _normalize_diff(result.pop("diff"))) is not None:
+        result["diff"] = diff
+    normalize_notices(result, *warnings)
+    return result
+
+
+def normalize_notices(result: dict[str, Any], *extra_warnings: str) -> None:
+    """Make the `warnings` and `deprecations` of `result` the lists that reporters expect, and add `extra_warnings`."""
+    warnings = list(extra_warnings)
+    for key, normalize in (("warnings", _normalize_warnings), ("deprecations", _normalize_deprecations)):
+        value = result.pop(key, None)
+        if value is None or value == []:
+            continue
+        if normalized := normalize(value):
+            result[key] = normalized
+        else:
+            warnings.append(f"'{key}' in the module's result is ignored: expected a list, not {type(value).__name__}")
     if warnings:
         result["warnings"] = [*result.get("warnings", ()), *warnings]
-    return result
 
 
 def limit_facts(result: dict[str, Any], allowed: Container[str]) -> None:

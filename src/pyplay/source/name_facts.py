@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pyplay.source.shapes import is_list, is_map
+from pyplay.source.shapes import is_map
 from pyplay.startup.patterns import late_pattern
 
 CHECKED = "_pyplay_checked_facts"
@@ -50,8 +50,7 @@ _NAME = late_pattern(r"(?:[\w .:+~@#!%^()/\x80-\U0010ffff-]|(?<=\w)'(?=\w))*")
 
 There is no comma, because `first_found` and other lists would make several names of one.
 """
-_UNSAFE_IN_STRUCTURE = late_pattern(r"\.\.|[$`;|&<>]|,[ \d]*[^]},' \d][^]},']*,|: *[.~]|:[^:'/]*/[^:']*:")
-"""In a printed list or mapping: shell syntax, or text that `first_found` would split off as a name or a path."""
+_IPV6_NETWORK = late_pattern(r"[0-9a-fA-F:]{0,37}::")
 _HOST_NAME = late_pattern(r"[\w.:+@()-]*")
 _WORD_WITH_SLASH = late_pattern(
     r"(?i)n/a|gnu/\w+|[\w.]*\w/(?:sid|ceres|unstable)|os/\d+|z/os|pr/sm|[\d.(]*\d(?:/\d+)+\)?"
@@ -72,9 +71,8 @@ def drop_paths(facts: dict[str, Any]) -> list[str]:
 def _is_harmless(name: str, value: Any) -> bool:
     """Whether the value of the fact `name` is safe to use in a file name."""
     if name in _NAME_KEYS:
-        return not is_map(value) or all(_is_name(value.get(key)) for key in _NAME_KEYS[name])
-    if not name.startswith("ansible_") and (is_map(value) or is_list(value)):  # perhaps another module's unrelated fact
-        return not _UNSAFE_IN_STRUCTURE.search(str(value)) and all(_is_name(str(member)) for member in value)
+        texts = [value.get(key) for key in _NAME_KEYS[name]] if is_map(value) else []
+        return all(_is_name(text) or (name.endswith("ipv6") and _IPV6_NETWORK.fullmatch(str(text))) for text in texts)
     if name.endswith(_NEVER_EMPTY) and (value is None or not str(value).strip()):
         return False
     return _is_name(value) and (not name.endswith(_HOST_NAME_ENDINGS) or _HOST_NAME.fullmatch(str(value)) is not None)
@@ -85,7 +83,10 @@ def _is_name(value: Any) -> bool:
     if isinstance(value, (dict, list)) or len(text) > _MAX_LENGTH or not text.isprintable():
         return False
     # In a command, each word is an argument of its own. In the `paths` of `first_found`, a colon starts another path.
+    # After a final space or colon, the playbook's "/etc" in "{{ ansible_hostname }}/etc" would be an absolute path.
     words = text.replace(":", " ").split()
+    if text.endswith((" ", ":")):
+        return False
     if any(word.startswith((".", "~", "-")) for word in words) or ".." in text or not _NAME.fullmatch(text):
         return False
     if _VARS_DIRECTORY.search(text):  # as in "{{ ansible_distribution }}/{{ ansible_distribution_version }}.yml"

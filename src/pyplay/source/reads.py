@@ -17,11 +17,13 @@ not implement, so that a host cannot set their options either.
 from __future__ import annotations
 
 import enum
+from datetime import date
 from functools import lru_cache
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.source.text import SourceList, SourceMap
+from pyplay.source.text import MarkedText, SourceList, SourceMap
+from pyplay.source.vault import VaultText
 from pyplay.startup.dataclass import dataclass
 from pyplay.startup.patterns import late_pattern
 
@@ -228,14 +230,32 @@ def may_be_fact(name: str) -> bool:
 def is_data(value: object) -> bool:
     """Whether `value` is or contains text that the user did not write.
 
-    Trusted strings, `SourceMap` and `SourceList` count as user-written, and their contents are not inspected. Any other
-    non-empty dict counts as data.
+    Strings of pyplay's own types, `SourceMap` and `SourceList` count as user-written, and their contents are not
+    inspected. Values that hold no text are not data: numbers, dates, None and empty values. Anything else is, such as
+    the bytes and sets that `from_yaml` can return.
     """
-    if type(value) is str:
-        return value != ""
-    if isinstance(value, dict) and not isinstance(value, SourceMap):
-        return bool(value)  # pyright: ignore[reportUnknownArgumentType]  # any
-    return isinstance(value, (list, tuple)) and not isinstance(value, SourceList) and any(map(is_data, value))  # pyright: ignore[reportUnknownArgumentType]  # any
+    if isinstance(value, str):
+        return bool(value) and not isinstance(value, (MarkedText, VaultText))
+    if isinstance(value, (SourceMap, SourceList, int, float, date)):
+        return False
+    if isinstance(value, (list, tuple)):
+        return any(map(is_data, value))  # pyright: ignore[reportUnknownArgumentType]  # any
+    return bool(value) if isinstance(value, dict) else value is not None and not _is_own(value)  # pyright: ignore[reportUnknownArgumentType]  # any
+
+
+def _is_own(value: object) -> bool:
+    """Whether `value` is an object of pyplay's, such as `omit` or the mark for a missing variable."""
+    return type(value).__module__.startswith("pyplay.")
+
+
+def with_computed_name(name: str, value: Any) -> Any:
+    """Return the value to store for a variable whose `name` was computed, so that a host may have chosen it.
+
+    `false` or an empty value is not data, but could turn off an option that only users may set. For such an option it
+    is replaced by text, which is data, and is refused when it is read.
+    """
+    is_unmarked = not isinstance(value, (MarkedText, SourceMap, SourceList)) and not is_data(value)
+    return repr(value) if is_unmarked and who_may_set(name) is SetBy.USERS else value
 
 
 def check_user_written(name: str, raw: object, origin: Origin | None = None) -> None:

@@ -430,6 +430,13 @@ def test_a_destroy_action_for_the_host_does_not_run_on_the_controller(site: Site
     assert (site.honest / "told").exists()
 
 
+@pytest.mark.parametrize("claim", ["missing", "failed"])
+def test_a_host_does_not_choose_the_dest_in_the_result_of_fetch(site: Site, claim: str) -> None:
+    site.lie(f"result.update({claim}=True, dest='/etc/passwd')")
+    site.tasks("  - {fetch: {src: /etc/hosts, dest: got}, register: got, ignore_errors: true}\n  - debug: var=got.dest")
+    assert "/etc/passwd" not in site("site.yml -l demo1").out
+
+
 @pytest.mark.parametrize("login", ["ansible_user: 'demo2:/a'", "ansible_user: /a", "ansible_host: /a"])
 def test_a_login_cannot_send_rsync_elsewhere(site: Site, login: str) -> None:
     site.tasks(f"  - set_fact: {{{login}}}\n  - synchronize: {{src: hosts, dest: a}}")

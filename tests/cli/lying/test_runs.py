@@ -78,15 +78,16 @@ def test_a_name_from_a_host_ends_the_run_for_no_other_host(pyplay: CommandLine) 
     plays: list[dict[str, Any]] = [
         {"hosts": "names,good", "tasks": [lie, {"include_tasks": "uses", "when": "file is defined"}, end]},
         {"hosts": "names,late,good", "vars_files": ["{{ file }}"], "tasks": [lie, end]},
+        {"hosts": "branch,good", "tasks": [lie, {"include_tasks": "broken", "when": "file is defined"}, end]},
         {"hosts": "cycle,good", "strategy": "free", "tasks": [lie, retry, end]},
     ]
     files = {"site.json": plays, "uses": uses, "retry": [retry], "empty": []}
     pyplay.write({name: json.dumps(value, indent=1) for name, value in files.items()})
     pyplay.write({"broken": "a: [", "roles/broken/tasks/main.yml": "a: [", "roles/broken/tasks/broken": "a: ["})
     environ = {"ANSIBLE_GATHERING": "explicit", "ANSIBLE_PYTHON_INTERPRETER": sys.executable}
-    done = pyplay("-i", "names,late,cycle,good", "-c", "local", "site.json", **environ)
+    done = pyplay("-i", "names,late,branch,cycle,good", "-c", "local", "site.json", **environ)
     assert done.code == 2, done.err
-    assert sorted(re.findall(r"END (\w+)", done.out)) == ["good", "good", "good", "names"]
+    assert sorted(re.findall(r"END (\w+)", done.out)) == [*["good"] * 4, "names"]
     assert re.findall(r"(\w+) fails because its vars_files", done.err) == ["names", "late"]
 
 

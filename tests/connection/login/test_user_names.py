@@ -17,3 +17,9 @@ def test_real_names_are_accepted(user: str) -> None:
 def test_no_word_becomes_an_option_or_a_variable(user: str) -> None:
     with pytest.raises(OptionsError, match="not a valid user"):
         check_login("host", "address", user)
+
+
+@pytest.mark.parametrize("address", ["*", "a,b", "h?", "!a", "[a]:2222"])
+def test_an_address_cannot_name_other_machines_in_known_hosts(address: str) -> None:
+    with pytest.raises(OptionsError, match="not a valid address"):
+        check_login("host", address, None)

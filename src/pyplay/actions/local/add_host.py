@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import REQUEST_KEY, ActionRefused
 from pyplay.actions.options import Options, strings
+from pyplay.source.reads import with_computed_name
 from pyplay.source.shapes import is_scope_name
 from pyplay.variables.hostvars import names_only_a_group
 from pyplay.variables.trust import resolve_tracking_data
@@ -63,7 +64,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
     # The name contains a secret. Host names are masked only in the final output, so mask the whole name there.
     if secrets.mask(name) != secrets.mask_originals(name):
         secrets.add(name)
-    variables.update({key: value for key, value in args.items() if key not in _NON_VARIABLE_OPTIONS})
+    for key, value in args.items():
+        if key not in _NON_VARIABLE_OPTIONS:
+            variables[key] = value if key in call.task.args else with_computed_name(str(key), value)
     groups = [group for key in _GROUP_OPTIONS for group in strings(args, key)]
     return {
         "changed": True,

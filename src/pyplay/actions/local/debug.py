@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.options import Options
 from pyplay.diagnostics.errors import AuthorError, UndefinedError
+from pyplay.shipping.sanitizer import NOTICE_KEYS, normalize_notices
 from pyplay.source.text import may_be_evaluated
 from pyplay.templating.errors import undefined_error
 from pyplay.templating.undefined import UndefinedUse
@@ -58,11 +59,14 @@ def _evaluate_var(call: ActionCall, expression: Any) -> dict[str, Any]:
         )
     try:
         # `failed` is explicit, so that showing a non-zero variable named `rc` does not fail the task.
-        return {"failed": False, str(expression): call.templar.evaluate(text)}
+        result = {"failed": False, str(expression): call.templar.evaluate(text)}
     except UndefinedError:
         partial_value = _PartialValue(call.templar)
         value = partial_value.resolve(lambda: call.templar.expression(text))
-        return {str(expression): value, "warnings": [f"debug: {message}" for message in partial_value.messages]}
+        result = {str(expression): value, "warnings": [f"debug: {message}" for message in partial_value.messages]}
+    if expression in NOTICE_KEYS:
+        normalize_notices(result)
+    return result
 
 
 class _PartialValue:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.options import Options
 from pyplay.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
+from pyplay.source.reads import with_computed_name
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
@@ -37,5 +38,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
     for name in facts:
         if not is_variable_name(name):
             raise ActionRefused(f"{invalid_name(name)}: {VARIABLE_NAME_RULES}")
-    facts = {name: value for name, value in facts.items() if not name.startswith("_ansible_")}
+    facts = {
+        name: value if name in call.task.args else with_computed_name(name, value)
+        for name, value in facts.items()
+        if not name.startswith("_ansible_")
+    }
     return {"ansible_facts": facts, "_ansible_facts_cacheable": args["cacheable"]}

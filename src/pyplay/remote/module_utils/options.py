@@ -157,10 +157,11 @@ def to_dict(value: object) -> dict:
             import ast  # noqa: PLC0415  # rarely needed on hosts
             import json  # noqa: PLC0415
 
-            for read in (json.loads, ast.literal_eval):
+            # Python's parser takes up to 500 bytes per character, and the text may come from another machine.
+            for read in (json.loads, ast.literal_eval) if len(text) <= 200000 else (json.loads,):
                 try:
                     parsed = read(text)
-                except (ValueError, SyntaxError):
+                except (ValueError, TypeError, SyntaxError, RecursionError, MemoryError):
                     continue
                 if isinstance(parsed, dict):
                     return parsed

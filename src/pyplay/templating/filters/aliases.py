@@ -12,6 +12,7 @@ from pyplay.templating.filters.errors import FilterError
 
 MAX_MEMBERS = 1_000_000
 """The number of items that aliases may expand to. A text longer than this may expand to one item per character."""
+_CHARACTERS_PER_ITEM = 32  # a long string or number counts as several items
 
 
 def check_aliases(data: object, text: str | bytes) -> None:
@@ -37,12 +38,18 @@ def check_aliases(data: object, text: str | bytes) -> None:
             stack += [(member, False) for member in members]
             continue
         in_progress.discard(key)
-        sizes[key] = 1 + sum(sizes.get(id(member), 1) for member in members)
+        sizes[key] = 1 + sum(sizes.get(id(member)) or _size_of_scalar(member) for member in members)
         if sizes[key] > limit:
             raise FilterError(f"the text's aliases expand to more than {limit} items")
 
 
 def _members(value: object) -> list[object] | None:
     if isinstance(value, dict):
-        return list(cast("dict[object, object]", value).values())
-    return list(cast("list[object]", value)) if isinstance(value, list | tuple) else None
+        mapping = cast("dict[object, object]", value)
+        return [*mapping.values(), *(key for key in mapping if _size_of_scalar(key) > 1)]
+    return list(cast("list[object]", value)) if isinstance(value, list | tuple | set) else None
+
+
+def _size_of_scalar(value: object) -> int:
+    length = len(value) if isinstance(value, str | bytes) else value.bit_length() // 3 if isinstance(value, int) else 0
+    return 1 + length // _CHARACTERS_PER_ITEM

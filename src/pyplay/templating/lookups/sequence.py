@@ -21,6 +21,9 @@ _OPTIONS: dict[str, None] = dict.fromkeys(("start", "end", "count", "stride", "f
 
 _MAX_LENGTH = 1_000_000
 """The maximum length of a sequence. The count may come from a host, which must not exhaust memory."""
+_MAX_CHARACTERS = 1 << 27
+"""The same for all its texts together, since the host may also add a `format`."""
+_FORMAT_WIDTHS = re.compile(r"%[-+ #0]*(\d*)(?:\.(\d*))?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,6 +101,10 @@ def _numbers(spec: SequenceSpec) -> list[str]:
             f"lookup 'sequence': {start} to {end} produces more than {_MAX_LENGTH:,} numbers",
             help="correct count or end",
         )
+    widths = [float(width or 0) for width in _FORMAT_WIDTHS.findall(spec.format)[0]]
+    digits = max(abs(start), abs(end)).bit_length() // 3
+    if (len(spec.format) + max(digits, *widths)) * len(numbers) > _MAX_CHARACTERS:
+        raise LookupFailed(f"lookup 'sequence' would produce more than {_MAX_CHARACTERS:,} characters")
     try:
         return [spec.format % number for number in numbers]
     except (TypeError, ValueError) as error:

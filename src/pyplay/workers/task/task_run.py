@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, TypeAlias
 from pyplay.actions.base import REQUEST_KEY
 from pyplay.diagnostics.errors import AuthorError, RunnerError
 from pyplay.shipping.allowance import ITEM_COST
+from pyplay.shipping.sanitizer import NOTICE_KEYS, normalize_notices
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.startup.dataclass import replace
 from pyplay.templating.omit import OMIT
@@ -491,4 +492,7 @@ def _with_item(
         if loop_var in result_keys and restored.get(loop_var, result[loop_var]) == result[loop_var]
         else {}
     )
-    return {**result, **shown, **restored, **marker}
+    merged = {**result, **shown, **restored, **marker}
+    if not shown.keys().isdisjoint(NOTICE_KEYS):
+        normalize_notices(merged)
+    return merged

@@ -1,0 +1,99 @@
+"""A playbook parses a host's output, and passes the values on. They stay data, whatever their type or size."""
+
+from __future__ import annotations
+
+import base64
+import datetime as dt
+import json
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from markupsafe import Markup
+
+from pyplay.engine.changes import MAX_GROUPS
+from pyplay.playbook.fields import _text
+from pyplay.remote.module_utils.options import ConversionError, to_dict
+from pyplay.report.display_options import ResultFormat
+from pyplay.report.dump import dump
+from pyplay.report.yaml_dump import dump_yaml
+from pyplay.source.reads import is_data, with_computed_name
+from pyplay.source.text import Trusted
+
+if TYPE_CHECKING:
+    from conftest import CommandLine
+
+TEMPLATE = '{{ lookup("pipe", "touch pwned") }}'
+BINARY = "!!binary " + base64.b64encode(TEMPLATE.encode()).decode()
+EACH_PAIR = {"set_fact": {"{{ item.key }}": "{{ item.value }}"}, "loop": "{{ parsed | dict2items }}"}
+
+
+def run(pyplay: CommandLine, said: str, *tasks: dict[str, Any]) -> str:
+    """Run `tasks` with the host's YAML `said` in the variable `parsed`, check that the play goes on, return the output."""
+    read = [{"command": "cat said", "register": "said"}, {"set_fact": {"parsed": "{{ said.stdout | from_yaml }}"}}]
+    block = {"block": [*read, *tasks], "rescue": [{"debug": {"msg": "RESCUED"}}]}
+    plays = [{"hosts": "a", "gather_facts": False, "tasks": [block, {"debug": {"msg": "WENT ON"}}]}]
+    pyplay.write({"site.json": json.dumps(plays), "said": said, "included.yml": "- command: id"})
+    done = pyplay("site.json", "-i", "a,", "-c", "local", "--skip-tags", "other")
+    assert "WENT ON" in done.out, done.out + done.err
+    assert not (pyplay.root / "pwned").exists()
+    return done.out + done.err
+
+
+@pytest.mark.parametrize("value", [b"text", bytearray(b"text"), {"text"}, Markup("text"), [b"text"], ("text",)])
+def test_text_is_data_in_any_type(value: Any) -> None:
+    assert is_data(value)
+    assert isinstance(value, list) or not isinstance(_text(value), Trusted)
+
+
+def test_bytes_in_an_applied_keyword_are_no_template(pyplay: CommandLine) -> None:
+    keywords = {"tags": "{{ [parsed] }}", "remote_user": "{{ parsed }}"}
+    run(pyplay, BINARY, {"include_tasks": {"file": "included.yml", "apply": keywords}})
+
+
+@pytest.mark.parametrize("value", [False, 0, None, "", [], {}, dt.date(2000, 1, 1)])
+def test_a_computed_name_cannot_turn_an_option_off(value: Any) -> None:
+    assert is_data(with_computed_name("ansible_host_key_checking", value))
+    assert with_computed_name("ansible_become", value) is value
+
+
+@pytest.mark.parametrize(
+    "task", [EACH_PAIR, {"set_fact": "{{ parsed }}"}, {"add_host": "{{ parsed | combine({'name': 'a'}) }}"}]
+)
+def test_an_option_whose_name_a_host_chose_is_refused(pyplay: CommandLine, task: dict[str, Any]) -> None:
+    login = {"raw": "true", "vars": {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}}
+    assert "its value is untrusted" in run(pyplay, "ansible_host_key_checking: false", task, login)
+
+
+@pytest.mark.parametrize("name", ["warnings", "deprecations"])
+def test_a_variable_may_have_the_name_of_a_key_that_reporters_read(pyplay: CommandLine, name: str) -> None:
+    shown = {"debug": {"var": name}, "vars": {name: "{{ parsed }}"}}
+    looped = {"debug": {}, "loop": ["{{ parsed }}"], "loop_control": {"loop_var": name}}
+    assert "RESCUED" not in run(pyplay, "5", shown, looped)
+
+
+@pytest.mark.parametrize(
+    ("said", "task", "message"),
+    [
+        (f"[&a {'x' * 10_000}, {'*a,' * 10_000}]", {"debug": {}}, "aliases expand to more than"),
+        (f"[&a {{? {'x' * 10_000} : 1}}, {'*a,' * 10_000}]", {"debug": {}}, "aliases expand to more than"),
+        ("999 format=%0900000d", {"debug": {}, "with_sequence": "count={{ parsed }}"}, "would produce more than"),
+        (str([*range(MAX_GROUPS + 1)]), {"add_host": {"name": "b", "groups": "{{ parsed }}"}}, "more than 5000 groups"),
+        (str([*range(MAX_GROUPS)]), {"group_by": {"key": "g", "parents": "{{ parsed }}"}}, "more than 5000 groups"),
+    ],
+    ids=["aliased text", "aliased key", "sequence", "groups", "parents"],
+)
+def test_little_text_cannot_ask_for_much_work(pyplay: CommandLine, said: str, task: Any, message: str) -> None:
+    assert message in run(pyplay, said, task)
+
+
+def test_a_long_mapping_in_a_string_must_be_json() -> None:
+    value = {"key": [0] * 100_000}
+    assert to_dict(json.dumps(value)) == value
+    with pytest.raises(ConversionError):
+        to_dict(repr(value))
+
+
+def test_depth_does_not_multiply_what_is_shown() -> None:
+    text = "[" * 95 + "0, " * 100_000 + "0" + "]" * 95
+    value = json.loads(text)
+    assert dump(value, indent=4) == dump_yaml(value, ResultFormat(yaml=True)).strip() == text
