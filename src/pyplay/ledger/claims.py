@@ -8,12 +8,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.drift import EXISTS, drifted_attributes, groups_of, watched_groups
-from pyplay.ledger.model import Claim, Entry, Key, Ownership, Unreadable
-from pyplay.resources.model import FILE_CONTENT, Change, Resource
+from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Entry, Key, Ownership, Unreadable
+from pyplay.resources.bounds import merged_needs, merged_or_latest
+from pyplay.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
+
+_MAX_SECRET_NAMES = 300
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -38,7 +41,7 @@ def own_attributes(attributes: Mapping[str, Any] | None) -> dict[str, Any] | Non
 def apply_report(entry: Entry | None, report: Report, run: str, order: int) -> Entry:
     """Return `entry` updated with `report`. The result equals `entry` if the report contains nothing new.
 
-    `order` becomes the `Claim.order` of a new claim.
+    `order` becomes the `Claim.order` of a new claim. The claims of other tasks may be stand-ins (see `claim_index.py`).
     """
     resource = report.resource
     entry = entry or Entry(key=report.key, attributes=own_attributes(resource.before))
@@ -50,14 +53,21 @@ def apply_report(entry: Entry | None, report: Report, run: str, order: int) -> E
     return replace(
         entry,
         attributes=_updated_attributes(entry, report),
-        needs=tuple(dict.fromkeys((*entry.needs, *resource.needs))),
+        needs=merged_needs(entry.needs, resource.needs),
         claims=_updated_claims(entry, report, run, order),
         tainted=report.tainted or (entry.tainted and not resource.changes),
         pending=False,
         accepted=False,
-        secret=tuple(sorted({*entry.secret, *resource.secret})),
+        secret=tuple(sorted({*_still_secret(entry), *resource.secret})),
         run=run if resource.changes else entry.run,
     )
+
+
+def _still_secret(entry: Entry) -> Collection[str]:
+    """Return the secret attributes of `entry`. If a host has invented very many, omit those that it no longer has."""
+    if len(entry.secret) <= _MAX_SECRET_NAMES:
+        return entry.secret
+    return {IDENTITY, SELECTOR, *DIGESTS, *(entry.attributes or ()), *(entry.original or ())}.intersection(entry.secret)
 
 
 def _after_first_change(entry: Entry, report: Report, run: str) -> Entry:
@@ -144,7 +154,8 @@ def _updated_attributes(entry: Entry, report: Report) -> Mapping[str, Any] | Non
         managed["groups"] = sorted(groups_of(entry.attributes) | (appended & groups_of(after)))
     # A value that was lost with the key is read anew. Content is not, because pyplay may not have written it.
     lost = {name for name, value in entry.attributes.items() if isinstance(value, Unreadable) and name != "content"}
-    return {**after, **entry.attributes, **{name: after[name] for name in lost & after.keys()}, **managed}
+    merged = {**after, **entry.attributes, **{name: after[name] for name in lost & after.keys()}, **managed}
+    return merged if merged == after else merged_or_latest(merged, after)
 
 
 def _updated_claims(entry: Entry, report: Report, run: str, order: int) -> tuple[Claim, ...]:

@@ -28,10 +28,13 @@ ON_REQUEST = {
 _MEMBERSHIP = "groups:"  # `groups:adm` is watched instead of `groups` if a task only appends the group adm
 
 
-def watched_attributes(resource: Resource, module: str, args: Mapping[str, Any], *, edits: bool) -> tuple[str, ...]:
+def watched_attributes(
+    resource: Resource, module: str, args: Mapping[str, Any], *, edits: bool, pinned: bool = False
+) -> tuple[str, ...]:
     """Return the attributes of `resource` that a call of `module` manages. Only these can drift.
 
     `edits` is true if the call changes only part of a file. It then does not manage the file's content as a whole.
+    `pinned` is the result of `is_pinned`.
     """
     if resource.implied or resource.after is None:
         return ()
@@ -44,7 +47,7 @@ def watched_attributes(resource: Resource, module: str, args: Mapping[str, Any],
         # This is the digest of the whole file. Only running the module can show whether the edit is still in place.
         unmanaged.add("content")
     names = {*resource.after, *resource.unknown}
-    if "version" in names and not _is_pinned(args):
+    if "version" in names and not pinned:
         unmanaged.add("version")
     if args.get("update_password") == "on_create":
         unmanaged.add("password")
@@ -73,7 +76,13 @@ def watched_groups(watched: Iterable[str]) -> set[str]:
     return {name.removeprefix(_MEMBERSHIP) for name in watched if name.startswith(_MEMBERSHIP)}
 
 
-def _is_pinned(args: Mapping[str, Any]) -> bool:
+def names_to_watch(attributes: Mapping[str, Any]) -> list[str]:
+    """Return the names under which a claim may watch one of `attributes`."""
+    return [*attributes, *(_MEMBERSHIP + group for group in groups_of(attributes))]
+
+
+def is_pinned(args: Mapping[str, Any]) -> bool:
+    """Whether a call with `args` manages the version of its resources."""
     return args.get("state") == "latest" or "version" in args or any("=" in str(value) for value in args.values())
 
 

@@ -94,6 +94,7 @@ class Claim:
             do not report such a resource again.
         handler: Whether the task is a handler.
         along: For an implied resource, the resources that the task did name, such as the package that needs it.
+            Of a long list, only a sample is kept (see `resources/bounds.py`).
         secret: Whether the address, name, route or rules contain a secret. If so, they are stored sealed.
         unreadable: The sealed form of those fields, if they could not be decrypted.
         receipt: A digest of the module call, which lets later runs skip reporting the same call (see `receipts.py`).
@@ -208,7 +209,8 @@ class ChangeRecord:
     Attributes:
         change: What happened.
         entry: The entry after the change, with only the claim of the task that made it.
-        previous: The entry before the change, with only that task's claim. None if there was no entry.
+        previous: The entry before the change, with only that task's claim. None if there was no entry, or if the run
+            has changed the resource before.
         before: The attributes that were found on the host. None if the resource did not exist.
         kept: The digest under which `Ledger.content` finds the undo data of this change, if any.
     """

@@ -13,13 +13,17 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.base import Batch, Ledger
+from pyplay.ledger.claim_index import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.claims import Report, apply_report, only_claimant, own_attributes, undo_data_without_drift
 from pyplay.ledger.codec import Codec, dumps
 from pyplay.ledger.documents import update
+from pyplay.ledger.edit_chain import EditChain
 from pyplay.ledger.machines import admitted
 from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Entry, Key, Ownership
+from pyplay.ledger.undo_texts import with_references
 from pyplay.resources.kept import has_lost_original, merge_undo_data, without_secrets
 from pyplay.resources.model import Change, Resource
+from pyplay.resources.path_index import PathIndex
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -30,6 +34,7 @@ def store_undo_data(codec: Codec, undo_data: Mapping[str, Any], secret: Sequence
     """Add `undo_data` to `batch`, and return its digest. If it is empty, add nothing and return ""."""
     if not undo_data:
         return ""
+    undo_data = with_references(codec, undo_data, batch)
     digest, batch.blobs[digest] = codec.content(
         dumps(undo_data).encode(), dumps(without_secrets(undo_data, secret)).encode()
     )
@@ -55,7 +60,7 @@ class Writer:
         self._tainters: dict[Key, tuple[str, ...]] = {}  # the task that tainted each resource in this run
         # by scope: the keys with a secret identity, which `Ledger.find` cannot look up
         self._hidden: dict[str, set[Key]] = {}
-        self._edits: defaultdict[Key, dict[str, str]] = defaultdict(dict)  # by file: digests before and after
+        self._edits: defaultdict[Key, EditChain] = defaultdict(EditChain)  # by file
         self._order = 0
 
     def write(self, reports: Sequence[Report]) -> None:
@@ -67,12 +72,26 @@ class Writer:
         """Return the batch that records `reports` in the current ledger, except those of an impostor."""
         reports = admitted(self._ledger, reports)
         stored, batch = self._read(reports), Batch()
-        entries = dict(stored)
+        entries, indexes = dict(stored), dict[Key, ClaimIndex]()
+        # If directories are removed: the entries that may exist, by the scope and identity.
+        paths = None
+        if any(_removes_tree(report.resource) for report in reports):
+            paths = PathIndex((_place(key), key) for key in entries)
         for report in reports:
-            entries[report.key] = self._apply_report(entries.get(report.key), report, batch)
+            key, previous = report.key, entries.get(report.key)
+            if previous is not None and len(previous.claims) > MANY_CLAIMS:
+                indexes[key] = ClaimIndex(previous.claims)
+            if previous is not None and key in indexes:
+                entries[key] = self._apply_report(indexes[key].condense(previous, report.claim.claimant), report, batch)
+                indexes[key].update(entries[key], report.claim.claimant)
+            else:
+                entries[key] = self._apply_report(previous, report, batch)
             self._update_file_content(entries, report)
-            if _removes_tree(report.resource):
-                entries |= {key: replace(entries[key], attributes=None) for key in entries if _is_in(key, report.key)}
+            if paths is not None:
+                paths.add(_place(key), key)
+                for inner in paths.take(_place(key) + "/") if _removes_tree(report.resource) else ():
+                    entries[inner] = replace(entries[inner], attributes=None)
+        entries |= {key: replace(entries[key], claims=index.claims) for key, index in indexes.items()}
         changed: list[Entry | Document] = [entry for key, entry in entries.items() if entry != stored.get(key)]
         batch.put.extend(changed)
         return batch
@@ -107,6 +126,8 @@ class Writer:
             batch.blobs[report.claim.arguments] = report.blob
         user = report.claim.limited_user
         if resource.changes:
+            if resource.kept:
+                resource = replace(resource, kept=with_references(self._ledger.codec, resource.kept, batch))
             older = self._read_undo_data(entry.kept, batch)
             # Do not overwrite undo data that cannot be decrypted, because its key may be restored later.
             is_revertible = entry.ownership is not Ownership.OBSERVED and (older or not entry.kept)
@@ -124,6 +145,8 @@ class Writer:
                 before=own_attributes(resource.before),
                 kept=store_undo_data(self._ledger.codec, {**resource.kept, **users}, entry.secret, batch),
             )
+            if previous is not None and previous.run == self._run:  # `undo` needs these only from the first change
+                record = replace(record, entry=replace(record.entry, original=None), previous=None)
             batch.changes.append(record)
         if user and (resource.changes or _has_new_attributes(previous, entry)):
             is_first = entry.ownership not in (Ownership.OBSERVED, previous and previous.ownership)
@@ -146,28 +169,21 @@ class Writer:
     def _read_undo_data(self, digest: str, batch: Batch) -> dict[str, Any]:
         if digest in batch.blobs:
             return json.loads(self._ledger.codec.read_content(batch.blobs[digest]) or "{}")
-        return json.loads((digest and self._ledger.content(digest)) or "{}")
+        stored = digest and self._ledger.content(digest)
+        return with_references(self._ledger.codec, json.loads(stored), batch) if stored else {}
 
     def _update_file_content(self, entries: dict[Key, Entry], report: Report) -> None:
-        """Keep a file's recorded digest up to date when parts of the file, such as lines, are edited.
-
-        Each edit leads from one digest to the next. Edits may be reported in any order, so they are collected and then
-        followed as a chain from the recorded digest.
-        """
+        """Keep a file's recorded digest up to date when parts of the file, such as lines, are edited."""
         file, resource = file_of(report), report.resource
         if file is None and report.key.kind == "path" and resource.changes and report.claim.watched:
             self._edits.pop(report.key, None)
         if file is not None and resource.edit:
-            self._edits[file][resource.edit[0]] = resource.edit[-1]
+            self._edits[file].add(resource.edit[0], resource.edit[-1])
         entry = entries.get(file or report.key)
         if entry is None or not entry.attributes or entry.key not in self._edits:
             return
-        edits, content = dict(self._edits[entry.key]), entry.attributes.get("content")
-        if resource.edit and content == resource.edit[0]:
-            edits = {old: new for old, new in edits.items() if new != content}  # drop edits that are already applied
-        while isinstance(content, str) and content in edits:
-            content = edits.pop(content)
-        if content != entry.attributes.get("content"):
+        recorded = entry.attributes.get("content")
+        if isinstance(recorded, str) and (content := self._edits[entry.key].follow(recorded)) != recorded:
             secret = tuple(sorted({*entry.secret, *({"content"} & set(resource.secret))}))
             if entry.ownership is Ownership.OBSERVED:
                 entry = replace(entry, original=entry.original or entry.attributes)
@@ -204,5 +220,5 @@ def _removes_tree(resource: Resource) -> bool:
     return resource.change is Change.REMOVE and (resource.before or {}).get("type") == "directory"
 
 
-def _is_in(key: Key, directory: Key) -> bool:
-    return key.scope == directory.scope and key.identity.startswith(directory.identity + "/")
+def _place(key: Key) -> str:
+    return f"{key.scope}\0{key.identity}"

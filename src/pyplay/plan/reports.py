@@ -9,10 +9,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.claims import Report
-from pyplay.ledger.drift import watched_attributes
+from pyplay.ledger.drift import is_pinned, watched_attributes
 from pyplay.ledger.model import IDENTITY, SELECTOR, Claim, Key
 from pyplay.ledger.receipts import call_digest, portable_arguments
 from pyplay.playbook.action_table import traits_of
+from pyplay.resources.bounds import sources_of_implied
 from pyplay.resources.model import Change, Resource
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
@@ -48,6 +49,9 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
         direct = tuple(item.id for item in managed if not item.implied)
         edits = any("#" in item.identity and item.kind != "path" for item in direct)
         receipt = _receipt(host, step, call, codec, len(direct))
+        along = sources_of_implied(managed) if len(direct) < len(managed) else ()
+        has_secret_source = len(direct) < len(managed) and _has_secret_identity(call)
+        pinned = any("version" in (*(item.after or ()), *item.unknown) for item in managed) and is_pinned(args)
         for resource in managed:
             if resource.changes or not call.failed:
                 fields = {
@@ -55,11 +59,11 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
                     "receipt": "" if resource.implied else receipt,
                     "present": resource.after is not None,
                     "watched": _not_ignored(
-                        watched_attributes(resource, short_name(call.module), args, edits=edits), step
+                        watched_attributes(resource, short_name(call.module), args, edits=edits, pinned=pinned), step
                     ),
                     "implied": resource.implied,
-                    "along": direct if resource.implied else (),
-                    "secret": step.secret or (resource.implied and _has_secret_identity(call)),
+                    "along": along if resource.implied else (),
+                    "secret": step.secret or (resource.implied and has_secret_source),
                 }
                 claim, tainted = _claim(stack, host, step, call, fields), step.tainted or call.failed
                 yield Report(

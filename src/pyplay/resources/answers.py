@@ -48,12 +48,13 @@ def check_declared(resources: Sequence[Resource], desired: DesiredResources) -> 
     check_kinds(resources, desired.kind)
     if desired.endpoint and not is_scope_name(desired.endpoint):
         raise BadEntryError("their endpoint is not a valid name")
+    names = {*desired.names, desired.file or None}
     for resource in resources:
         name = resource.id.identity.partition("#")[2] if desired.file else resource.id.identity
         # An endpoint, such as a database server, is shared with other hosts. Implied resources are not allowed there.
         is_shared = desired.endpoint and resource.change is not Change.READ
         must_be_named = is_shared or (resource.id.kind == desired.kind != "path" and not resource.implied)
-        if must_be_named and (resource.id.kind != desired.kind or name not in (*desired.names, desired.file or None)):
+        if must_be_named and (resource.id.kind != desired.kind or name not in names):
             raise BadEntryError("one of them is not named by the task")
 
 

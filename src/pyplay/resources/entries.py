@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
 _MAX_RESOURCES = 25_000
 _MAX_MEMBERS = 1_000
+_MAX_ATTRIBUTES = 256
 _MAX_TEXT = 8_192
 _MAX_NAME = 64
 
@@ -96,8 +97,8 @@ def _list(value: Any, member: Callable[[Any], Any]) -> tuple[Any, ...]:
 def _attributes(value: Any) -> dict[str, Any] | None:
     if value is None:
         return None
-    if not is_map(value) or len(value) > _MAX_MEMBERS:
-        raise BadEntryError(f"'before' and 'after' must be null or mappings of at most {_MAX_MEMBERS} attributes")
+    if not is_map(value) or len(value) > _MAX_ATTRIBUTES:
+        raise BadEntryError(f"'before' and 'after' must be null or mappings of at most {_MAX_ATTRIBUTES} attributes")
     _check_names(*value)
     return {
         name: attribute if attribute.__class__ is str and len(attribute) <= _MAX_TEXT else _attribute(attribute)

@@ -17,19 +17,23 @@ The keys are:
 - `first_user`: the one among them who reported that pyplay created the resource, or first changed it.
 - `owners`: such users who have only changed the content or mode of a path that they own. They are not in `users`.
 - `lost`: the names of the items above that are missing, because the encryption key for them is not available.
+
+In the ledger, a long `content` or item of `edits` is replaced by `REFERENCE` and the digest under which it is stored.
 """
 
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeGuard
 
+from pyplay.resources.bounds import merged_or_latest
 from pyplay.resources.model import DIGESTS
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
+REFERENCE = "@"
 _MAX_LENGTHS = {"content": 1_500_000, "written": 40, "live": 8_192, "configured": 0, "directory": 8}
 _MAX_EDITS_LENGTH = 1_500_000
 _MAX_EDITS = 100
@@ -42,12 +46,17 @@ def validate_undo_data(reported: Any) -> dict[str, Any]:
     kept: dict[str, Any] = {
         name: value
         for name, max_length in _MAX_LENGTHS.items()
-        if isinstance(value := reported.get(name), bool) or (isinstance(value, str) and len(value) <= max_length)
+        if isinstance(value := reported.get(name), bool) or (_is_text(value) and len(value) <= max_length)
     }
     edits = reported.get("edits")
-    if is_list(edits) and all(isinstance(value, str) for value in edits) and sum(map(len, edits)) <= _MAX_EDITS_LENGTH:
+    if is_list(edits) and all(map(_is_text, edits)) and sum(map(len, edits)) <= _MAX_EDITS_LENGTH:
         kept["edits"] = list(edits[:_MAX_EDITS])
     return kept
+
+
+def _is_text(value: Any) -> TypeGuard[str]:
+    """Whether `value` is a string, but not a reference, with which a host could ask for another host's content."""
+    return isinstance(value, str) and not value.startswith(REFERENCE)
 
 
 def altered_attributes(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> dict[str, Any]:
@@ -88,9 +97,9 @@ def merge_undo_data(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[
     if "written" in newer:
         kept["written"] = newer["written"]
     if "altered" in newer:
-        kept["altered"] = {**older.get("altered", {}), **newer["altered"]}
+        kept["altered"] = merged_or_latest({**older.get("altered", {}), **newer["altered"]}, newer["altered"])
     for name in newer.keys() & {"users", "owners"}:
         kept[name] = sorted({*older.get(name, ()), *newer[name]})
     if "edits" in older and "edits" in newer:
-        kept |= validate_undo_data({"edits": list(dict.fromkeys((*older["edits"], *newer["edits"])))})
+        kept["edits"] = list(dict.fromkeys((*older["edits"], *newer["edits"])))[:_MAX_EDITS]
     return kept

@@ -28,19 +28,24 @@ class Allowance:
     `used` is the number of bytes counted so far.
     """
 
-    __slots__ = ("_mebibytes", "used")
+    __slots__ = ("_kept", "_mebibytes", "used")
 
     def __init__(self, mebibytes: int = 0) -> None:
-        self._mebibytes, self.used = mebibytes, 0
+        self._mebibytes, self.used, self._kept = mebibytes, 0, 0
 
     def take(self, size: int) -> None:
         """Count `size` bytes. If they do not fit, raise RunnerError instead."""
-        if 0 < self._mebibytes << 20 < self.used + size:
+        if 0 < self._mebibytes << 20 < self.used + self._kept + size:
             raise RunnerError(
                 f"this host's results and loop items add up to more than {self._mebibytes} MiB of memory in this run; "
                 "write large output to a file and fetch it, or raise max_host_data"
             )
         self.used += size
+
+    def keep(self, size: int) -> None:
+        """Count `size` bytes that are never given back, and so are not part of `used`. Raises as `take` does."""
+        self.take(size)
+        self.used, self._kept = self.used - size, self._kept + size
 
     def give_back(self, size: int) -> None:
         """Stop counting `size` bytes that were thrown away."""

@@ -20,4 +20,4 @@ def is_scope_name(text: str) -> bool:
 
     Such names become database keys and parts of file names.
     """
-    return len(text) <= 500 and text.strip().isprintable()
+    return len(text.encode("utf-8", "replace")) <= 500 and text.strip().isprintable()

@@ -21,6 +21,7 @@ from pyplay.plan.values import to_stored
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.keywords import RESULT_READERS
 from pyplay.playbook.model import Task, TaskKind
+from pyplay.resources.bounds import cost_of_keeping
 from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import replace
 from pyplay.workers.contract.values import variable
@@ -165,7 +166,9 @@ class RecordedItem(ClaimingItem):
     def _record_call(
         self, name: str, args: Mapping[str, Any], finding: Finding, call_options: Mapping[str, Any]
     ) -> None:
-        """Append a finished call to the item's calls."""
+        """Append a finished call to the item's calls. Raises RunnerError if the host has reported too much."""
+        if finding.resources and not finding.is_as_approved:
+            self._context.allowance_of(self._host).keep(cost_of_keeping(finding.resources))
         call = _call_of(name, args, finding)
         if name == JOB_STATUS and self._job is not None:  # the outcome belongs to the call that started the job
             if not finding.result.get("finished"):

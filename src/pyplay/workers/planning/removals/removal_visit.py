@@ -18,7 +18,9 @@ from typing import TYPE_CHECKING, Any
 import pyplay
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
+from pyplay.ledger.undo_texts import with_texts
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
 from pyplay.resources.kept import merge_undo_data
 from pyplay.resources.undo import PARTS
@@ -38,6 +40,7 @@ if TYPE_CHECKING:
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
 _MAX_CALL_BYTES = 4_000_000  # the size at which a batch of direct removals is split
+_UNREADABLE = {"written": False, "content": False, "configured": True, "directory": "used"}
 _STOPS = (Status.LEFT, Status.FAILED)
 _OTHER_MACHINE = (
     "this name now belongs to another machine; drop its resources with `pyplay ledger forget`, "
@@ -151,8 +154,12 @@ class RemovalVisit:
         """
         contents = [self._ledger.content(digest) for digest in removal.kept]
         if None in contents:
-            return {"written": False, "content": False, "configured": True, "directory": "used"}
+            return _UNREADABLE
         kept = reduce(merge_undo_data, (json.loads(each) for each in contents if each), dict[str, Any]())
+        try:
+            kept = with_texts(self._ledger, kept)
+        except LookupError:
+            return _UNREADABLE
         lost = {name: False for name in ("content", "written") if name in kept.get("lost", ())}
         if _is_copied(removal):
             lost.pop("written", None)
@@ -224,7 +231,7 @@ def _is_copied(removal: Removal) -> bool:
 def _leaves_group(user: Removal, group: str) -> bool:
     """Whether the removal `user`, which deletes or restores a user account, takes that user out of `group`."""
     sides = user.entry.attributes or {}, user.former or {}
-    now, formerly = (group in (each.get("group"), *each.get("groups", ())) for each in sides)
+    now, formerly = (group in (each.get("group"), *groups_of(each)) for each in sides)
     return user.fate is Fate.REMOVE or (now and not formerly)
 
 
