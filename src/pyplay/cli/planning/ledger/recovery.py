@@ -6,10 +6,13 @@ A *survey* reads the current state of the resources. The docstring of this packa
 
 from __future__ import annotations
 
+import asyncio
 from collections import defaultdict
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.planning.visits import visit_hosts
+from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
@@ -20,6 +23,18 @@ if TYPE_CHECKING:
 
     from pyplay.cli.running.session import Session
     from pyplay.ledger.base import Ledger
+    from pyplay.workers.planning.visits import Connect, Visit
+
+_SECONDS_OUTSIDE_INVENTORY = 60
+
+
+async def _briefly(survey: LedgerSurvey, connect: Connect) -> SurveyResult:
+    """Survey a machine that is not in the inventory. If it takes long, give up, so that it cannot hold up every run."""
+    try:
+        async with asyncio.timeout(_SECONDS_OUTSIDE_INVENTORY):
+            return await survey(connect)
+    except TimeoutError:
+        raise HostUnreachable(survey.machine, survey.machine, "no answer") from None
 
 
 def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = None, stack: str | None = None) -> None:
@@ -43,7 +58,10 @@ def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = No
             ):
                 runs[claim.machine][document.name].add(intent.entry.run)
     machine_records: dict[str, Any] = {machine: ledger.document(MACHINE, machine).body or {} for machine in runs}
-    visits = {machine: LedgerSurvey(ledger, machine, list(scopes), of_intents=True) for machine, scopes in runs.items()}
+    visits: dict[str, Visit] = {}
+    for machine, scopes in runs.items():
+        survey = LedgerSurvey(ledger, machine, list(scopes), of_intents=True)
+        visits[machine] = survey if session.inventory.get_host(machine) else partial(_briefly, survey)
     connection_vars = {machine: body.get("words", {}) for machine, body in machine_records.items()}
     for machine, answer in visit_hosts(session, visits, connection_vars=connection_vars).items():
         for scope, names in runs[machine].items():
