@@ -18,11 +18,14 @@ def made(path: str, **more: Any) -> dict[str, Any]:
 
 
 REPORTS = {
-    "imply too many": (2200, lambda n: made(f"/{n}", implied=n % 2)),
+    "implies too many": (200, lambda n: made(f"/{n}" + "a" * 8000 * (not n), implied=n)),
+    "at most 256": (1, lambda _: made("/a", after={f"a{n}": 1 for n in range(257)})),
+    "software": (1, lambda _: made("/a", missing=[["unit", f"u{n}"] for n in range(17)])),
+    "too many and too deep": (30, lambda n: made(f"/{n}", after={"target": "a/" * 4000})),
     "too deep": (20, lambda n: made(f"/{n}" + "/a" * 4000)),
     "repeated": (20, lambda _: made("/a")),
     "directories": (200, lambda n: made(f"/{n}", change="remove", before={"type": "directory"}, after=None)),
-    "missing": (1100, lambda n: made(f"/{n}", missing=[["unit", f"u{n}"]])),
+    "missing": (1100, lambda n: made(f"/{n}", missing=[["user", f"u{n}"]])),
     "attributes": (510, lambda n: made(f"/{n}", after={"a": [None] * 1000})),
 }
 
@@ -37,7 +40,12 @@ def test_a_costly_report_is_refused(reason: str) -> None:
 def test_a_large_archive_and_many_packages_pass() -> None:
     directory = "/node_modules/a-package" * 8
     assert resources_of([made(f"{directory}/{n}", needs=[["path", directory]], implied=n) for n in range(20_001)])
-    assert resources_of([made(f"a-package-{n}:amd64", kind="package", implied=n >= 250) for n in range(2500)])
+    assert resources_of([made(f"a-package-{n}:amd64", kind="package", implied=n >= 2500) for n in range(5000)])
+
+
+def test_a_host_cannot_refer_to_stored_content() -> None:
+    [resource] = resources_of([made("/a", kept={"content": "@digest", "edits": ["@digest"]})])
+    assert resource.kept == {}
 
 
 def test_a_chain_of_predicted_links_is_followed_only_so_far() -> None:

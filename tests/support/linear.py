@@ -1,9 +1,10 @@
-"""Check that work grows linearly, by the CPU time of inputs that differ only in length."""
+"""Check that work grows linearly, by the CPU time or the lines of code that inputs of different lengths take."""
 
 from __future__ import annotations
 
+import sys
 import time
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -16,6 +17,23 @@ SLACK = 4  # quadratic work takes 64 times as long, and linear work 8 times
 def is_linear(work: Callable[[int], object], small: int) -> bool:
     """Whether `work` takes about eight times as long for eight times the size. Retries, since machines are busy."""
     return any(_grows_linearly(work, small) for _ in range(3))
+
+
+def lines_run(work: Callable[[], object]) -> int:
+    """Return how many lines of Python `work` runs. Unlike time, this shows even a small quadratic part."""
+    count, former = 0, sys.gettrace()
+
+    def trace(*_: Any) -> Any:
+        nonlocal count
+        count += 1
+        return trace
+
+    sys.settrace(trace)
+    try:
+        work()
+    finally:
+        sys.settrace(former)
+    return count
 
 
 def _grows_linearly(work: Callable[[int], object], small: int) -> bool:

@@ -12,6 +12,9 @@ if TYPE_CHECKING:
 Needs: TypeAlias = "Sequence[Collection[int]]"
 
 
+_MAX_REDUCED = 20_000  # nodes
+
+
 def dependents(needs: Needs) -> list[list[int]]:
     """Return the reverse graph, which lists for each node the nodes that depend on it."""
     reverse: list[list[int]] = [[] for _ in needs]
@@ -31,8 +34,9 @@ def sort(needs: Needs, soft_needs: Needs | None = None) -> list[int]:
     reverse, missing = dependents(edges), [len(needed) for needed in edges]
     ready = [node for node, count in enumerate(missing) if not count]
     done: dict[int, None] = {}
+    forced = _forced_nodes(needs, done)
     while ready or (soft_needs is not None and len(done) < len(needs)):
-        node = heapq.heappop(ready) if ready else _first_needed(needs, done)
+        node = heapq.heappop(ready) if ready else next(forced)
         done[node] = None
         for other in reverse[node]:
             missing[other] -= 1
@@ -41,15 +45,20 @@ def sort(needs: Needs, soft_needs: Needs | None = None) -> list[int]:
     return list(done)
 
 
-def _first_needed(needs: Needs, done: Collection[int]) -> int:
-    """Choose the next node when the optional edges form a cycle, so that only `needs` can be honoured.
+def _forced_nodes(needs: Needs, done: Collection[int]) -> Iterator[int]:
+    """Yield the next node whenever the optional edges form a cycle, so that only `needs` can be honoured.
 
-    This is the lowest unfinished node or, if that is not ready, a ready node that it depends on.
+    This is the lowest unfinished node or, if that is not ready, a ready node that it depends on. The caller adds each
+    finished node to `done`.
     """
-    node = next(node for node in range(len(needs)) if node not in done)
-    while missing := [other for other in needs[node] if other not in done]:
-        node = min(missing)
-    return node
+    stack = list(reversed(range(len(needs))))
+    while stack:
+        if (node := stack[-1]) in done:
+            stack.pop()
+        elif missing := [other for other in needs[node] if other not in done]:
+            stack += sorted(missing, reverse=True)
+        else:
+            yield node
 
 
 def cycles(needs: Needs) -> list[list[int]]:
@@ -95,9 +104,10 @@ def ancestors(needs: Needs) -> list[int]:
 def essential_edges(needs: Needs) -> Iterator[tuple[int, int]]:
     """Yield the `(node, dependency)` pairs of the transitive reduction.
 
-    An edge is left out if the node also reaches that dependency indirectly.
+    An edge is left out if the node also reaches that dependency indirectly. That takes quadratic memory, so a huge
+    graph keeps all its edges.
     """
-    bits = ancestors(needs)
+    bits = ancestors(needs) if len(needs) <= _MAX_REDUCED else [0] * len(needs)
     for node, needed in enumerate(needs):
         implied = 0
         for other in needed:

@@ -82,7 +82,7 @@ def audit(
 
 
 def _sharing_resources(uses: Mapping[Task, Iterable[Use]]) -> Iterator[Finding]:
-    all_uses = [(task, use) for task, task_uses in uses.items() for use in task_uses]
+    all_uses = [(task, use) for task, task_uses in uses.items() for use in dict.fromkeys(task_uses)]
     users: defaultdict[tuple[str, ...], list[tuple[Task, Use]]] = defaultdict(list)
     for task, use in all_uses:
         users[use.key].append((task, use))

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.graph.algorithms import cycles
+from pyplay.graph.algorithms import dependents, sort
 from pyplay.graph.model import Dependency, Edge, Graph, Node, NodeKind, Reason
 from pyplay.graph.units import Unit, is_include, label_of, units_of
 from pyplay.graph.validation import roots, validate
@@ -84,13 +84,17 @@ def add_orphans(draft: Draft) -> None:
     numbers = {
         orphan.name: graph.add(Node(NodeKind.DESTROY, orphan.name, change=orphan.change)) for orphan in draft.orphans
     }
-    for orphan in draft.orphans:
-        for name in numbers.keys() & orphan.needs:
-            graph.connect(numbers[name], numbers[orphan.name], Edge(Reason.RESOURCE, detail=name))
-    while orphan_cycles := [cycle for cycle in cycles(graph.needs) if graph.nodes[cycle[0]].kind is NodeKind.DESTROY]:
-        # Break the cycle (a user and its home, for example), since the playbook's author cannot fix it.
-        for cycle in orphan_cycles:
-            del graph.needs[cycle[-1]][cycle[0]]
+    # Break cycles (a user and its home, for example), since the playbook's author cannot fix them. The orphans are in
+    # the order of their removal, so an edge that is part of a cycle is dropped if it contradicts that order.
+    named = ((orphan, name) for orphan in draft.orphans for name in numbers.keys() & orphan.needs)
+    edges = [(numbers[name], numbers[orphan.name], name) for orphan, name in named]
+    needs = [set[int]() for _ in graph.nodes]
+    for node, user, _ in edges:
+        needs[node].add(user)
+    acyclic = {*sort(needs), *sort(dependents(needs))}
+    for node, user, name in edges:
+        if user < node or node in acyclic or user in acyclic:
+            graph.connect(node, user, Edge(Reason.RESOURCE, detail=name))
 
 
 def add_connections(draft: Draft) -> None:

@@ -14,6 +14,7 @@ from collections import defaultdict
 from operator import attrgetter
 from typing import TYPE_CHECKING
 
+from pyplay.ledger.claim_index import MANY_CLAIMS, ClaimIndex
 from pyplay.ledger.drift import cause_of
 from pyplay.ledger.receipts import portable_arguments
 from pyplay.plan.model import HostPlan, HostStatus, Plan, Step, Verdict, Versions
@@ -77,15 +78,24 @@ def compare_with_ledger(
         entries, uses = ledger.entries(scope), list(_uses(plan, scope, hosts))
         changing = {key.id: _version(entries, key) for key, *_, resource in uses if resource.changes}
         versions[scope] = Versions(changing, _digest(entries, [key for key, *_ in uses]))
+        digests: dict[int, str] = {}  # of the arguments, by the call's `id()`
+        recorded: dict[Key, tuple[Entry | None, set[str]]] = {}
         for key, host, position, call, resource in uses if entries and scope not in replaced else ():
             if resource.changes:
-                entry, digest = (
-                    entries.get(key),
-                    ledger.codec.arguments_digest(portable_arguments(call.args), call.secret),
-                )
-                same = entry is not None and any(claim.arguments == digest for claim in entry.claims)
+                if id(call) not in digests:
+                    digests[id(call)] = ledger.codec.arguments_digest(portable_arguments(call.args), call.secret)
+                entry, arguments = recorded[key] = recorded.get(key) or _with_arguments(entries.get(key))
+                same = digests[id(call)] in arguments
                 causes[host, position][id(resource)] = cause_of(entry, resource, same_arguments=same)
     return _with_causes(plan, causes), versions
+
+
+def _with_arguments(entry: Entry | None) -> tuple[Entry | None, set[str]]:
+    """Return `entry`, condensed if it has many claims, and the digests of the arguments in all its claims."""
+    if entry is None:
+        return None, set()
+    condensed = ClaimIndex(entry.claims).condense(entry) if len(entry.claims) > MANY_CLAIMS else entry
+    return condensed, {claim.arguments for claim in entry.claims}
 
 
 def _with_causes(plan: Plan, causes: Causes) -> Plan:

@@ -119,14 +119,15 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str
     if hide is None:
         return entry
     before, after = resource.before or {}, resource.after or {}
-    names = [name for name in after if before.get(name) != after[name] or name in resource.moving]
+    unknown, moving = set(resource.unknown), set(resource.moving)
+    names = [name for name in after if before.get(name) != after[name] or name in moving]
     attributes = [
         {
             "name": hide(name),
             "before": None if name in DIGESTS else hide(before.get(name)),  # short secrets can be guessed from digests
             "after": None if name in DIGESTS else hide(after.get(name)),
-            "unknown": name in resource.unknown,
-            "moving": name in resource.moving,
+            "unknown": name in unknown,
+            "moving": name in moving,
         }
         for name in (dict.fromkeys((*names, *resource.unknown)) if resource.changes else ())
         if name != FILE_CONTENT

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import Entry, Key
 from pyplay.plan.basis import planned_hosts
+from pyplay.plan.removals.fates import other_claims
 from pyplay.plan.removals.model import Fate, Removal
 from pyplay.plan.removals.runs import keep_needed
 from pyplay.plan.reports import key_of
@@ -66,6 +67,6 @@ def _planned_demands(plan: Plan | None, names: Collection[str]) -> Iterator[_Dem
 def _recorded_demands(entries: Iterable[Entry], removals: Mapping[Key, Removal]) -> Iterator[_Demand]:
     for entry in entries:
         ending = removals[entry.key].claims if entry.key in removals else ()
-        for claim in entry.claims:
-            if claim.present and not claim.implied and claim not in ending:
-                yield entry.key, entry.needs, f"the stack {claim.stack}"
+        stacks = [claim.stack for claim in other_claims(entry, ending) if claim.present and not claim.implied]
+        if stacks:
+            yield entry.key, entry.needs, f"the stack {stacks[-1]}"

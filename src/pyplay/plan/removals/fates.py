@@ -15,8 +15,9 @@ from dataclasses import field
 from typing import TYPE_CHECKING, TypeAlias
 
 from pyplay.ledger.model import Claim, Entry, Ownership
-from pyplay.plan.removals.model import Fate, Removal
+from pyplay.plan.removals.model import NO_NEIGHBOURS, Fate, Neighbours, Removal
 from pyplay.plan.removals.order import in_order, needs_of, users_of
+from pyplay.resources.path_index import PathIndex
 from pyplay.resources.undo import PARTS, UndoRule
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
 Rules: TypeAlias = Callable[[Entry, Claim], UndoRule]
 
 _TREES = ("archive", "tree", "checkout")
+_FUTURE_RUN = "~"  # sorts after the name of any run
 _UNIT_FOLDERS = ("/systemd/system", "/etc/init.d")
 
 
@@ -73,6 +75,14 @@ def decide(
     kept = [*sealed, *scope.keep_needed(own)]
     leaving = _spare_for_forgotten({name: item for name, item in own.items() if name not in scope.holders})
     return [*releases, *kept, *in_order([scope.protect_neighbours(item) for item in leaving])]
+
+
+def other_claims(entry: Entry, claims: Iterable[Claim]) -> tuple[Claim, ...]:
+    """Return the claims of `entry` that are not among `claims`. There may be thousands of both."""
+    by_claimant: defaultdict[tuple[str, ...], list[Claim]] = defaultdict(list)
+    for claim in claims:
+        by_claimant[claim.claimant].append(claim)
+    return tuple(claim for claim in entry.claims if claim not in by_claimant.get(claim.claimant, ()))
 
 
 def own_fate(
@@ -168,17 +178,21 @@ class _ScopeDecider:
         wanted: PlannedResources,
     ) -> None:
         self._entries, self._ending, self._wanted = entries, ending, wanted
+        self._staying = {name: other_claims(entry, ending[name]) for name, entry in entries.items()}
         self.holders = {
-            name: claim.stack
-            for name, entry in entries.items()
-            for claim in entry.claims
-            if claim.present and claim not in ending[name]
+            name: claim.stack for name, claims in self._staying.items() for claim in claims if claim.present
         } | dict.fromkeys(wanted.resources, "")
-        self._parts: defaultdict[str, list[ResourceId]] = defaultdict(list)
+        parts: defaultdict[str, dict[str, str]] = defaultdict(dict)
+        self._relied_on: dict[str, str] = {}  # by file: the latest result of `_relies_on_runs_before` for its parts
         for name in self.holders:
             if name.kind in PARTS:
-                self._parts[_file_of(name)].append(name)
-        self._services = tuple(name for name in self.holders if name.kind == "service" and self._is_present(name))
+                file = _file_of(name)
+                parts[file][name.identity] = name.kind
+                self._relied_on[file] = max(self._relied_on.get(file, ""), self._relies_on_runs_before(name))
+        self._parts = {file: Neighbours(kinds) for file, kinds in parts.items()}
+        self._services = Neighbours(
+            {name.identity: name.kind for name in self.holders if name.kind == "service" and self._is_present(name)}
+        )
 
     def _is_present(self, name: ResourceId) -> bool:
         planned = self._wanted.resources.get(name)
@@ -218,10 +232,11 @@ class _ScopeDecider:
         for name, removal in orphans.items():
             for source in (item for claim in removal.claims for item in claim.along):
                 implied_by[source].append(name)
+        implied = PathIndex((f"{name.identity}/", name) for name, item in orphans.items() if item.claim.implied)
         kept_for: list[tuple[Removal, ResourceId]] = []
         while pending:
             user = pending.pop()
-            for name in (*implied_by[user], *self._needed_by(user, orphans)):
+            for name in (*implied_by[user], *self._needed_by(user, orphans, implied)):
                 if name not in self.holders:
                     self.holders[name] = self.holders[user]
                     kept_for.append((orphans[name], user))
@@ -236,24 +251,24 @@ class _ScopeDecider:
         entry = self._entries.get(user)
         return hand_over(removal, user, self.holders[user], f"{describe(entry) if entry else 'a new task'} needs it")
 
-    def _needed_by(self, user: ResourceId, orphans: Mapping[ResourceId, Removal]) -> list[ResourceId]:
+    def _needed_by(
+        self, user: ResourceId, orphans: Mapping[ResourceId, Removal], implied: PathIndex[ResourceId]
+    ) -> list[ResourceId]:
+        """Return the orphans that `user` needs. Those that are inside its trees are taken out of `implied`."""
         if not self._is_present(user):
             return []
         planned = self._wanted.resources.get(user)
         needs = needs_of(user, (planned or self._entries[user]).needs)
-        for claim in self._entries[user].claims if planned is None else ():
-            needs.update(() if claim in self._ending[user] else users_of(claim.route))
+        for claim in self._staying[user] if planned is None else ():
+            needs.update(users_of(claim.route))
         # A newer archive does not report the files that it has in common with the old one.
         if planned is not None and user.kind in _TREES:
-            trees = tuple(path for path in planned.writes if path.endswith("/"))
-            needs.update(
-                name for name, item in orphans.items() if item.claim.implied and f"{name.identity}/".startswith(trees)
-            )
+            needs.update(name for path in planned.writes if path.endswith("/") for name in implied.take(path))
         return sorted(
             name
             for name in needs & orphans.keys()
             if orphans[name].fate is Fate.REMOVE
-            or (orphans[name].changes and user in self._parts.get(name.identity, ()))
+            or (orphans[name].changes and user in self._parts.get(name.identity, NO_NEIGHBOURS))
         )
 
     def protect_neighbours(self, removal: Removal) -> Removal:
@@ -266,23 +281,23 @@ class _ScopeDecider:
         file = _file_of(removal.key.id)
         if file in self._wanted.whole:
             return replace(removal, fate=Fate.FORGET, reason="another task writes the whole file")
-        neighbours = tuple(self._parts.get(file, ()))
-        if any(self._may_take_over(item, removal) for item in neighbours):
+        if self._relied_on.get(file, "") > removal.entry.run:
             return replace(
                 removal, fate=Fate.FORGET, reason="a newer task edits this file, and may rely on these lines"
             )
-        return replace(removal, neighbours=neighbours)
+        return replace(removal, neighbours=self._parts.get(file, NO_NEIGHBOURS))
 
-    def _may_take_over(self, part: ResourceId, removal: Removal) -> bool:
-        """Whether `part` is a later edit of the same file that may rely on the lines that `removal` would undo.
+    def _relies_on_runs_before(self, part: ResourceId) -> str:
+        """If `part` is an edit that may rely on the lines of earlier runs, return the run that added it. Otherwise "".
 
-        If that edit has never had to change anything, the host has no record of which lines belong to it.
+        If an edit has never had to change anything, the host has no record of which lines belong to it.
         """
         if not part.identity.partition("#")[2].startswith("edit:"):
-            return False
+            return ""
         if (entry := self._entries.get(part)) is None:
-            return True
-        return entry.ownership is Ownership.OBSERVED and all(item.run > removal.entry.run for item in entry.claims)
+            return _FUTURE_RUN
+        is_observed = entry.ownership is Ownership.OBSERVED
+        return min((item.run for item in entry.claims), default=_FUTURE_RUN) if is_observed else ""
 
 
 def _file_of(part: ResourceId) -> str:

@@ -31,6 +31,22 @@ class Fate(StrEnum):
     FAIL = "fail"  # the removal failed, or its check-mode trial did
 
 
+@dataclass(frozen=True, slots=True)
+class Neighbours:
+    """The resources that a removal must preserve. `kinds` holds the kind of each, by its identity.
+
+    All removals in one file share one object, so that plans and calls hold the list only once.
+    """
+
+    kinds: Mapping[str, str] = field(default_factory=dict[str, str])
+
+    def __contains__(self, resource: ResourceId) -> bool:
+        return self.kinds.get(resource.identity) == resource.kind
+
+
+NO_NEIGHBOURS = Neighbours()
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Removal:
     """What happens to the resource of `entry`, now that `claims` have ended.
@@ -59,7 +75,7 @@ class Removal:
     former: Mapping[str, Any] | None = None
     kept: tuple[str, ...] = ()
     heir: Claim | None = None
-    neighbours: tuple[ResourceId, ...] = ()
+    neighbours: Neighbours = NO_NEIGHBOURS
     with_data: bool = False
     gone: bool = False
     sealed: bool = False

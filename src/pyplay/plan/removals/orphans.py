@@ -29,13 +29,15 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable
 
-    from pyplay.ledger.model import Claim, Entry
+    from pyplay.ledger.model import Claim, Entry, Key
 
 UNREAD_INCLUDE = "(include)"
 """The pseudo-action of a skipped include whose tasks cannot be determined without running it."""
 _FILE_WRITERS = frozenset({"get_url", *(row.name for row in TABLE if row.whole_file)})
 # The suffix that distinguishes the addresses of tasks with the same name. It changes when an earlier one is deleted.
 _DUPLICATE_SUFFIX = re.compile(r"#\d+")
+_MAY_BE_SAMPLE = 16  # if `Claim.along` has this many resources, it may be a sample of a longer list
+_MAX_WORDS = 1000  # the most names of skipped or undecided loop items that are searched in each identity
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -74,6 +76,9 @@ class ScopeView:
         self._coverage, self._entries = coverage, entries
         self.undecided: set[str] = set()
         self._uncertain: dict[str, list[Step]] = {}
+        self._suspects: dict[tuple[str, str, str], _Suspects] = {}  # by the host, address and action of a claim
+        self._addresses: dict[str, set[str]] = {}  # by host
+        self._protected_elsewhere: dict[tuple[Key, str, str], bool] = {}
         self._hosts = tuple(hosts)
         steps = [(host, step) for host in self._hosts for step in coverage.plan.hosts[host].steps]
         self._local_steps = [step for host, step in steps if (step.scope or host) == scope]
@@ -113,7 +118,8 @@ class ScopeView:
         """Whether `claim` has ended, because no task makes it any more.
 
         A claim on a resource that only came along with others, such as a package's dependency, is reported as ended.
-        `fates.py` then keeps the resource if one of the others stays.
+        `fates.py` then keeps the resource if one of the others stays. If only a sample of those is known, the claim
+        lasts as long as its task.
         """
         coverage, name = self._coverage, entry.key.id
         if claim.stack != coverage.stack or (name, claim.host, claim.address, claim.item) in self._planned_claims:
@@ -126,24 +132,29 @@ class ScopeView:
             and self._is_managed_elsewhere(entry, claim)
         ):
             return False  # `prevent_destroy` stays in force after its task is deleted
-        if claim.along:
+        if 0 < len(claim.along) < _MAY_BE_SAMPLE:
             return True
         address = stable_address(claim.address)
         if claim.implied:  # hosts report it only once, so it lasts as long as its task exists
-            return all(stable_address(step.address) != address for step in self._steps(claim.host))
+            return address not in self._planned_addresses(claim.host)
         if (claim.handler and claim.action in coverage.handler_actions) or any(
             _is_in(address, other) for other in coverage.dormant
         ):
             return False
-        candidates = [step for step in self._uncertain_steps(claim.host) if self._may_be_claimant(step, entry, claim)]
-        self.undecided.update(step.name for step in candidates if not _is_in(address, stable_address(step.address)))
+        candidates = self._suspects_for(claim, address).matching(entry.key.identity)
+        self.undecided.update(name for name, is_own in candidates if not is_own)
         return not candidates
 
     def _is_managed_elsewhere(self, entry: Entry, claim: Claim) -> bool:
-        others = (other for other in entry.claims if (other.stack, other.host) != (claim.stack, claim.host))
-        return entry.key.id in self.wanted.resources or any(
-            other.present and not other.lifecycle.get(RULE) for other in others
-        )
+        if (key := (entry.key, claim.stack, claim.host)) not in self._protected_elsewhere:
+            others = (other for other in entry.claims if (other.stack, other.host) != (claim.stack, claim.host))
+            self._protected_elsewhere[key] = any(other.present and not other.lifecycle.get(RULE) for other in others)
+        return entry.key.id in self.wanted.resources or self._protected_elsewhere[key]
+
+    def _planned_addresses(self, host: str) -> set[str]:
+        if host not in self._addresses:
+            self._addresses[host] = {stable_address(step.address) for step in self._steps(host)}
+        return self._addresses[host]
 
     def _steps(self, host: str) -> tuple[Step, ...]:
         return self._coverage.plan.hosts.get(host, HostPlan()).steps
@@ -169,31 +180,59 @@ class ScopeView:
             SEPARATOR.join(steps[:end]) not in self._coverage.addresses for end in (includes[-1], len(steps))
         )
 
-    def _may_be_claimant(self, step: Step, entry: Entry, claim: Claim) -> bool:
-        """Whether `step` may belong to the task that made `claim`, even if that task has been renamed since.
+    def _suspects_for(self, claim: Claim, address: str) -> _Suspects:
+        """Return the steps that may belong to the task that made `claim`, even if that task has been renamed since."""
+        key = claim.host, address, claim.action
+        if key not in self._suspects:
+            self._suspects[key] = _Suspects()
+            for step in self._uncertain_steps(claim.host):
+                self._add_suspect(self._suspects[key], step, claim, address)
+        return self._suspects[key]
 
-        This is a heuristic for steps whose resources the plan does not know.
-        """
-        if step.open_ended or _is_in(stable_address(claim.address), stable_address(step.address)):
-            return True
-        if step.action == UNREAD_INCLUDE:
-            return self._has_lost_its_include(claim)
+    def _add_suspect(self, suspects: _Suspects, step: Step, claim: Claim, address: str) -> None:
+        """Add `step` to `suspects` if it resembles the task of `claim`. This is a heuristic."""
+        step_address = stable_address(step.address)
+        is_own = _is_in(address, step_address)
+        suspect = step.name, is_own
+        if step.open_ended or is_own or (step.action == UNREAD_INCLUDE and self._has_lost_its_include(claim)):
+            suspects.always.add(suspect)
+            return
+        is_similar = step.action == claim.action or {short_name(step.action), short_name(claim.action)} <= _FILE_WRITERS
+        if not is_similar:
+            return
         arguments = step.arguments or {}
         subject = arguments.get("dest") or arguments.get("path") or arguments.get("name")
-        is_similar = step.action == claim.action or {short_name(step.action), short_name(claim.action)} <= _FILE_WRITERS
-        if (
-            is_similar
-            and subject
-            and isinstance(subject, str)
-            and entry.key.identity.endswith("/" + subject.lstrip("/"))
-        ):
-            return True
-        renumbered = _DUPLICATE_SUFFIX.sub("", stable_address(step.address)) == _DUPLICATE_SUFFIX.sub(
-            "", stable_address(claim.address)
+        if subject and isinstance(subject, str):
+            suspects.by_ending["/" + subject.lstrip("/")].add(suspect)
+        renumbered = _DUPLICATE_SUFFIX.sub("", step_address) == _DUPLICATE_SUFFIX.sub("", address)
+        if renumbered or step_address not in self._recorded_addresses[claim.host]:
+            suspects.add_word(subject.rpartition("/")[2].partition("=")[0] if isinstance(subject, str) else "", suspect)
+
+
+class _Suspects:
+    """The steps with unknown resources that may belong to one recorded task.
+
+    Each is a pair: the step's name, and whether it is certain to be that task. Some steps are suspects `always`, and
+    others only for identities that have a certain ending, or contain a certain word.
+    """
+
+    def __init__(self) -> None:
+        self.always: set[tuple[str, bool]] = set()
+        self.by_ending: defaultdict[str, set[tuple[str, bool]]] = defaultdict(set)
+        self._by_word: defaultdict[str, set[tuple[str, bool]]] = defaultdict(set)
+
+    def add_word(self, word: str, suspect: tuple[str, bool]) -> None:
+        """Add a suspect for the identities that contain `word`. If there are too many words, add it for all."""
+        fits = word in self._by_word or len(self._by_word) < _MAX_WORDS
+        (self._by_word[word] if fits else self.always).add(suspect)
+
+    def matching(self, identity: str) -> set[tuple[str, bool]]:
+        """Return the suspects for the resource with this identity."""
+        endings = (identity[start:] for start, character in enumerate(identity) if character == "/")
+        return self.always.union(
+            *(self.by_ending.get(ending, ()) for ending in (endings if self.by_ending else ())),
+            *(suspects for word, suspects in self._by_word.items() if word in identity),
         )
-        if not is_similar or (not renumbered and stable_address(step.address) in self._recorded_addresses[claim.host]):
-            return False
-        return not isinstance(subject, str) or subject.rpartition("/")[2].partition("=")[0] in entry.key.identity
 
 
 def _has_unknown_resources(step: Step) -> bool:

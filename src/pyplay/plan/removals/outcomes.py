@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.ledger.base import Batch
 from pyplay.ledger.model import Entry, Key, Ownership
-from pyplay.plan.removals.fates import hand_over
+from pyplay.plan.removals.fates import hand_over, other_claims
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
 from pyplay.startup.dataclass import replace
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 def users_named(removal: Removal, outcome: Outcome) -> list[Key]:
     """Return the keys of the resources that, according to the host, still need the resource of `removal`."""
-    kinds = {item.identity: item.kind for item in removal.neighbours}
+    kinds = removal.neighbours.kinds
     return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
 
 
@@ -46,7 +46,7 @@ def without_claims(entry: Entry, removal: Removal) -> Entry:
     """Return `entry` as it is after `removal`. The caller deletes an entry that has no claims left."""
     if removal.fate is Fate.KEEP and removal.heir is None:
         return entry
-    claims = tuple(claim for claim in entry.claims if claim not in removal.claims)
+    claims = other_claims(entry, removal.claims)
     if removal.heir is not None and all(claim.claimant != removal.heir.claimant for claim in claims):
         claims += (removal.heir,)
     if removal.changes:

@@ -7,6 +7,7 @@ deleted from the playbook. A *stack* is one playbook's share of the ledger.
 from __future__ import annotations
 
 from collections import defaultdict
+from itertools import chain, islice
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
@@ -16,6 +17,7 @@ from pyplay.plan.basis import planned_hosts
 from pyplay.plan.removals.model import Fate, Removal
 from pyplay.plan.reports import key_of
 from pyplay.resources.model import Change, Resource
+from pyplay.resources.path_index import PathIndex
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -44,34 +46,40 @@ class Protections:
         self, entries: Mapping[Key, Entry], planned_rules: Mapping[Key, Sequence[Mapping[str, Any]]], stack: str
     ) -> None:
         self._rules: dict[Key, tuple[Key, str]] = {}
-        for key in (*entries, *planned_rules):
+        self._by_other_stacks: set[Key] = set()
+        for key in {**entries, **planned_rules}:
             entry = entries.get(key) or Entry(key=key)
             recorded = [item.lifecycle for item in entry.claims if key not in planned_rules or item.stack != stack]
             rule = next((item for item in (*planned_rules.get(key, ()), *recorded) if item.get(RULE)), None)
             if rule is not None:
                 self._rules[key] = entry.shown, str(rule.get("place") or "an unknown place")
+                if any(item.stack != stack and item.lifecycle.get(RULE) for item in entry.claims):
+                    self._by_other_stacks.add(key)
+        self._paths = PathIndex((f"{key.identity}/", key) for key in self._rules)
 
     def __bool__(self) -> bool:
         return bool(self._rules)
 
-    def against(self, key: Key, attempt: str, *, whole: bool = True) -> Iterator[Diagnostic]:
-        """Yield an error for each protected resource that destroying `key` would destroy.
+    def against(self, key: Key, attempt: str, *, whole: bool = True, lifts: bool = False) -> Iterator[Diagnostic]:
+        """Yield an error for each of the first few protected resources that destroying `key` would destroy.
 
         `attempt` describes the operation for the message, such as "prune would remove". If `whole` is true, the
-        resources inside a directory count, too.
+        resources inside a directory count, too. If `lifts` is true, the stack's own rule for `key` does not count.
         """
-        inside = (key.identity + "/", key.identity + "#") if whole and key.kind in ("path", "checkout") else ()
-        for protected, (shown, place) in self._rules.items():
-            if protected == key or f"{protected.identity}/".startswith(inside):
-                message = (
-                    f"{shown.kind} {shown.identity} on {shown.scope} is protected by {RULE} (set at {place}), but "
-                    f"{attempt} it"
-                )
-                hint = (
-                    f"to allow this, apply its task with `lifecycle: {{{RULE}: false}}`, or drop it with `pyplay "
-                    "ledger forget`"
-                )
-                yield Diagnostic("prevent-destroy", message, help=hint)
+        prefixes = (key.identity + "/", key.identity + "#") if whole and key.kind in ("path", "checkout") else ()
+        inside = (other for prefix in prefixes for other in self._paths.starting_with(prefix) if other != key)
+        is_protected = key in (self._by_other_stacks if lifts else self._rules)
+        for protected in islice(chain([key] if is_protected else (), inside), _MAX_SHOWN):
+            shown, place = self._rules[protected]
+            message = (
+                f"{shown.kind} {shown.identity} on {shown.scope} is protected by {RULE} (set at {place}), but "
+                f"{attempt} it"
+            )
+            hint = (
+                f"to allow this, apply its task with `lifecycle: {{{RULE}: false}}`, or drop it with `pyplay "
+                "ledger forget`"
+            )
+            yield Diagnostic("prevent-destroy", message, help=hint)
 
 
 def destruction_of(resource: Resource) -> str:

@@ -54,7 +54,8 @@ class Uses:
             yield pattern
             if any(character in pattern for character in "*?["):
                 yield from (path for path in self._paths if fnmatchcase(path, pattern))
-            link = next((link for link in self._links if f"{pattern}/".startswith(f"{link}/")), None)
+            above = (pattern[:end] for end, character in enumerate(f"{pattern}/") if character == "/")
+            link = next((path for path in above if path in self._links), None)
             if link is None:
                 return
             target = posixpath.join(posixpath.dirname(link), self._links[link])

@@ -10,7 +10,7 @@ from pyplay.plan.removals.fates import describe
 from pyplay.plan.removals.model import Fate, Removal
 from pyplay.plan.removals.protection import RULE, Protections
 from pyplay.plan.replacements.renewals import downgrade_to_reapply
-from pyplay.resources.model import Change
+from pyplay.resources.model import Change, ResourceId
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -35,10 +35,10 @@ def confirm_replacement(replacement: Replacement, probed: Mapping[Key, Removal],
         return downgrade_to_reapply(replacement, _explain_kept(blocked[0]))
     if stuck := [removal for removal in blocked if removal.fate is not Fate.FORGET]:
         notes = (*replacement.notes, f"nothing is replaced: {_explain_kept(stuck[0])}")
-        resources = replacement.resources if replacement.forced else ()
+        resources = replacement.resources if replacement.forced else frozenset[ResourceId]()
         return replace(replacement, resources=resources, change=Change.UPDATE, removals=(), notes=notes)
     if removals and not replacement.forced and not any(removal.changes for removal in removals):
-        replacement = replace(replacement, resources=())
+        replacement = replace(replacement, resources=frozenset())
     return replace(replacement, removals=tuple(removals))
 
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.model import ON_DESTROY, Entry
 from pyplay.plan.forecast import OPAQUE, Effect
+from pyplay.resources.path_index import PathIndex
 from pyplay.resources.undo import PARTS
 
 if TYPE_CHECKING:
@@ -33,19 +35,22 @@ def extent_of(
 
     If `with_implied` is true, also add the resources that came along with them, such as a package's dependencies.
     """
-    extent, added, others = set(roots), set(roots), list(entries)
+    extent, pending, entries = set(roots), list(roots), list(entries)
     ancestors = {part for root in roots for part in _prefixes(root.identity)}
-    while added:
-        paths = {item.identity for item in added if item.kind in ("path", "checkout")}
-        sources = {item for item in added if with_implied or item.kind == "archive"}
-        others = [entry for entry in others if entry.key.id not in extent]
-        added = {
-            entry.key.id
-            for entry in others
-            if _is_inside(entry.key.identity, paths) or any(sources.intersection(item.along) for item in entry.claims)
-        }
-        added = {item for item in added if item.kind not in ("path", "checkout") or item.identity not in ancestors}
-        extent |= added
+    paths = PathIndex((entry.key.identity, entry.key.id) for entry in entries)
+    implied_by: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
+    for entry in entries:
+        for source in (item for claim in entry.claims for item in claim.along):
+            implied_by[source].append(entry.key.id)
+    while pending:
+        item = pending.pop()
+        found = implied_by[item] if with_implied or item.kind == "archive" else []
+        if item.kind in ("path", "checkout"):
+            found = [*found, *paths.take(item.identity + "/"), *paths.take(item.identity + "#")]
+        for other in found:
+            if other not in extent and (other.kind not in ("path", "checkout") or other.identity not in ancestors):
+                extent.add(other)
+                pending.append(other)
     return extent
 
 

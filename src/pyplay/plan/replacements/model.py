@@ -42,7 +42,7 @@ class Replacement:
         notes: Messages that say why the replacement happens, and what is left in place.
     """
 
-    resources: tuple[ResourceId, ...] = ()
+    resources: frozenset[ResourceId] = frozenset()
     change: Change = Change.UPDATE
     forced: bool = False
     sure: bool = True

@@ -9,8 +9,8 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from pyplay.ledger.model import Entry, Key, Ownership
-from pyplay.plan.removals.fates import describe, own_fate
+from pyplay.ledger.model import Claim, Entry, Key, Ownership
+from pyplay.plan.removals.fates import describe, other_claims, own_fate
 from pyplay.plan.removals.model import Fate, Removal
 from pyplay.plan.removals.order import in_order
 from pyplay.plan.replacements.extent import extent_of
@@ -45,7 +45,7 @@ class Renewals:
         self, inputs: ReplacementInputs, host: str, steps: Sequence[Step], chosen_removals: Mapping[Key, Change]
     ) -> None:
         self._inputs, self._host, self._steps, self._chosen_removals = inputs, host, steps, chosen_removals
-        self._claimants = [claimant_of(inputs.stack, host, step) for step in steps]
+        self._last_steps = {claimant_of(inputs.stack, host, step): number for number, step in enumerate(steps)}
 
     def replacement(self, number: int, scope: str, requested: Replacement) -> Replacement:
         """Return the `requested` replacement with its removals filled in.
@@ -53,7 +53,7 @@ class Renewals:
         If the resource cannot be removed, the result has a note that says why.
         """
         step, entries = self._steps[number], self._inputs.entries(scope)
-        keys = [Key(scope, *item) for item in requested.resources]
+        keys = [Key(scope, *item) for item in sorted(requested.resources)]
         if all(key in self._chosen_removals for key in keys):
             return replace(requested, change=Change.REPLACE)
         if step.lifecycle.get(CREATE_FIRST):
@@ -74,12 +74,13 @@ class Renewals:
             if item.key.id in extent and (item.key.kind not in PARTS or item.ownership is not Ownership.OBSERVED)
         ]
         needed = {item for item in extent if item.kind not in ("path", "checkout")}
-        obstacles = [self._obstacle(number, item, extent) for item in removals]
+        ending = {item.key: item.claims for item in self._inputs.orphans.get(scope, ())}
+        obstacles = [self._obstacle(number, item, extent, ending.get(item.key, ())) for item in removals]
         obstacles += [f"{describe(e)} needs it" for e in present if e.key.id not in extent and needed & set(e.needs)]
         if why := next(filter(None, obstacles), ""):
             return downgrade_to_reapply(requested, why)
         change = change_for(exists=True, replaces=True, create_first=False, differs=False)
-        return replace(requested, resources=tuple(roots), change=change, removals=tuple(in_order(removals)))
+        return replace(requested, resources=frozenset(roots), change=change, removals=tuple(in_order(removals)))
 
     def _can_recreate(self, number: int, entry: Entry) -> bool:
         """Whether a step can create the resource again.
@@ -97,17 +98,17 @@ class Renewals:
         steps = reversed(list(enumerate(self._steps)))
         return {key_of(self._host, step, item): number for number, step in steps for item in step.managed}
 
-    def _obstacle(self, number: int, removal: Removal, extent: Collection[ResourceId]) -> str:
-        """Return why a forced replacement must not remove this resource, or "" if it may."""
+    def _obstacle(self, number: int, removal: Removal, extent: Collection[ResourceId], ending: Sequence[Claim]) -> str:
+        """Return why a forced replacement must not remove this resource, or "". `ending` are its claims that end."""
         name, key = describe(removal.entry), removal.key
         if removal.fate is not Fate.REMOVE and not (removal.changes and key.kind in PARTS):
             return f"{name} is kept: {removal.reason or 'pyplay did not create it'}"
         option = {"user": "uid", "group": "gid"}.get(key.kind)
         if option and (self._steps[number].arguments or {}).get(option) is None:
             return f"without `{option}`, {name} could get another number and lose its files"
-        ending = [claim for item in self._inputs.orphans.get(key.scope, ()) if item.key == key for claim in item.claims]
         own = [claim for claim in removal.claims if not claim.implied]
-        if any(claim not in ending and claim.claimant not in self._claimants[number:] for claim in own):
+        staying = (claim for claim in other_claims(removal.entry, ending) if not claim.implied)
+        if any(self._last_steps.get(claim.claimant, -1) < number for claim in staying):
             return f"another task manages {name} and does not run after this one"
         comes_along = not own and any(item in extent for claim in removal.claims for item in claim.along)
         return "" if comes_along or self._first_steps.get(key, -1) >= number else f"no later task recreates {name}"

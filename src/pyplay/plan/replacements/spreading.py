@@ -55,7 +55,7 @@ def _needs(steps: Sequence[Step], needed_tasks: Callable[[str], Iterable[str]]) 
 
     def needs(number: int) -> set[int]:
         step = steps[number]
-        used = [(item.endpoint or step.scope, need) for item in step.managed for need in needs_of(item.id, item.needs)]
+        used = {(item.endpoint or step.scope, need) for item in step.managed for need in needs_of(item.id, item.needs)}
         return {item for name in (*used, *needed_tasks(step.address)) for item in positions[name] if item < number}
 
     return needs

@@ -39,6 +39,7 @@ class Successors:
     ) -> None:
         self._inputs, self._steps, self._chosen_removals = inputs, steps, chosen_removals
         self._claimants = [claimant_of(inputs.stack, host, step) for step in steps]
+        self._claimant_counts = Counter(self._claimants)
         self._entries_cache: dict[str, Mapping[tuple[str, ...], list[Entry]]] = {}
 
     def replacement(self, number: int, scope: str) -> Replacement | None:
@@ -68,7 +69,7 @@ class Successors:
         keys = {item.key for item in removed}
         removals += [_forget(item) for item in leaving if item.key not in keys]
         users = [item for name, item in orphans.items() if name not in extent and _needs_one_of(item, extent)]
-        if unrelated := next((item for item in users if item.claim.claimant not in self._claimants), None):
+        if unrelated := next((item for item in users if item.claim.claimant not in self._claimant_counts), None):
             return Replacement(
                 notes=(f"nothing is replaced: the orphan {describe(unrelated.entry)} needs the old one",)
             )
@@ -79,7 +80,7 @@ class Successors:
         )
         own = tuple(item for item in removals if item.key not in self._chosen_removals)
         return Replacement(
-            resources=tuple(item.id for item in new if removed),
+            resources=frozenset(item.id for item in new if removed),
             change=self._chosen_removals[removed[0].key] if removed and not own else change,
             removals=own,
             notes=tuple(notes),
@@ -146,7 +147,7 @@ class Successors:
             "the task needs an id or a unique name": not self._inputs.is_named(step.address),
             "no_log hides which item created it": step.private and self._inputs.loops(step.address),
             "the loop's items need distinct labels": "[]" in step.address + step.key
-            or self._claimants.count(self._claimants[number]) > 1,
+            or self._claimant_counts[self._claimants[number]] > 1,
             "the task ignores changes to its name": _NAMING_OPTIONS.intersection(
                 step.lifecycle.get("ignore_changes", ())
             ),

@@ -6,6 +6,7 @@ runs. If an earlier task may affect the answer, the prediction is *unsettled*, a
 
 from __future__ import annotations
 
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.plan.forecast import OPAQUE, Forecast, first_cause
@@ -120,7 +121,8 @@ def overwriting_task(resources: Iterable[Resource], forecast: Forecast) -> str:
 
 def _source_changes(resource: Resource, forecast: Forecast) -> bool:
     """Whether an earlier task changes the resource, or a file that determines values such as its latest version."""
-    sources = tuple(path for path in resource.reads if path not in resource.writes)
+    writes = set(resource.writes)
+    sources = tuple(path for path in resource.reads if path not in writes)
     return bool(forecast.disturbs(replace(resource, reads=sources)))
 
 
@@ -129,9 +131,11 @@ def _unmet_need(resources: Sequence[Resource], forecast: Forecast) -> ResourceId
     if forecast.task_with_mark(OPAQUE):
         return None
     own = {resource.id for resource in resources}
+    is_predicted = cache(partial(_is_predicted, forecast=forecast))
     for resource in resources:
+        missing = set(resource.missing)
         for needed in resource.needs if resource.after is not None else ():
-            absent = not _is_predicted(needed, forecast) if needed in resource.missing else forecast.removes(needed)
+            absent = not is_predicted(needed) if needed in missing else forecast.removes(needed)
             if absent and needed not in own:
                 return needed
     return None

@@ -19,8 +19,10 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.engine.planning.owed import read_owed, write_owed
 from pyplay.graph.reverse import in_reverse
+from pyplay.inventory.patterns import select_names
 from pyplay.ledger.documents import MOVES, RUN
 from pyplay.ledger.locks import scope_lock
+from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.moves import Move, apply_moves, move_change
 from pyplay.ledger.projects import other_projects
 from pyplay.plan.removals.actions import with_actions
@@ -35,11 +37,11 @@ from pyplay.report.removals_text import totals_text, write_removals
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Iterable, Mapping, Sequence
+    from collections.abc import Collection, Generator, Iterable, Mapping, Sequence
 
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Claim, Document, Entry
+    from pyplay.ledger.model import Claim, Document, Entry, Key
 
 _REVERTING_OPERATIONS = ("prune", "destroy", "undo")
 
@@ -58,17 +60,18 @@ def destroy(params: Mapping[str, Any]) -> int:
             )
             return 0
 
-        def is_ending(entry: Entry, claim: Claim) -> bool:
-            is_shared = any(other_claim.stack != stack and other_claim.present for other_claim in entry.claims)
-            is_protected = claim.unreadable or (is_shared and claim.lifecycle.get(RULE))
+        def is_ending(shared: Collection[Key], entry: Entry, claim: Claim) -> bool:
+            is_protected = claim.unreadable or (entry.key in shared and claim.lifecycle.get(RULE))
             return claim.stack == stack and remover.covers(claim) and not is_protected
 
         with _lock_scopes(remover, scopes, stack, "destroy") as covered:
             removals, errors = list[Removal](), list["Diagnostic"]()
             edges = edges_of(session)
             for entries in map(ledger.entries, covered):
+                claims = ((key, claim) for key, entry in entries.items() for claim in entry.claims)
+                ends = partial(is_ending, {key for key, claim in claims if claim.stack != stack and claim.present})
                 decided = decide(
-                    entries.values(), is_ending, PlannedResources(), remover.rule, with_data=params["with_data"]
+                    entries.values(), ends, PlannedResources(), remover.rule, with_data=params["with_data"]
                 )
                 removals += map(_explain_absent_resource, in_reverse(decided, edges) if edges else decided)
                 errors += check_removals(decided, entries, "destroy")
@@ -171,7 +174,8 @@ def _open_session(params: Mapping[str, Any]) -> Generator[tuple[Session, Ledger]
     session = Session(params, choose_reporters=lambda _: ReporterChoice("null"))
     with session.screen.logging_errors(), closing(open_ledger(session)) as ledger:
         session.check_limit()
-        recover(session, ledger)
+        limit = session.options.limit
+        recover(session, ledger, select_names(session.inventory, ["all", CONTROLLER], limit=limit) if limit else None)
         yield session, ledger
 
 

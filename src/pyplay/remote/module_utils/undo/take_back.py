@@ -10,7 +10,8 @@ The argument `items` lists the resources. Each item has these keys:
 - `creator`: if set, a path is removed only if it belongs to this user, who reported that pyplay created it.
 - `implied`: whether the resource was a side effect of another one, such as a package's dependency.
 - `with_data`: whether the user also allows deleting data that pyplay did not write.
-- `neighbours`: the resources that must stay intact. These are services, or other parts of the same file.
+- `neighbours`: the resources that must stay intact. These are services, or other parts of the same file. Many
+  items have the same ones, so they arrive as a position in the argument `neighbours`.
 
 Outside check mode, the module stops at the first item that fails or must be left in place.
 """
@@ -23,7 +24,11 @@ from pyplay.remote.module_utils.undo import checkouts, groups, packages, parts, 
 from pyplay.remote.module_utils.undo.context import DONE, GONE, LeftInPlace, UndoContext
 
 OPTIONS = {
-    "options": {"items": {"type": "raw", "hidden": True}, "state": {"type": "raw", "hidden": True}},
+    "options": {
+        "items": {"type": "raw", "hidden": True},
+        "neighbours": {"type": "raw", "hidden": True},
+        "state": {"type": "raw", "hidden": True},
+    },
     "check_mode": "full",
     "needs_site": False,
     "finish": True,
@@ -68,6 +73,9 @@ def _to_answer(outcome):
 def run(module):
     """Return an answer for each item that was reached, and the `state` for the next call."""
     context, items, answers = UndoContext(module, module.args["state"] or {}), module.args["items"], []
+    for item in items:
+        position = item.get("neighbours")
+        item["neighbours"] = () if position is None else module.args["neighbours"][position]
     for batch in _batches(items):
         context.edited = None
         outcomes = _undo_batch(context, batch)

@@ -34,7 +34,7 @@ with late_modules("pyplay.plan.reports"):  # not needed while all calls have rec
     from pyplay.plan import reports
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.connection.base import ConnectionOptions
     from pyplay.ledger.base import Ledger
@@ -64,7 +64,7 @@ class LedgerView:
         self.unreported: dict[str, list[dict[str, Any]]] = {}  # the sightings that the controller has not been sent
         self.planned_machines: Mapping[str, Mapping[str, Any]] = {}  # in an apply, the sightings of its plan
         self._fingerprints: dict[str, dict[int, tuple[int, ...]]] = {}  # hashes of claims, by scope and hash of the key
-        self._claims: dict[str, Mapping[tuple[str, ...], list[tuple[Entry, Claim]]]] = {}
+        self._claims: dict[str, Mapping[tuple[str, ...], list[tuple[Entry, Claim, bool]]]] = {}
 
     @cached_property
     def lifecycle(self) -> Records:
@@ -199,16 +199,18 @@ class LedgerView:
         - The entries of the resources are still reliable.
         """
         if machine not in self._claims:
-            index: defaultdict[tuple[str, ...], list[tuple[Entry, Claim]]] = defaultdict(list)
+            index: defaultdict[tuple[str, ...], list[tuple[Entry, Claim, bool]]] = defaultdict(list)
             self._claims[machine] = index
             for entry in self._entries(machine):
-                for claim in entry.claims:
-                    index[claim.claimant].append((entry, claim))
+                for claim, holds in _still_in_effect(entry):
+                    index[claim.claimant].append((entry, claim, holds))
         arguments, claims = portable_arguments(args), self._claims[machine].get(claimant, ())
-        matching = [(entry, claim) for entry, claim in claims if self.ledger.arguments(claim.arguments) == arguments]
-        if not all(_is_reliable(entry) and _is_still_in_effect(entry, claim) for entry, claim in matching):
+        digests = {claim.arguments for _, claim, _ in claims}
+        same = {digest for digest in digests if self.ledger.arguments(digest) == arguments}
+        matching = [(entry, claim, holds) for entry, claim, holds in claims if claim.arguments in same]
+        if not all(holds and _is_reliable(entry) for entry, _, holds in matching):
             return ()
-        return tuple(_unchanged_resource(entry) for entry, claim in matching if not claim.implied)
+        return tuple(_unchanged_resource(entry) for entry, claim, _ in matching if not claim.implied)
 
 
 def _is_reliable(entry: Entry) -> bool:
@@ -216,12 +218,15 @@ def _is_reliable(entry: Entry) -> bool:
     return not (entry.tainted or entry.accepted) and (not entry.secret or entry.is_readable)
 
 
-def _is_still_in_effect(entry: Entry, claim: Claim) -> bool:
-    """Whether the recorded state still satisfies `claim`, and no later claim can have overridden it."""
-    later = entry.claims[entry.claims.index(claim) + 1 :]
-    watched = {name.partition(":")[0] for name in claim.watched} - {"type"}  # setting `groups` undoes `groups:adm`
-    undone = any(other.arguments != claim.arguments and watched.intersection(other.watched) for other in later)
-    return claim.present == (entry.attributes is not None) and not undone
+def _still_in_effect(entry: Entry) -> Iterator[tuple[Claim, bool]]:
+    """Yield each claim, and whether the recorded state still satisfies it and no later claim can have overridden it."""
+    later: defaultdict[str, set[str]] = defaultdict(set)  # by attribute: the arguments of the claims that watch it
+    for claim in reversed(entry.claims):
+        watched = {name.partition(":")[0] for name in claim.watched} - {"type"}  # setting `groups` undoes `groups:adm`
+        undone = any(not later[name] <= {claim.arguments} for name in watched)
+        yield claim, claim.present == (entry.attributes is not None) and not undone
+        for name in claim.watched:
+            later[name].add(claim.arguments)
 
 
 def _fingerprint(claim: Claim, attributes: Mapping[str, Any] | None) -> int:

@@ -21,13 +21,14 @@ from pyplay.ledger.machines import is_proven, may_use
 from pyplay.playbook.action_table import DATA
 from pyplay.resources.observation import request
 from pyplay.startup.dataclass import dataclass
-from pyplay.workers.planning.examine import Finding, Terms, examine
+from pyplay.workers.planning.examine import Terms, examine
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Claim, Entry, Key
+    from pyplay.resources.model import Resource, ResourceId
     from pyplay.workers.planning.visits import Connect
 
 SECRET = "secret"  # noqa: S105  # a reason, not a password
@@ -127,17 +128,18 @@ class LedgerSurvey:
         if local_keys := {key.id: key for key in claims if key.scope == self.machine}:
             found = (await examine(connect(route, check_mode=True), *request(local_keys), Terms())).resources
             answer.observed |= {local_keys[each.id]: each.after for each in found if each.id in local_keys}
-        probes: dict[tuple[str, str], Finding | str] = {}
+        probes: dict[tuple[str, str], Mapping[ResourceId, Resource] | str] = {}
         for key, claim in claims.items():
             if key not in answer.observed:
                 call = claim.module, claim.arguments
-                probes[call] = probe = probes.get(call) or await self._probe(connect, claim)
-                _add_probe_result(key, probe, answer)
+                if call not in probes:
+                    probes[call] = await self._probe(connect, claim)
+                _add_probe_result(key, probes[call], answer)
 
-    async def _probe(self, connect: Connect, claim: Claim) -> Finding | str:
+    async def _probe(self, connect: Connect, claim: Claim) -> Mapping[ResourceId, Resource] | str:
         """Repeat the call of `claim` in check mode.
 
-        Return its finding, or a string that says why that is impossible.
+        Return its resources, or a string that says why that is impossible.
         """
         args = self.ledger.arguments(claim.arguments)
         if args is None:
@@ -148,11 +150,12 @@ class LedgerSurvey:
         except AuthorError:
             return f"module {claim.module} not found; specify its directory with -M"
         # Leave out the module's message, because it may repeat arguments that the ledger keeps encrypted.
-        return f"{claim.module} fails without its playbook" if finding.result.get("failed") else finding
+        resources = {resource.id: resource for resource in reversed(finding.resources)}
+        return f"{claim.module} fails without its playbook" if finding.result.get("failed") else resources
 
 
-def _add_probe_result(key: Key, probe: Finding | str, answer: SurveyResult) -> None:
-    resource = None if isinstance(probe, str) else next((each for each in probe.resources if each.id == key.id), None)
+def _add_probe_result(key: Key, probe: Mapping[ResourceId, Resource] | str, answer: SurveyResult) -> None:
+    resource = None if isinstance(probe, str) else probe.get(key.id)
     if resource is None:
         answer.unprobed[key] = probe if isinstance(probe, str) else "its module does not report it"
         return

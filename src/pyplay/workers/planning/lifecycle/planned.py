@@ -99,8 +99,8 @@ class PlannedLifecycleItem(LifecycleItem, PlannedItem):
             for resource in resources
             if resource.change in (Change.NONE, Change.UPDATE) and resource.after is not None
         ]
-        names = tuple(resource.id for resource in staying if not resource.implied)
-        if self._is_renewed is not True and (tainted_names := tuple(name for name in names if name in tainted)):
+        names = frozenset(resource.id for resource in staying if not resource.implied)
+        if self._is_renewed is not True and (tainted_names := frozenset(name for name in names if name in tainted)):
             return Replacement(resources=tainted_names, forced=True, notes=("it is tainted",))
         return replace(self._triggered, resources=names) if self._triggered and names else None
 

@@ -34,6 +34,6 @@ async def check_unprotected(
     probe = await examine(context.remote(request), module, args, Terms())
     for resource in filter(destruction_of, probe.resources):
         key = Key(resource.endpoint or machine, *resource.id)
-        protections = records.protections(key.scope, lifted=key if lifts else None)
-        for diagnostic in protections.against(key, f"'{task.label}' would {destruction_of(resource)}"):
+        attempt = f"'{task.label}' would {destruction_of(resource)}"
+        for diagnostic in records.protections(key.scope).against(key, attempt, lifts=lifts):
             raise ActionRefused(f"{diagnostic.message}; {diagnostic.help}")

@@ -36,6 +36,7 @@ class Records:
         self._lineages: dict[int, Lineage] = {}
         self._claimed: dict[str, dict[tuple[str, ...], list[Entry]]] = {}
         self._tainted_or_protected: dict[str, Mapping[Key, Entry]] = {}
+        self._protections: dict[str, Protections] = {}
         self._tainted: dict[str, set[Key]] = {}
         self._entries: dict[str, Mapping[Key, Entry]] = {}
         self._applied_rules: defaultdict[str, dict[Key, list[Mapping[str, Any]]]] = defaultdict(dict)
@@ -52,13 +53,12 @@ class Records:
             self._tainted[scope] = {key for key, entry in self._tainted_or_protected_in(scope).items() if entry.tainted}
         return self._tainted[scope]
 
-    def protections(self, scope: str, lifted: Key | None = None) -> Protections:
-        """Return the resources in `scope` that `prevent_destroy` protects.
-
-        If `lifted` is given, the rule of the resource with that key is ignored.
-        """
-        rules = self._applied_rules[scope] if lifted is None else {**self._applied_rules[scope], lifted: ()}
-        return Protections(self._tainted_or_protected_in(scope), rules, self._stack)
+    def protections(self, scope: str) -> Protections:
+        """Return the resources in `scope` that `prevent_destroy` protects."""
+        if scope not in self._protections:
+            entries = self._tainted_or_protected_in(scope)
+            self._protections[scope] = Protections(entries, self._applied_rules[scope], self._stack)
+        return self._protections[scope]
 
     def result_received(self, host: str, steps: Sequence[Step]) -> None:
         """Record the steps of a task."""
@@ -66,6 +66,7 @@ class Records:
         for step in steps:
             for key in (key_of(host, step, each) for each in step.managed) if RULE in step.lifecycle else ():
                 self._applied_rules[key.scope].setdefault(key, []).append(step.lifecycle)
+                self._protections.pop(key.scope, None)
 
     def claimed(self, scope: str, host: str, address: str, key: str | None) -> list[Entry]:
         """Return the entries of the existing resources that the task at `address` manages.

@@ -139,7 +139,7 @@ class RemovalVisit:
                 removals.append(removal)
                 if direct:
                     items.append(_item(removal, self._undo_data(removal)))
-                    size += len(json.dumps(items[-1]))
+                    size += len(json.dumps({**items[-1], "neighbours": None}))
                 if not direct or removal.after or size > _MAX_CALL_BYTES:
                     yield removals, items
                     removals, items, size = [], [], 0
@@ -196,7 +196,7 @@ class RemovalVisit:
 
     async def _remove_directly(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[Outcome]:
         options: dict[str, Any] = {"examiner": _undo_module, "check_mode": self._check}
-        result = await remote.module("ansible.builtin.ping", {"items": items, "state": self._state}, **options)
+        result = await remote.module("ansible.builtin.ping", {**_arguments_for(items), "state": self._state}, **options)
         answers = result.get("answers")
         if result.get("failed") or not is_list(answers) or not answers:
             return [failure(result)] * len(items)
@@ -220,6 +220,16 @@ async def _run_actions(
 def _undo_module(_: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, None]:
     """Return the undo module, which is sent instead of `ping`. It has no name, so no playbook can call it."""
     return builder.build_file(_MODULE), None
+
+
+def _arguments_for(items: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return the undo module's arguments. Items that have the same neighbours refer to one list."""
+    shared = {id(item["neighbours"]): item["neighbours"] for item in items if "neighbours" in item}
+    numbers = {key: number for number, key in enumerate(shared)}
+    return {
+        "items": [{**item, "neighbours": numbers.get(id(item.get("neighbours")))} for item in items],
+        "neighbours": [[[kind, identity] for identity, kind in each.kinds.items()] for each in shared.values()],
+    }
 
 
 def _is_copied(removal: Removal) -> bool:

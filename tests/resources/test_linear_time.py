@@ -1,0 +1,192 @@
+"""Whatever the shape of a host's reports, the work and the bytes that they cause grow linearly.
+
+Each shape is recorded, planned again with the same or with other names, pruned, replaced, shown, saved and undone.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import pickle
+from contextlib import closing
+from dataclasses import replace
+from itertools import count
+from types import SimpleNamespace
+from typing import TYPE_CHECKING, Any, cast
+
+import pytest
+from ledger_rows import ledger_at
+from linear import is_linear, lines_run
+
+from pyplay.graph.build import add_orphans
+from pyplay.graph.model import Graph
+from pyplay.graph.planned import orphans_of
+from pyplay.graph.reverse import in_reverse
+from pyplay.ledger.writer import Writer
+from pyplay.plan.basis import compare_with_ledger
+from pyplay.plan.codec import encode
+from pyplay.plan.document import document_of
+from pyplay.plan.forecast import Effect, Forecast
+from pyplay.plan.model import Call, HostPlan, Plan, Step, Verdict
+from pyplay.plan.removals.aliases import keep_shared
+from pyplay.plan.removals.fates import PlannedResources, decide
+from pyplay.plan.removals.model import Orphans, Outcome, Status
+from pyplay.plan.removals.orphans import PlanCoverage, ScopeView
+from pyplay.plan.removals.outcomes import apply_probe, batch_of
+from pyplay.plan.removals.protection import check_removals, check_tasks
+from pyplay.plan.removals.runs import RunUndo
+from pyplay.plan.replacements.choosing import choose_replacements
+from pyplay.plan.replacements.inputs import ReplacementInputs
+from pyplay.plan.replacements.model import Replacement
+from pyplay.plan.reports import reports_of
+from pyplay.resources.entries import resources_of
+from pyplay.resources.undo import UndoRule
+from pyplay.workers.planning.ledger.ledger_view import LedgerView
+from pyplay.workers.planning.removals.removal_visit import RemovalVisit, _arguments_for
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+    from pathlib import Path
+
+    from pyplay.ledger.store.sql import SqlLedger
+
+    Shape = Callable[[int, str], list[list[dict[str, Any]]]]  # from a size and a prefix for names, each item's report
+
+
+def made(name: str, kind: str = "path", **more: Any) -> dict[str, Any]:
+    return {"kind": kind, "id": name, "change": "create", "after": {}, **more}
+
+
+def changed(name: str, number: int, **more: Any) -> dict[str, Any]:
+    return made(name, **{"change": "update", "before": {"a": number}, "after": {"a": number + 1}, **more})
+
+
+def removed(name: str, kind: str = "file") -> dict[str, Any]:
+    return made(name, change="remove", before={"type": kind}, after=None)
+
+
+def edit(number: int, name: str, *, step: int = 1) -> dict[str, Any]:
+    return made(f"/f#{name}{number}", "part", writes=["/f"], edit=[f"{number}", f"{number + step}"])
+
+
+def noise(size: int) -> str:
+    return hashlib.shake_128().hexdigest(size)
+
+
+FILE = made("/f", after={"content": "0"})
+SHAPES: dict[str, Shape] = {
+    "edits in a row": lambda n, x: [[FILE, *(edit(i, x) for i in range(n))]],
+    "edits in reverse": lambda n, x: [[FILE, *(edit(i, x) for i in reversed(range(n)))]],
+    "edits that lead nowhere": lambda n, x: [[FILE, *(edit(i, x, step=0) for i in range(n))]],
+    "parts of an edited file": lambda n, x: [[changed(f"/{x}", 0), *(made(f"/a#{x}{i}", "part") for i in range(n))]],
+    "named and implied": lambda n, x: [[made(f"/{x * 500}{i}", implied=i % 2) for i in range(n)]],
+    "a chain of implied": lambda n, x: [[made(f"/{x}{i}"), made(f"/{x}{i + 1}", implied=True)] for i in range(n)],
+    "archives": lambda n, x: [
+        [made(f"/{x * 900}{i}#a", "archive", writes=["/d/"]) if i % 2 else made(f"/d/{x}{i}", implied=True) for i in range(n)]
+    ],
+    "services and packages": lambda n, x: [[made(f"{x}{i}", "service" if i % 2 else "package") for i in range(n)]],
+    "versions": lambda n, x: [[made(f"{x}{i}", "package", after={"version": "1"}) for i in range(n)]],
+    "removed files": lambda n, x: [[made(f"/{x}{i}") for i in range(n)], [removed(f"/z{x}{i}") for i in range(n)]],
+    "removed directories": lambda n, x: [[made(f"/{x}{i}"), removed(f"/d{i % 2}", "directory")] for i in range(n)],
+    "cycles": lambda n, x: [[made(f"/{x}{i}", needs=[["path", f"/{x}{j % n}"] for j in (0, i + 1)]) for i in range(n)]],
+    "one resource in every item": lambda n, x: [[changed(f"/{x}", i)] for i in range(n)],
+    "a large saved content": lambda n, x: [
+        [changed(f"/{x}", i, kept={} if i else {"content": noise(n * 500), "edits": [noise(n * 400)]})] for i in range(n)
+    ],
+    "a large original": lambda n, x: [[changed(f"/{x}", i, before={"a": [noise(500)] * n * (not i)})] for i in range(n)],
+    "ever more needs": lambda n, x: [[changed(f"/{x}", i, needs=[["user", f"{i}" + "a" * 3000]])] for i in range(n)],
+    "ever more attributes": lambda n, x: [[changed(f"/{x}", i, after={f"a{i}": noise(2500)})] for i in range(n)],
+    "items without resources": lambda n, x: [[made(f"/{i}") for i in range(n)]] if x == "a" else [[]] * n,
+}  # fmt: skip
+
+
+def steps_of(shape: Shape, size: int, prefix: str, **fields: Any) -> list[Step]:
+    reports = shape(size, prefix)
+    args = {"name": [f"p{number}" for number in range(size // len(reports))]}
+    calls = (Call(module="m", args=args, changed=True, resources=resources_of(report)) for report in reports)
+    return [
+        Step(address=prefix, key=f"[{number}]", action="m", verdict=Verdict.CHANGE, calls=(call,), **fields)
+        for number, call in enumerate(calls)
+    ]
+
+
+def rules(*_: Any) -> UndoRule:
+    return UndoRule(remove=True, restore=True)
+
+
+def plan_and_prune(ledger: SqlLedger, steps: Sequence[Step]) -> int:
+    """Do what a plan with --prune does with `steps`, and return the bytes that it would save or send."""
+    entries, plan = ledger.entries("h"), Plan(hosts={"h": HostPlan(steps=tuple(steps))})
+    plan, _ = compare_with_ledger(plan, ledger, ())
+    view = ScopeView(PlanCoverage(plan=plan, stack="s", covers=bool, idle=lambda _: ()), "h", ["h"], entries.values())
+    removals = decide(entries.values(), view.ends, view.wanted, rules, with_data=False)
+    keep_shared(removals, ["h", "alias"], ledger.entries, plan)
+    in_reverse(removals, [("a", "b"), ("b", "a")])
+    list(check_removals(removals, entries, "prune"))
+    outcome = Outcome(Status.LEFT, needed_by=("/other",))
+    batch_of(entries, [(apply_probe(removal, outcome, {}), outcome) for removal in removals])
+    plan = Plan(hosts=plan.hosts, orphans=Orphans(removals=tuple(removals)))
+    document_of(plan, str, str)
+    add_orphans(cast("Any", SimpleNamespace(graph=Graph(), orphans=orphans_of(plan)["h"])))
+    calls = RemovalVisit(ledger, [removal for removal in removals if removal.changes], check=True)._calls()
+    return len(encode(plan)) + len(pickle.dumps(plan)) + sum(len(json.dumps(_arguments_for(i))) for _, i in calls)
+
+
+def replace_tainted(ledger: SqlLedger, steps: Sequence[Step]) -> None:
+    """Plan the replacement of all that the first step manages, as after a failure."""
+    entries, first = ledger.entries("h"), steps[0]
+    orphans = decide(entries.values(), lambda *_: True, PlannedResources(), rules, with_data=False)
+    forced = Replacement(resources=frozenset(resource.id for resource in first.managed), forced=True)
+    inputs = ReplacementInputs(
+        stack="s",
+        entries=lambda _: entries,
+        orphans={"h": orphans},
+        rules=rules,
+        asks=lambda _: False,
+        is_named=bool,
+        loops=bool,
+    )
+    chosen = choose_replacements(inputs, "h", [replace(first, replacement=forced), *steps[1:]], {})
+    document_of(Plan(hosts={"h": HostPlan(steps=tuple(chosen))}), str, str)
+
+
+def process(shape: Shape, size: int, directory: Path) -> int:
+    """Take reports of this shape through all their consumers, and return the bytes that are stored or sent."""
+    with closing(ledger_at(directory / "ledger.db")) as ledger:
+        steps, forecast = steps_of(shape, size, "a"), Forecast()
+        Writer(ledger, "1").write([report for step in steps for report in reports_of("s", "h", step, ledger.codec)])
+        view = LedgerView(ledger, "s", records=False, trusts=True)
+        for step in steps:
+            view.recorded_resources("h", ("s", "h", step.address, step.key), step.calls[0].args)
+            forecast.add(Effect(task="t", resources=step.calls[0].resources))
+            forecast.along(resource.id.identity for resource in step.resources)
+        protected = steps_of(shape, size, "a", lifecycle={"prevent_destroy": True})
+        list(check_tasks(Plan(hosts={"h": HostPlan(steps=tuple(protected))}), ledger.entries, "s"))
+        replace_tainted(ledger, steps)
+        RunUndo("1", ledger.changes("1")).decide("h", ledger.entries("h"), rules, with_data=False)
+        sent = plan_and_prune(ledger, steps) + plan_and_prune(ledger, steps_of(shape, size, "b"))
+        columns = {"entries": "body", "changes": "body", "blobs": "data"}
+        queries = (f"SELECT length({column}) FROM pyplay_{table}" for table, column in columns.items())
+        return sent + sum(length for query in queries for (length,) in ledger.database.query(query))
+
+
+def is_straight(first: int, second: int, third: int) -> bool:
+    """Whether the third of three evenly spaced measurements adds hardly more than the second did."""
+    return third - second <= (second - first) * 1.02
+
+
+@pytest.mark.parametrize("name", SHAPES)
+def test_lines_and_bytes_grow_linearly(name: str, tmp_path: Path) -> None:
+    sizes: list[int] = []
+    process(SHAPES[name], 2, tmp_path / "imports")
+    lines = [lines_run(lambda n=n: sizes.append(process(SHAPES[name], n, tmp_path / f"{n}"))) for n in (20, 40, 60)]
+    assert is_straight(*lines), lines
+    assert is_straight(*sizes), sizes
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", SHAPES)
+def test_time_grows_linearly(name: str, tmp_path: Path) -> None:
+    """Counting lines misses the work that is done in C, such as searching a tuple."""
+    runs = count()
+    assert is_linear(lambda size: process(SHAPES[name], size, tmp_path / f"{next(runs)}"), 100)
