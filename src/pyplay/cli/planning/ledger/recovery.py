@@ -37,25 +37,20 @@ async def _briefly(survey: LedgerSurvey, connect: Connect) -> SurveyResult:
         raise HostUnreachable(survey.machine, survey.machine, "no answer") from None
 
 
-def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = None, stack: str | None = None) -> None:
+def recover(session: Session, ledger: Ledger, hosts: Collection[str], stack: str | None = None) -> None:
     """Resolve open intents by reading the state of their resources.
 
-    If `hosts` is given, only the intents that concern those hosts or belong to `stack` are resolved. An intent stays
-    open if its apply is still running or its machine is unreachable.
+    Only the intents that concern `hosts` or belong to `stack` are resolved. An intent stays open if its apply is still
+    running or its machine is unreachable.
     """
-    documents, selected_hosts = ledger.documents(INTENT), None if hosts is None else set(hosts)
+    documents, selected_hosts = ledger.documents(INTENT), set(hosts)
     busy = {name for name, holder in ledger.locks().items() if not (is_dead(holder) or is_this_process(holder))}
     # machine → scope → the runs that left intents there
     runs: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))
     for document in (candidate for candidate in documents if scope_lock(candidate.name) not in busy):
         for intent in intents.read(ledger, document):
             claim = intent.entry.claims[0]
-            if (
-                selected_hosts is None
-                or claim.host in selected_hosts
-                or claim.machine in selected_hosts
-                or claim.stack == stack
-            ):
+            if claim.stack == stack or not selected_hosts.isdisjoint((claim.host, claim.machine, document.name)):
                 runs[claim.machine][document.name].add(intent.entry.run)
     machine_records: dict[str, Any] = {machine: ledger.document(MACHINE, machine).body or {} for machine in runs}
     visits: dict[str, Visit] = {}

@@ -51,6 +51,7 @@ def destroy(params: Mapping[str, Any]) -> int:
     with _open_session(params) as (session, ledger):
         stack, remover = stack_of(session), Remover(session, ledger)
         check_stack(session, ledger, stack, project_of(session))
+        _recover(session, ledger, stack)
         scopes = ledger.scopes(stack)
         if not scopes:
             stacks = sorted({str(run.body.get("stack")) for run in ledger.documents(RUN)} - {stack})
@@ -99,8 +100,9 @@ def undo(params: Mapping[str, Any]) -> int:
     with _open_session(params) as (session, ledger):
         run = _find_run(ledger, params["run"])
         moves = [Move(*move) for later in ledger.documents(MOVES) if later.name > run.name for move in later.body]
-        changes = RunUndo(run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
         stack = apply_moves(run.body["stack"], "stack", moves)
+        _recover(session, ledger, stack)
+        changes = RunUndo(run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
         if params["run"] == "last" and session.settings.ledger_url:
             _check_own_run(ledger, stack, project_of(session))
         remover = Remover(session, ledger, changes.entry_after_undo)
@@ -174,9 +176,15 @@ def _open_session(params: Mapping[str, Any]) -> Generator[tuple[Session, Ledger]
     session = Session(params, choose_reporters=lambda _: ReporterChoice("null"))
     with session.screen.logging_errors(), closing(open_ledger(session)) as ledger:
         session.check_limit()
-        limit = session.options.limit
-        recover(session, ledger, select_names(session.inventory, ["all", CONTROLLER], limit=limit) if limit else None)
         yield session, ledger
+
+
+def _recover(session: Session, ledger: Ledger, stack: str) -> None:
+    """Settle what interrupted applies left open. Hosts that this command does not affect must not hold it up."""
+    if limit := session.options.limit:
+        recover(session, ledger, select_names(session.inventory, ["all", CONTROLLER], limit=limit))
+    else:
+        recover(session, ledger, ledger.scopes(stack), stack)
 
 
 @contextmanager

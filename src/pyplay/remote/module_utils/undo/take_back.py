@@ -73,9 +73,8 @@ def _to_answer(outcome):
 def run(module):
     """Return an answer for each item that was reached, and the `state` for the next call."""
     context, items, answers = UndoContext(module, module.args["state"] or {}), module.args["items"], []
-    for item in items:
-        position = item.get("neighbours")
-        item["neighbours"] = () if position is None else module.args["neighbours"][position]
+    shared = dict(enumerate(module.args["neighbours"] or ()))
+    items = [dict(item, neighbours=shared.get(item.get("neighbours"), ())) for item in items]
     for batch in _batches(items):
         context.edited = None
         outcomes = _undo_batch(context, batch)
