@@ -50,7 +50,11 @@ def test_a_long_original_survives_many_changes(pyplay: CommandLine) -> None:
 def test_removals_do_not_wait_for_the_intents_of_other_hosts(pyplay: CommandLine, stack: str, words: str) -> None:
     pyplay.environ |= LEDGER
     pyplay.play("- copy: {dest: made, content: a}")
-    pyplay.write({"hosts": "slow ansible_connection=local ansible_python_interpreter=./python\nlocalhost ansible_connection=local"})
+    pyplay.write(
+        {
+            "hosts": "slow ansible_connection=local ansible_python_interpreter=./python\nlocalhost ansible_connection=local"
+        }
+    )
     pyplay.write({"python": f"#!/bin/sh\ntouch {pyplay.root}/asked"})
     (pyplay.root / "python").chmod(0o755)
     with closing(ledger_at(pyplay.root / ".pyplay/ledger.db")) as ledger:
