@@ -333,6 +333,9 @@ def as_demo1(site: Site, **more: str) -> None:
 
 
 COPY = "  - copy: {dest: ~/posed, content: '{{ 999999 | random }}'}\n"
+REMOVABLE_QUEUE = QUEUE["resources.yml"].replace(
+    "]}", "], created: {changed: 'true'}, undo: {remove: {state: absent}}}"
+)
 CONNECTIONS = ["ssh", pytest.param("openssh", marks=pytest.mark.slow)]
 
 
@@ -358,8 +361,7 @@ def test_the_right_machine_id_and_quoted_key_prove_nothing(site: Site, command: 
 
 
 def test_another_machine_gets_no_arguments_for_an_endpoint(site: Site) -> None:
-    rule = "endpoint: [server], created: {changed: 'true'}, undo: {remove: {state: absent}}"
-    site.pyplay.write({"resources.yml": QUEUE["resources.yml"].replace("endpoint: [server]", rule)})
+    site.pyplay.write({"resources.yml": REMOVABLE_QUEUE})
     site.tasks("  - queue: {name: a, server: mq, password: wombat}")
     site("site.yml -l demo2", PYPLAY_LEDGER="always")
     as_demo1(site)
@@ -367,6 +369,17 @@ def test_another_machine_gets_no_arguments_for_an_endpoint(site: Site) -> None:
     assert "another machine" in site("drift -l demo2").out
     assert "another machine" in site("destroy site.yml -l demo2 --auto-approve").out
     assert not site.heard("wombat")
+
+
+@pytest.mark.slow
+def test_a_shared_resource_is_replaced_through_the_machine_that_recorded_it(site: Site) -> None:
+    site.pyplay.write({"resources.yml": REMOVABLE_QUEUE})
+    site.tasks("  - {id: q, queue: {name: '{{ n }}', server: mq, password: 'of_{{ inventory_hostname }}'}}")
+    site.lie("pass")
+    for options in ("-e n=a -l demo2", "-e n=a"):
+        site(f"apply site.yml --auto-approve {options}")
+    assert "1 replaced" in site("apply site.yml --auto-approve -e n=b").out
+    assert not site.heard("of_demo2")
 
 
 @pytest.mark.slow

@@ -38,7 +38,10 @@ class ReplacingItem(LifecycleItem):
         if planned.removes_first and planned.removals:
             from pyplay.workers.planning.removals.replaced import remove_replaced  # noqa: PLC0415  # rarely needed
 
-            access = VisitAccess(self._context, self._task, self._host, self._target)
+            # Another host may have recorded a resource at an endpoint. Only its machine gets the recorded arguments.
+            machine = planned.removals[0].machine
+            target = self._target if machine == self._machine() else machine
+            access = VisitAccess(self._context, self._task, self._host, target)
             outcome = await remove_replaced(ledger_view.ledger, planned.removals, access)
             for text in outcome.complaints:
                 self.templar().notices.append(Diagnostic("action-failed", text, severity=Severity.WARNING))
