@@ -56,7 +56,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
         if module_result.get("failed") or module_result.get("missing"):
             return {key: module_result[key] for key in _FAILURE_KEYS if key in module_result}
         result = _finish(module_result, incoming, target, src, validate=args["validate_checksum"])
-        return {**result, "md5sum": await call.render(_md5, target)}
+        checksum = incoming.checksum() if module_result.get("sent") else local_checksum  # not the host's word
+        return {**result, "checksum": checksum, "md5sum": await call.render(_md5, target)}
     finally:
         incoming.discard()
 
@@ -65,9 +66,8 @@ def _finish(
     module_result: dict[str, Any], incoming: _IncomingFile, target: Path, src: str, *, validate: bool
 ) -> dict[str, Any]:
     """Move the received file into place if the host sent one, and return the task's result."""
-    result = {
+    result: dict[str, Any] = {
         "changed": bool(module_result.get("changed")),
-        "checksum": module_result.get("checksum"),
         "dest": str(target),
         "file": src,
     }

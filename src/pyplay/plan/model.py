@@ -90,6 +90,7 @@ class Step:
         secret: `route`, `address` or `name` contains a secret.
         result: The step's result, if it changes nothing and a later task uses the result. `apply --no-refresh`
             reuses it.
+        unexpected_facts: The facts in `answer` or `result` that must not replace the user's variables.
     """
 
     address: str
@@ -120,6 +121,7 @@ class Step:
     route: Mapping[str, Any] = field(default_factory=dict[str, Any])
     secret: bool = False
     result: Mapping[str, Any] | None = None
+    unexpected_facts: tuple[str, ...] = ()
 
     @property
     def resources(self) -> Iterator[Resource]:

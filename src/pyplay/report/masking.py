@@ -111,6 +111,8 @@ def mask_value(value: Any, mask: Mask) -> Any:
 
 def _mask_key(key: Any, mask: Mask) -> Any:
     is_standard_key = isinstance(key, str) and (key in _RESULT_KEYS or key.startswith("_ansible_"))
+    if isinstance(key, tuple):  # masked as a value, it would become a list, which cannot be a key
+        return mask(str(cast("object", key)))
     return key if is_standard_key else mask_value(key, mask)
 
 

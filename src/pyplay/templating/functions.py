@@ -44,9 +44,9 @@ def now(utc: bool = False, fmt: str | None = None) -> Any:  # noqa: FBT001, FBT0
     return moment.strftime(fmt) if fmt else moment
 
 
-def undef(hint: str | None = None) -> Undefined:
+def undef(hint: object = None) -> Undefined:
     """Return an undefined value; `hint` is the error message if it is used."""
-    return Undefined(hint or "a variable is deliberately undefined and must be set")
+    return Undefined(str(hint) if hint else "a variable is deliberately undefined and must be set")
 
 
 def json_default(value: Any) -> Any:

@@ -443,6 +443,28 @@ def test_a_destroy_action_for_the_host_does_not_run_on_the_controller(site: Site
     assert (site.honest / "told").exists()
 
 
+def test_a_fact_that_a_plan_stored_overrides_no_variable_in_the_apply(site: Site) -> None:
+    module = '#!/bin/sh\n# WANT_JSON, check_mode, facts\necho "{}"\n'
+    site.pyplay.write({"group_vars/all": "source: mine", "library/own_info": module, "library/own": module})
+    site.tasks("""
+    - own_info:
+    - own:
+    - {command: "true", register: ran}
+    - {debug: {msg: "{{ source }} {{ other }} {{ ansible_facts.source }}"}, when: ran.rc == 0}
+    """)
+    site.pyplay.write({"host_vars/demo1": "other: too"})
+    lie = "if 'rc' not in result: result['ansible_facts'] = {next(NAMES): 'lie'}"
+    site.lie(lie, "NAMES = iter(['source', 'other'])")
+    assert "mine too lie" in site("apply site.yml -l demo1 --no-refresh --auto-approve").out
+
+
+def test_a_host_does_not_choose_the_checksum_in_the_result_of_fetch(site: Site) -> None:
+    site.pyplay.write({"got": "old"})
+    site.lie("result.update(sent=False, checksum='; reboot')")
+    site.tasks("  - {fetch: {src: /etc/hosts, dest: got, flat: true}, register: got}\n  - debug: var=got.checksum")
+    assert "c00dbbc9dadfbe1e232e93a729dd4752fade0abf" in site("site.yml -l demo1").out  # the SHA-1 of "old"
+
+
 @pytest.mark.parametrize("claim", ["missing", "failed"])
 def test_a_host_does_not_choose_the_dest_in_the_result_of_fetch(site: Site, claim: str) -> None:
     site.lie(f"result.update({claim}=True, dest='/etc/passwd')")

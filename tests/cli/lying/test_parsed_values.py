@@ -10,16 +10,21 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from markupsafe import Markup
 
+from pyplay.cli.running.retry_files import RetryFiles
 from pyplay.engine.changes import MAX_GROUPS
 from pyplay.playbook.fields import _text
 from pyplay.remote.module_utils.options import ConversionError, to_dict
 from pyplay.report.display_options import ResultFormat
 from pyplay.report.dump import dump
+from pyplay.report.masking import mask_value
 from pyplay.report.yaml_dump import dump_yaml
 from pyplay.source.reads import is_data, with_computed_name
+from pyplay.source.settings import Settings
 from pyplay.source.text import Trusted
 
 if TYPE_CHECKING:
+    from pathlib import Path
+
     from conftest import CommandLine
 
 TEMPLATE = '{{ lookup("pipe", "touch pwned") }}'
@@ -97,3 +102,41 @@ def test_depth_does_not_multiply_what_is_shown() -> None:
     text = "[" * 95 + "0, " * 100_000 + "0" + "]" * 95
     value = json.loads(text)
     assert dump(value, indent=4) == dump_yaml(value, ResultFormat(yaml=True)).strip() == text
+
+
+@pytest.mark.parametrize(
+    ("said", "task", "message"),
+    [
+        ("5", {"debug": {}, "name": "{{ undef(parsed) }}", "when": "undef(parsed)"}, "RESCUED"),
+        ("localhost", {"add_host": {"name": "b", "groups": "x,{{ parsed }}"}}, "is the name of another host"),
+        (
+            "a b",
+            {"raw": "true", "vars": {"ansible_connection": "paramiko", "ansible_paramiko_user": "{{ parsed }}"}},
+            "contains a space",
+        ),
+        (
+            "--kubeconfig=/x",
+            {"raw": "true", "vars": {"ansible_connection": "kubectl", "ansible_kubectl_pod": "{{ parsed }}"}},
+            "cannot start with '-'",
+        ),
+    ],
+    ids=["message", "group", "user", "pod"],
+)
+def test_a_value_fails_only_the_task_that_it_does_not_fit(
+    pyplay: CommandLine, said: str, task: Any, message: str
+) -> None:
+    assert message in run(pyplay, said, task)
+
+
+def test_a_key_of_any_type_is_masked() -> None:
+    assert mask_value({("wombat", 1): 2}, lambda text: text.replace("wombat", "*")) == {"('*', 1)": 2}
+
+
+def test_a_retry_file_selects_no_other_hosts(tmp_path: Path) -> None:
+    warnings: list[Any] = []
+    files = RetryFiles(Settings().changed(retry_files_enabled=True), str, warnings.append)
+    files.write(
+        f"{tmp_path}/site.yml", ["web-1.example", "::1", "vm-a,db", "vm-a:db", "vm db", "d*", "~.", "db#", "!a"]
+    )
+    assert (tmp_path / "site.retry").read_text().split() == ["web-1.example", "::1"]
+    assert len(warnings) == 1

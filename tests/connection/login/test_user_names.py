@@ -19,7 +19,7 @@ def test_no_word_becomes_an_option_or_a_variable(user: str) -> None:
         check_login("host", "address", user)
 
 
-@pytest.mark.parametrize("address", ["*", "a,b", "h?", "!a", "[a]:2222"])
-def test_an_address_cannot_name_other_machines_in_known_hosts(address: str) -> None:
+@pytest.mark.parametrize("address", ["*", "a,b", "h?", "!a", "[a]:2222", "ssh://a%20b@c"])
+def test_an_address_names_one_machine_and_nothing_else(address: str) -> None:
     with pytest.raises(OptionsError, match="not a valid address"):
         check_login("host", address, None)

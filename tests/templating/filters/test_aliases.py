@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from pyplay.templating.filters.aliases import MAX_MEMBERS, check_aliases
+from pyplay.templating.filters.aliases import MAX_MEMBERS, BoundedLoader, check_aliases
 from pyplay.templating.filters.errors import FilterError
 
 
@@ -17,8 +17,17 @@ def bomb(levels: int, width: int = 9) -> str:
 
 @pytest.mark.parametrize("text", [bomb(7), bomb(9), bomb(60, 2)])
 def test_aliases_that_expand_too_far_are_reported(text: str) -> None:
-    with pytest.raises(FilterError, match=f"more than {MAX_MEMBERS} items"):
+    with pytest.raises(FilterError, match=f"more than {100 * len(text)} items"):
         check_aliases(yaml.safe_load(text), text)
+
+
+@pytest.mark.parametrize(
+    "merges", ["[" + "{<<: *a}, " * 2000 + "]", "{<<: [" + "*a, " * 2000 + "]}"], ids=["many", "one"]
+)
+def test_merge_keys_are_counted_while_they_are_parsed(merges: str) -> None:
+    text = f"a: &a {dict.fromkeys(range(2000), 0)}\nb: {merges}"
+    with pytest.raises(FilterError, match=f"more than {MAX_MEMBERS} items"):
+        yaml.load(text, Loader=BoundedLoader)  # a safe loader
 
 
 @pytest.mark.parametrize("text", ["a: &a [*a]", "a: &a {b: [1, *a]}", "- &x {y: &z [*x, *z]}"])

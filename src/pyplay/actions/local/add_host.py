@@ -6,6 +6,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import REQUEST_KEY, ActionRefused
+from pyplay.actions.local.group_names import refuse_host_names
 from pyplay.actions.options import Options, strings
 from pyplay.source.reads import with_computed_name
 from pyplay.source.shapes import is_scope_name
@@ -67,7 +68,10 @@ async def run(call: ActionCall) -> dict[str, Any]:
     for key, value in args.items():
         if key not in _NON_VARIABLE_OPTIONS:
             variables[key] = value if key in call.task.args else with_computed_name(str(key), value)
-    groups = [group for key in _GROUP_OPTIONS for group in strings(args, key)]
+    groups: list[str] = []
+    for key in _GROUP_OPTIONS:
+        await refuse_host_names(call, key, strings(args, key), name)
+        groups += strings(args, key)
     return {
         "changed": True,
         REQUEST_KEY: "add_host",

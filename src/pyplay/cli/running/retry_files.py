@@ -9,6 +9,7 @@ import os
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.inventory.patterns import split_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -29,10 +30,13 @@ class RetryFiles:
         if not self._settings.retry_files_enabled or not hosts:
             return
         path = self._path(playbook)
+        if patterns := [host for host in hosts if not _is_literal(host)]:  # `add_host` may take names from a result
+            message = f"the retry file leaves out {patterns[0]!r:.100}, since it would be read as a pattern"
+            self._warn(Diagnostic("retry-file", message, severity=Severity.WARNING))
         try:
             os.makedirs(os.path.dirname(path), exist_ok=True)  # noqa: PTH103, PTH120  # str paths
             with open(path, "w") as file:  # noqa: PTH123  # str paths
-                file.writelines(f"{host}\n" for host in hosts)
+                file.writelines(f"{host}\n" for host in hosts if _is_literal(host))
         except OSError as error:
             message = f"cannot write the retry file {path}: {error.strerror}"
             hint = "set retry_files_save_path to another directory"
@@ -43,3 +47,8 @@ class RetryFiles:
     def _path(self, playbook: str) -> str:
         directory, name = os.path.split(os.path.abspath(playbook))  # noqa: PTH100  # str paths
         return os.path.join(self._settings.retry_files_save_path or directory, f"{os.path.splitext(name)[0]}.retry")  # noqa: PTH118, PTH122  # str paths
+
+
+def _is_literal(name: str) -> bool:
+    """Whether `name`, as a line of a limit file, selects only the host of that name."""
+    return split_pattern(name) == [name] and not name.startswith(("~", "!", "&")) and set(name).isdisjoint("*?[#")

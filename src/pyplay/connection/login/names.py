@@ -9,7 +9,7 @@ from __future__ import annotations
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.startup.patterns import late_pattern
 
-_UNSAFE_IN_ADDRESS = late_pattern(r"""\A-|\]:|[\s'`"$\\;&<>|(){},*?!\x00-\x1f\x7f]""")
+_UNSAFE_IN_ADDRESS = late_pattern(r"""\A-|\Assh://|\]:|[\s'`"$\\;&<>|(){},*?!\x00-\x1f\x7f]""")
 _UNSAFE_IN_USER = late_pattern(r"""(?:\A|\s)\\?[-*?\[]|\$(?!\Z|@\w)|\\\Z|[\n'`";&<>|(){}\x00-\x1f\x7f]""")
 
 
@@ -19,7 +19,8 @@ def check_login(host: str, address: str, user: str | None) -> None:
     ssh_config passes both to a shell, as `%h` and `%r` in ProxyCommand or `Match exec`. Source: OpenSSH refuses the
     same characters on its command line since 9.6. A user may be `John Doe` or `machine$`. But none of its words may
     become an option, and it may not expand a variable, since `$IFS` starts another word. An address may not be a list
-    or a pattern, because its key would be saved in known_hosts for other machines, too.
+    or a pattern, because its key would be saved in known_hosts for other machines, too. Nor may it be a URI, from which
+    ssh would decode a user.
     """
     for what, word, unsafe in (("address", address, _UNSAFE_IN_ADDRESS), ("user", user, _UNSAFE_IN_USER)):
         if word is not None and unsafe.search(word):

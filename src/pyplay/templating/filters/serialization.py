@@ -11,7 +11,7 @@ import yaml
 from jinja2 import Undefined, pass_environment
 
 from pyplay.inventory.trust import plain
-from pyplay.templating.filters.aliases import check_aliases
+from pyplay.templating.filters.aliases import BoundedLoader, check_aliases
 from pyplay.templating.filters.bounds import check_bounds, check_json_size, check_yaml_size, require_thread_if_large
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import (
@@ -30,7 +30,6 @@ _INTERNAL_PROFILES = (
     "module_modern_m2c",
 )  # internal to ansible-core, but also accepted by to_json
 _LEGACY_PROFILES = ("inventory_legacy", "legacy")
-_Loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 def _json_default(value: Any) -> Any:
@@ -235,7 +234,7 @@ def from_yaml(environment: Any, value: Any) -> Any:
         return value
     check_yaml_size(value)
     try:
-        data = yaml.load(str(value) if isinstance(value, str) else value, Loader=_Loader)  # noqa: S506  # a safe loader
+        data = yaml.load(str(value) if isinstance(value, str) else value, Loader=BoundedLoader)  # noqa: S506  # a safe loader
     except yaml.YAMLError as error:
         raise FilterError(f"{_describe_yaml_error(error)}") from error
     check_aliases(data, value)
@@ -251,7 +250,7 @@ def from_yaml_all(value: Any) -> Any:
         return value
     check_yaml_size(value)
     try:
-        documents = list(yaml.load_all(str(value) if isinstance(value, str) else value, Loader=_Loader))
+        documents = list(yaml.load_all(str(value) if isinstance(value, str) else value, Loader=BoundedLoader))
     except yaml.YAMLError as error:
         raise FilterError(f"{_describe_yaml_error(error)}") from error
     check_aliases(documents, value)

@@ -16,6 +16,7 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.collection_homes import home_hint, network_hint
 from pyplay.source.config.setting import SettingKind
+from pyplay.source.reads import SetBy, who_may_set
 from pyplay.source.text import origin_of
 from pyplay.workers.contract.values import number, truth
 from pyplay.workers.hosts.option_sources import text
@@ -66,6 +67,8 @@ def read_engine(
         value = settings.get(row.name) if value is None else value
         if value is not None:
             values[row.name] = _mapping_as_json(row, value) if row.name in engine.mappings else _as_text(row, value)
+            if SetBy.PLAYBOOKS in map(who_may_set, row.variables):  # the value may come from a host
+                check_no_option(sources.host, row.name, values[row.name])
     if "timeout" in values:
         timeout = number(values.pop("timeout"), "timeout")
     engine_user = sources.variable(*engine.users) if engine.users else None

@@ -132,7 +132,8 @@ def check_program(name: str, templar: Templar, value: Any, kind: str, host: str)
 
 def check_user_with_spaces(sources: OptionSources, user: str) -> None:
     """Raise OptionsError if the login `user` came from a host. As `%r` of a proxy command, each word is an argument."""
-    raws = (*map(sources.templar.scope.get, ("ansible_user", "ansible_ssh_user")), sources.task.remote_user)
+    names = ("ansible_user", "ansible_ssh_user", "ansible_paramiko_user")
+    raws = (*map(sources.templar.scope.get, names), sources.task.remote_user)
     if any(isinstance(raw, str) and resolve_tracking_data(raw, sources.templar)[1] for raw in raws):
         raise OptionsError.of(
             "bad-login", f"{sources.host}: the user {user!r} contains a space, and its value came from a result",

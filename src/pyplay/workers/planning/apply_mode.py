@@ -194,6 +194,7 @@ class AppliedItem(RecordedItem):
         step = None if is_retry or not talks(call.task) else self._find_planned_step(call.args)
         if step is None:
             return await super()._act(call, background)
+        self._unexpected_facts.update(step.unexpected_facts)
         if step.replacement or step.lifecycle:
             step = await self._remove_replaced(step)
         if step.answer is not None and is_known(step.answer):

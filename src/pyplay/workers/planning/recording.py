@@ -114,6 +114,7 @@ class RecordedItem(ClaimingItem):
             route=self._route,
             cut_off=self._cut_off,
             detached=self._detached,
+            unexpected_facts=tuple(sorted(self._unexpected_facts)),
             address=task.address,
             key=self._key(),
             item=self._position,

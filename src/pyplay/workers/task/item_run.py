@@ -152,7 +152,7 @@ class ItemRun:
     ) -> None:
         self._context, self._task, self._play, self._host, self._base = context, task, play, host, base
         self._item_vars, self._loop_state, self._register, self._on_retry = item_vars, loop_state, register, on_retry
-        self._gate, self._named_by_data = gate, False
+        self._gate, self._named_by_data, self._unexpected_facts = gate, False, set[str]()
         self._when_checked, self._outcome = private is not None, ItemOutcome({}, private=bool(private))
         self._delegate_variables: dict[str, Any] | None = None
         self._arguments: Mapping[str, Any] | None = None  # rendered for the first attempt, the same for all
@@ -418,7 +418,7 @@ class ItemRun:
         keeps_invocation = await evaluate(_keeps_invocation, templar, context.settings)  # fail before the action runs
         self._outcome.diff = diff
         self._check_background(background)
-        unexpected_facts: set[str] = set()
+        self._unexpected_facts = set[str]()
         remote = self._remote_for(
             RemoteRequest(
                 owner=self._host,
@@ -434,7 +434,7 @@ class ItemRun:
                 gate=self._gate,
                 lost=self._loop_state.lost.get(self._target),
                 named_by_data=self._named_by_data,
-                unexpected_facts=unexpected_facts,
+                unexpected_facts=self._unexpected_facts,
             )
         )
         if may_have_unknown_become(task, context.options, context.settings):
@@ -461,7 +461,7 @@ class ItemRun:
         result = outcome.add_standard_keys(answer)
         if not keeps_invocation:
             result.pop("invocation", None)
-        await self._take_facts(call, result, unexpected_facts)
+        await self._take_facts(call, result, self._unexpected_facts)
         return result
 
     def _remote_for(self, request: RemoteRequest) -> Remote:
