@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import tempfile
 import time
 from dataclasses import FrozenInstanceError
 from typing import Any
@@ -93,3 +94,25 @@ def test_reporters_get_no_values_of_a_task_under_no_log() -> None:
 
 def test_the_file_of_a_task_can_be_read_even_if_its_path_holds_a_secret() -> None:
     assert mask_event(TaskStart(name="a", path="/a/site.yml:1:1"), lambda _: "***").path == "/a/site.yml:1:1"
+
+
+def test_a_value_that_breaks_a_reporter_is_left_out(tmp_path: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
+    shown: list[Any] = []
+
+    class Fragile(Reporter):
+        def item_ended(self, event: Any) -> None:
+            shown.append((event.item.result["failed"], len(event.item.result.get("odd", ""))))
+
+        def host_ended(self, event: Any) -> None:
+            shown.append((event.result.result["failed"], len(event.result.result.get("odd", ""))))
+
+        def warned(self, event: Any) -> None:
+            shown.append(event.diagnostic.message)
+
+    announcer, values = Announcer(Fragile()), {"failed": True, "odd": 5}
+    announcer.item_ended(ItemResult(host="h", task_id=7, result=values), action="ping")
+    announcer.host_ended(TaskResult(host="h", task_id=7, result=values), action="ping")
+    assert "internal error in pyplay: TypeError" in shown[0]
+    assert shown[1:] == [(True, 0), (True, 0)]
+    assert len(list(tmp_path.iterdir())) == 1

@@ -10,6 +10,7 @@ import os
 from time import time
 from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.no_log import redact_item_result, redact_task_result
 from pyplay.report.events import (
     Event,
@@ -39,9 +40,12 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.diagnostics.model import Diagnostic
     from pyplay.playbook.model import Task
     from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
+
+_BUGS = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
+"""What a reporter may raise for a value that it did not expect. Hosts choose values, and must not end the run."""
+_NOT_SHOWN = "(not shown)"
 
 
 class Announcer:
@@ -51,7 +55,7 @@ class Announcer:
     """
 
     def __init__(self, reporter: Reporter, tasks: Mapping[int, Task] | None = None, *, detailed: bool = False) -> None:
-        self._reporter, self._detailed = reporter, detailed
+        self._reporter, self._detailed, self._has_met_bug = reporter, detailed, False
         self._tasks: Mapping[int, Task] = {} if tasks is None else tasks
         self._run = self._play = self._task = Subject(os.urandom(8).hex())
 
@@ -90,17 +94,33 @@ class Announcer:
         """Announce the result of a loop item or of an `until` attempt."""
         if item.private:
             item = redact_item_result(item)
-        self._reporter.item_ended(
-            ItemEnd(time=time(), subject=self._subject_of(item.task_id), item=item, action=action)
-        )
+        event = ItemEnd(time=time(), subject=self._subject_of(item.task_id), item=item, action=action)
+        try:
+            self._reporter.item_ended(event)
+        except _BUGS as error:
+            self._report_bug(error)
+            self._reporter.item_ended(replace(event, item=replace(redact_item_result(item), label=_NOT_SHOWN)))
 
     def host_ended(self, result: TaskResult, *, action: str) -> None:
         """Announce the result of a task on a host."""
         if result.private:
             result = redact_task_result(result)
-        self._reporter.host_ended(
-            HostEnd(time=time(), subject=self._subject_of(result.task_id), result=result, action=action)
-        )
+        event = HostEnd(time=time(), subject=self._subject_of(result.task_id), result=result, action=action)
+        try:
+            self._reporter.host_ended(event)
+        except _BUGS as error:
+            self._report_bug(error)
+            self._reporter.host_ended(replace(event, result=redact_task_result(result)))
+
+    def _report_bug(self, error: Exception) -> None:
+        """Warn that a result could not be shown. Only the first such bug is reported, since each saves a file."""
+        from pyplay.diagnostics.bugs import describe_crash  # noqa: PLC0415  # only needed after a bug
+
+        if not self._has_met_bug:
+            self._has_met_bug = True
+            message, advice = describe_crash(error)
+            text = f"a result is shown without its values: {message}"
+            self.warn(Diagnostic("result-not-shown", text, help=advice, severity=Severity.WARNING))
 
     def job_asked(self, report: JobReport) -> None:
         """Announce the status of an async task."""
