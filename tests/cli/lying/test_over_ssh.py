@@ -519,3 +519,45 @@ def test_a_machine_that_withholds_its_id_gets_no_intents(site: Site, name: str) 
     site.lie("result['_machine'] = ['id', 'key']")
     assert site("plan site.yml -l demo1").code in (0, 2)
     assert path.name not in site("ledger list").out
+
+
+SHARED_ACTIONS = """
+- queue: {name: a, server: mq}
+  throttle: 1
+  lifecycle:
+    action_trigger:
+    - events: [before_destroy]
+      actions: [command: "touch ~/left-{{ inventory_hostname }}", shell: "echo >> {{ playbook_dir }}/once"]
+"""
+
+
+def share_a_queue(site: Site) -> None:
+    """Record one resource at an endpoint for both hosts. `demo1` is the first to claim it, so it makes the removal."""
+    site.pyplay.write({"resources.yml": REMOVABLE_QUEUE})
+    site.tasks(indent(SHARED_ACTIONS, "  "))
+    site.lie("pass")
+    assert site("site.yml", PYPLAY_LEDGER="always").code == 0
+
+
+@pytest.mark.parametrize("by", ["destroy", pytest.param("a saved plan", marks=pytest.mark.slow)])
+def test_a_destroy_action_runs_on_its_own_host_if_the_resource_is_shared(site: Site, by: str) -> None:
+    share_a_queue(site)
+    site.tasks("  - meta: noop")
+    for command in (
+        ["destroy site.yml --auto-approve"] if by == "destroy" else ["plan site.yml --prune -o p", "apply p"]
+    ):
+        assert site(command).code == 0
+    for home in (site.lying, site.honest):
+        (left,) = home.glob("left-*")
+        left.unlink()
+        assert left.name == f"left-{home.name}"
+    assert (site.pyplay.root / "once").read_text() == "\n"
+
+
+@pytest.mark.slow
+def test_another_machine_gets_no_action_for_a_shared_resource(site: Site) -> None:
+    share_a_queue(site)
+    as_demo1(site)
+    assert "demo2 may now be another machine" in site("destroy site.yml --auto-approve").out
+    (site.lying / "left-demo1").unlink()
+    assert not site.heard("left-demo2")

@@ -1,11 +1,14 @@
 """Attach the lifecycle actions `before_destroy` and `after_destroy` to the removals of resources.
 
 The actions come from the ledger. They are stored in a *claim*, the record that a task manages a resource.
+
+Several machines may claim one resource at an endpoint, but only the first removes it. An action holds one host's
+data and secrets, so it runs on the machine of its own claim.
 """
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.model import ON_DESTROY, Claim
 from pyplay.plan.removals.model import Fate, Removal
@@ -13,7 +16,10 @@ from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Mapping, Sequence
+
+OWNER = "owner"
+"""In an action of a `Removal`: the resource's key and the action's claim, if another machine makes the removal."""
 
 
 def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[Removal]:
@@ -33,8 +39,20 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
         if not is_map(actions):
             result[first] = replace(result[first], fate=Fate.FAIL, reason="its actions are encrypted with another key")
             continue
-        before = [action for action in actions.get("before", ()) if action not in result[first].before]
-        result[first] = replace(result[first], before=(*result[first].before, *before))
-        after = [action for action in actions.get("after", ()) if action not in result[last].after]
-        result[last] = replace(result[last], after=(*result[last].after, *after))
+        before = _extended(result[first].before, actions.get("before", ()), claim, result[first])
+        result[first] = replace(result[first], before=before)
+        after = _extended(result[last].after, actions.get("after", ()), claim, result[last])
+        result[last] = replace(result[last], after=after)
     return result
+
+
+def _extended(
+    present: Sequence[Mapping[str, Any]], actions: Iterable[Mapping[str, Any]], claim: Claim, removal: Removal
+) -> tuple[Mapping[str, Any], ...]:
+    """Return `present` with the `actions` of `claim` added. An action that several claims share runs only once."""
+    known = [{name: value for name, value in action.items() if name != OWNER} for action in present]
+    is_elsewhere = (claim.machine, claim.binding) != (removal.claim.machine, removal.claim.binding)
+    owner = {OWNER: (removal.key, claim)} if is_elsewhere else {}
+    return *present, *(
+        action if action["delegate"] else {**action, **owner} for action in actions if action not in known
+    )

@@ -12,11 +12,12 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol, TypeAlias, cast
 
 from pyplay.connection.peer import Peer, host_key_of
-from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.ledger.codec import dumps
 from pyplay.ledger.documents import MACHINE
-from pyplay.ledger.machines import bindings_of, is_reached
+from pyplay.ledger.machines import bindings_of, is_reached, may_use
 from pyplay.ledger.model import ENVIRONMENT
+from pyplay.plan.removals.actions import OWNER
 from pyplay.playbook.model import Task
 from pyplay.resources.observation import request
 from pyplay.source.shapes import is_list
@@ -32,6 +33,7 @@ from pyplay.workers.task.task_run import NO_GATE, RunMode, TaskGate, TaskRun
 if TYPE_CHECKING:
     from pyplay.actions.base import Remote
     from pyplay.ledger.base import Ledger
+    from pyplay.ledger.model import Claim, Key
     from pyplay.shipping.client import RunnerClient
     from pyplay.shipping.result import CallResult
     from pyplay.shipping.session import ModuleCall
@@ -211,14 +213,21 @@ class VisitAccess:
         known = ledger.document(MACHINE, action["delegate"]).body
         return action["dialled"] in bindings_of(known) and is_reached(known, sighting_of(await remote.reach(), {}))
 
+    async def _is_same_owner(self, key: Key, claim: Claim, ledger: Ledger) -> bool:
+        """Whether the name of the machine that has reported `claim` still leads to it."""
+        seen = await VisitAccess(self._context, self._task, self._host, claim.machine).identify(claim.route)
+        return may_use(ledger.document(MACHINE, claim.machine).body, seen, key, claim)
+
     async def act(self, action: Mapping[str, Any], ledger: Ledger) -> str:
         """Run a recorded action, and return its error message, or "". Its strings are not rendered again."""
+        target = action["delegate"] or (action[OWNER][1].machine if OWNER in action else self._machine)
         try:
+            if OWNER in action and not await self._is_same_owner(action[OWNER][0], action[OWNER][1], ledger):
+                return f"the action '{action['name']}' was not run: {target} may now be another machine"
             if "dialled" in action and not await self._is_same_delegate(action, ledger):
                 return f"the action '{action['name']}' was not run: its delegate may now be another machine"
-        except HostUnreachable:
-            return f"the action '{action['name']}' failed: its delegate is unreachable"
-        target = action["delegate"] or self._machine
+        except (HostUnreachable, BecomeError, RunnerError):
+            return f"the action '{action['name']}' failed: {target} is unreachable"
         task = replace(
             self._task,
             action=action["module"],
