@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import pickle
+import random
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -17,11 +18,12 @@ from ledger_rows import FILE, ledger_at, report
 from pyplay.ledger.base import Batch
 from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
 from pyplay.ledger.locks import WORKSPACE, Locks
-from pyplay.ledger.model import IDENTITY, Claim, Document, Entry, Ownership, Unreadable
+from pyplay.ledger.model import IDENTITY, Claim, Document, Entry, Key, Ownership, Unreadable
 from pyplay.ledger.store import dump
 from pyplay.ledger.store.schema import MIGRATIONS, migrate
 from pyplay.ledger.store.sqlite import check_local
 from pyplay.ledger.writer import Writer
+from pyplay.source.shapes import is_scope_name
 
 if TYPE_CHECKING:
     from pyplay.ledger.store.sql import SqlLedger
@@ -192,3 +194,11 @@ def test_a_bad_location_is_explained_without_its_password(location: str) -> None
     with pytest.raises(LedgerError) as raised:
         ledger_at(location).lineage()
     assert "hunter2" not in str(raised.value)
+
+
+def test_the_longest_names_fit_into_an_index(ledger: SqlLedger) -> None:
+    text = "".join(map(chr, random.Random(1).sample(range(0x20000, 0x2A000), 1000)))  # four bytes each
+    scope = max((text[-length:] for length in range(1, 600) if is_scope_name(text[-length:])), key=len)
+    entry = Entry(key=Key(scope, "k" * 64, text[:400]))
+    ledger.write(Batch(put=[entry]))
+    assert list(ledger.entries(scope)) == [entry.key]
