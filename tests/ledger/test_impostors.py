@@ -125,6 +125,7 @@ contacts = st.builds(
 @example([Contact("web", "x", "x"), Contact("web", "y", "x", worker=1), Contact("web", "x", "x")])
 @example([Contact("web", "y", "x"), "new run", Contact("web", "x", "y"), "new run", Contact("web", "x", "x")])
 @example([Contact("www", "y", "x"), Contact("web", "x", "x"), "web"])
+@example([Contact("web", "x", "x", endpoint="db"), Contact("web", "y", "x"), Contact("web", "x", "x")])
 def test_a_report_is_never_used_on_another_machine(events: list[Contact | str]) -> None:
     with tempfile.TemporaryDirectory() as directory, closing(ledger_at(f"{directory}/ledger.db")) as ledger:
         site = Site(ledger)
