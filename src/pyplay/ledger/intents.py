@@ -112,14 +112,15 @@ def _completed_changes(
         sorted(intents, key=lambda record: first[record.entry.key]), lambda record: record.entry.key
     ):
         planned, entry, after = list(group), entries.get(key), observed[key]
-        intent = planned[0]
-        if entry is not None and entry.run > intent.entry.run:
-            continue
-        before = entry.attributes if entry is not None and entry.run == intent.entry.run else intent.before
         matching = [
             record for record in planned if _matches_intent(record.entry.attributes, after, edited=key.id in edited)
         ]
-        if matching and _differs(before, after):
+        if not matching or (entry is not None and entry.run > planned[0].entry.run):
+            continue
+        claim = matching[0].entry.claims[0]
+        intent = next(record for record in planned if record.entry.claims[0].may_speak_for(claim))
+        before = entry.attributes if entry is not None and entry.run == intent.entry.run else intent.before
+        if _differs(before, after):
             change = Change.CREATE if before is None else Change.REMOVE if after is None else Change.UPDATE
             resource = Resource(
                 id=key.id,
@@ -131,7 +132,7 @@ def _completed_changes(
                 kept=_undo_data(ledger, intent, matching, after),
             )
             tainted = any(record.entry.tainted for record in planned)
-            yield Report(key=key, claim=matching[0].entry.claims[0], resource=resource, tainted=tainted)
+            yield Report(key=key, claim=claim, resource=resource, tainted=tainted)
 
 
 def _undo_data(

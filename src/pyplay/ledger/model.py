@@ -138,6 +138,10 @@ class Claim:
         name = "" if user == "root" else str(user)
         return "(secret)" if name and self.secret else name
 
+    def may_speak_for(self, other: Claim) -> bool:
+        """Whether what this claim's user reports may be recorded as a report of `other`."""
+        return self.limited_user in ("", other.limited_user)
+
     @property
     def claimant(self) -> tuple[str, str, str, str]:
         """The identity of the claiming task and item. A resource has one claim per claimant."""

@@ -148,13 +148,21 @@ class Writer:
             if previous is not None and previous.run == self._run:  # `undo` needs these only from the first change
                 record = replace(record, entry=replace(record.entry, original=None), previous=None)
             batch.changes.append(record)
-        if user and (resource.changes or _has_new_attributes(previous, entry)):
-            is_first = entry.ownership not in (Ownership.OBSERVED, previous and previous.ownership)
-            older = self._read_undo_data(entry.kept, batch)
-            if (older or not entry.kept) and "lost" not in older:  # otherwise it cannot be decrypted, and must stay
-                merged = merge_undo_data(older, _credit(user, previous, entry, is_first=is_first))
-                entry = replace(entry, kept=store_undo_data(self._ledger.codec, merged, entry.secret, batch))
-        return entry
+        return self.credited(user, previous, entry, batch, changes=resource.changes) if user else entry
+
+    def credited(self, user: str, previous: Entry | None, entry: Entry, batch: Batch, *, changes: bool) -> Entry:
+        """Return `entry` with a note that it has become so through the word of `user`, a `Claim.limited_user`.
+
+        `changes` is true if that user has reported a change. A removal does not trust such an entry with more rights.
+        """
+        if not user or not (changes or _has_new_attributes(previous, entry)):
+            return entry
+        older = self._read_undo_data(entry.kept, batch)
+        if (entry.kept and not older) or "lost" in older:  # it cannot be decrypted, and must stay
+            return entry
+        is_first = entry.ownership not in (Ownership.OBSERVED, previous and previous.ownership)
+        merged = merge_undo_data(older, _credit(user, previous, entry, is_first=is_first))
+        return replace(entry, kept=store_undo_data(self._ledger.codec, merged, entry.secret, batch))
 
     def _stays_tainted(self, entry: Entry, report: Report) -> bool:
         """Whether a tainted entry stays tainted after a successful `report`.

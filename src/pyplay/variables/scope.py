@@ -137,6 +137,8 @@ class VariableScope:
     def set_by_playbook(self, names: AbstractSet[str]) -> set[str]:
         """Return the subset of `names` for which the playbook overrides the inventory. Extra variables do not count."""
         overridden = self.above_facts(names)
+        if self.name in self.manager.store.changed_by_add_host:
+            overridden |= self.manager.store.changed_by_add_host[self.name] & names
         return overridden and overridden - self.manager.extra_vars.keys()
 
     def names(self) -> Iterator[str]:

@@ -103,6 +103,7 @@ class Store:
         self._pending: dict[tuple[str, str], list[LogEntry]] = {}
         self._unprefixed_facts: dict[str, dict[str, Any]] = {}
         self.used: set[str] = set()  # the layers that have been written to
+        self.changed_by_add_host: dict[str, set[str]] = {}  # by host that already existed: its new variables
         self._lock = threading.RLock()  # templates render in threads; only one of them may decode pending entries
 
     # writing
@@ -120,6 +121,10 @@ class Store:
                 self._layers[layer].clear()
             self._pending = {key: entries for key, entries in self._pending.items() if key[0] not in play_layers}
         elif self._inventory is not None:
+            if (added := delta.values.get("add_host")) and (host := self._inventory.hosts.get(added["name"])):
+                variables: Mapping[str, Any] = added.get("vars") or {}
+                changed = (name for name in variables if variables[name] != host.vars.get(name))
+                self.changed_by_add_host.setdefault(host.name, set()).update(changed)
             change_inventory(self._inventory, delta.values)
 
     def follow(self, log: LogReader) -> None:

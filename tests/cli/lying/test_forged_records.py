@@ -81,6 +81,30 @@ def test_root_deletes_nothing_that_another_user_claims_to_have_created(pyplay: C
     assert (pyplay.root / "victim").read_text() == "good"
 
 
+def make_app_say(pyplay: CommandLine, mode: str) -> None:
+    """Make the lying Python report that `victim` has this `mode`, and needs no change."""
+    state = {"type": "file", "mode": mode}
+    said = {"kind": "path", "id": f"{pyplay.root}/victim", "change": "none", "before": state, "after": state}
+    pyplay.write({"home/lies.py": f"def lie(result):\n result['_resources'] = [{said!r}]\n"})
+
+
+@pytest.mark.parametrize(("through", "command"), [("a task", "undo last"), ("accepted drift", "destroy site.yml")])
+def test_root_restores_no_mode_that_another_user_observed(pyplay: CommandLine, command: str, through: str) -> None:
+    forge(pyplay)
+    victim = pyplay.root / "victim"
+    victim.write_text("good")
+    victim.chmod(0o644)
+    of_root = f"- copy: {{dest: '{victim}', content: good}}\n"
+    make_app_say(pyplay, "4777" if through == "a task" else "0644")
+    record(pyplay, of_root + f"- {{copy: {{dest: own, content: a, mode: '0644'}}, {AS_APP}}}")
+    if through == "accepted drift":
+        make_app_say(pyplay, "4777")
+        assert "4777" in pyplay("drift", "--accept", "-eansible_python_interpreter=./python").out
+    record(pyplay, of_root.replace("good}", "new}"))
+    pyplay(*command.split(), "--auto-approve")
+    assert victim.stat().st_mode & 0o7777 == 0o644
+
+
 def share(pyplay: CommandLine, mode: int, root_sets: str) -> Path:
     """Let root and then the file's owner manage an existing file, and return its path."""
     if os.geteuid():

@@ -561,3 +561,9 @@ def test_another_machine_gets_no_action_for_a_shared_resource(site: Site) -> Non
     assert "demo2 may now be another machine" in site("destroy site.yml --auto-approve").out
     (site.lying / "left-demo1").unlink()
     assert not site.heard("left-demo2")
+
+
+def test_a_user_that_add_host_chose_for_a_known_host_is_recorded(site: Site) -> None:
+    site.tasks("  - add_host: {name: demo2, ansible_user: chosen}\n  - copy: {dest: ~/added, content: a}")
+    assert site("site.yml -l demo2", PYPLAY_LEDGER="always").code == 0
+    assert '"ansible_user":"chosen"' in site("ledger show */added --json").out.replace(" ", "")

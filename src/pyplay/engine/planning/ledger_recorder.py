@@ -152,8 +152,9 @@ class LedgerRecorder(MachineTracker):
                 self.awaited[entry.key] = entry.claims[0]
 
     def _queue_report(self, report: Report) -> None:
-        if report.key in self.awaited and report.claim.module.endswith("async_status"):
-            report = replace(report, claim=replace(self.awaited[report.key], binding=report.claim.binding), blob=b"")
+        job = self.awaited.get(report.key)
+        if job and report.claim.module.endswith("async_status") and report.claim.may_speak_for(job):
+            report = replace(report, claim=replace(job, binding=report.claim.binding), blob=b"")
         self._pending_reports.append(report)
         if report.resource.changes:
             self.changed += 1

@@ -23,6 +23,7 @@ from pyplay.ledger.locks import describe, is_dead, scope_lock
 from pyplay.ledger.machines import known_machines
 from pyplay.ledger.model import Entry, Ownership, Unreadable
 from pyplay.ledger.shown import attributes_of
+from pyplay.ledger.writer import Writer
 from pyplay.plan.model import CONTROLLER
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.ledger.survey import SECRET, LedgerSurvey, SurveyResult, deciding_claim
@@ -108,7 +109,7 @@ def _machine_report(
             "reason": "this name now belongs to another machine, so its entries no longer apply",
         }
         scopes = [scope for scope in scopes if scope != answer.machine]
-    batch = Batch(durable=True)
+    batch, writer = Batch(durable=True), Writer(ledger, "")
     entries = (entry for scope in scopes for entry in ledger.entries(scope).values() if entry.key in answer.versions)
     for entry in sorted(entries, key=lambda entry: entry.shown):
         observed = own_attributes(answer.observed.get(entry.key))
@@ -116,7 +117,10 @@ def _machine_report(
         names = drifted_attributes(entry, observed) if comparable else []
         if names or (comparable and entry.key in answer.unmet and not entry.accepted):
             report["drifted"].append(_describe_drift(entry, observed, names))
-            batch.put.append(_with_drift_accepted(entry, observed, names))
+            if accepts:
+                user = claim.limited_user if (claim := deciding_claim(entry, None)) else ""  # who has observed it
+                accepted = _with_drift_accepted(entry, observed, names)
+                batch.put.append(writer.credited(user, entry, accepted, batch, changes=False))
         elif reason := _reason_not_probed(entry, answer):
             report["not_probed"].append({**_describe_resource(entry), "reason": reason})
         else:

@@ -110,6 +110,9 @@ class LedgerSurvey:
                 pairs = [
                     (each.entry, each.entry.claims[0]) for each in intents.read(ledger, ledger.document(INTENT, scope))
                 ]
+                # If root has an intent for a resource, no other user is asked about it.
+                of_root = {entry.key for entry, claim in pairs if not claim.limited_user}
+                pairs = [(entry, claim) for entry, claim in pairs if not (claim.limited_user and entry.key in of_root)]
             else:
                 entries = filter(self._is_covered, ledger.entries(scope).values())
                 pairs = [(entry, deciding_claim(entry, self.stack)) for entry in entries]

@@ -113,6 +113,10 @@ class RemovalVisit:
             # For a path, the host checks that it belongs to the user who claims to have created it.
             return claim.route if is_path or not _other_creator(removal, kept) else None
         users = set(kept.get("users", ()))
+        if removal.entry.kept not in ("", *removal.kept):  # `undo` uses attributes that earlier runs have recorded
+            earlier = json.loads(self._ledger.content(removal.entry.kept) or "{}")
+            users.update(earlier.get("users", ()))
+            kept = {**kept, "owners": [*kept.get("owners", ()), *earlier.get("owners", ())]}
         if "owners" in kept and (not is_path or _may_be_set_id(_item(removal, kept)["former"] or {})):
             users.update(kept["owners"])
         if users <= _users_in_control(claim):
