@@ -188,3 +188,11 @@ def test_the_cause_of_a_change_whose_module_reports_no_previous_state(*, same_ar
     change = report("task", {}, {"type": "rsa"})
     entry = apply_report(None, change, "run", 1)
     assert cause_of(entry, change.resource, same_arguments=same_arguments) == cause
+
+
+def test_a_report_about_an_endpoint_alters_no_other_entry_there(ledger: SqlLedger) -> None:
+    Writer(ledger, "run").write([report("a", None, A)])
+    edit = report("b", None, {}, Key("web1", "queue", "q"), endpoint="web1", writes=(FILE.identity,), edit=("A", "B"))
+    removal = report("c", {"type": "directory"}, None, Key("web1", "queue", "/etc"), endpoint="web1")
+    Writer(ledger, "run").write([edit, removal])
+    assert ledger.entries("web1")[FILE].attributes == A

@@ -42,9 +42,12 @@ def store_undo_data(codec: Codec, undo_data: Mapping[str, Any], secret: Sequence
 
 
 def file_of(report: Report) -> Key | None:
-    """If `report` is about a changed part of a file, such as a line, return the file's key. Otherwise None."""
+    """If `report` is about a changed part of a file, such as a line, return the file's key. Otherwise None.
+
+    A report about an endpoint affects no other entry, because that entry may be another host's.
+    """
     resource = report.resource
-    is_part = resource.changes and resource.writes and resource.edit
+    is_part = resource.changes and resource.writes and resource.edit and not resource.endpoint
     return Key(report.key.scope, "path", resource.writes[0]) if is_part else None
 
 
@@ -225,7 +228,8 @@ def _has_new_attributes(previous: Entry | None, entry: Entry) -> bool:
 
 
 def _removes_tree(resource: Resource) -> bool:
-    return resource.change is Change.REMOVE and (resource.before or {}).get("type") == "directory"
+    is_directory = (resource.before or {}).get("type") == "directory"
+    return resource.change is Change.REMOVE and is_directory and not resource.endpoint
 
 
 def _place(key: Key) -> str:
