@@ -6,6 +6,7 @@ Source: the settings retry_files_enabled and retry_files_save_path; name and for
 from __future__ import annotations
 
 import os
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
@@ -34,6 +35,9 @@ class RetryFiles:
             message = f"the retry file leaves out {patterns[0]!r:.100}, since it would be read as a pattern"
             self._warn(Diagnostic("retry-file", message, severity=Severity.WARNING))
         try:
+            if len(patterns) == len(hosts):  # an empty file would select all hosts, and an old one the wrong ones
+                Path(path).unlink(missing_ok=True)
+                return
             os.makedirs(os.path.dirname(path), exist_ok=True)  # noqa: PTH103, PTH120  # str paths
             with open(path, "w") as file:  # noqa: PTH123  # str paths
                 file.writelines(f"{host}\n" for host in hosts if _is_literal(host))
