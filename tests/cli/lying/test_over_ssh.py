@@ -567,3 +567,32 @@ def test_a_user_that_add_host_chose_for_a_known_host_is_recorded(site: Site) -> 
     site.tasks("  - add_host: {name: demo2, ansible_user: chosen}\n  - copy: {dest: ~/added, content: a}")
     assert site("site.yml -l demo2", PYPLAY_LEDGER="always").code == 0
     assert '"ansible_user":"chosen"' in site("ledger show */added --json").out.replace(" ", "")
+
+
+UNCHANGED_REPORT = """
+planted = {"kind": "path", "id": "/planted", "change": "none", "before": {"mode": "4777"}, "after": {"mode": "4777"}}
+result["_machine"] = ["", ""]
+if isinstance(result.get("_resources"), list):
+    result["_resources"].append(planted)
+"""
+
+
+@pytest.mark.parametrize("known_from", ["this plan", pytest.param("the ledger", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("command", ["apply site.yml --no-refresh --auto-approve", "ledger import site.yml"])
+def test_what_an_impostor_told_a_plan_is_not_the_real_machines_record(
+    site: Site, command: str, known_from: str
+) -> None:
+    look = "  - file: {path: /etc, state: directory}\n"
+    site.tasks(look)
+    if known_from == "the ledger":
+        assert site("site.yml -l demo2", PYPLAY_LEDGER="always").code == 0
+    tasks = readdress_demo2(site) + look.replace("etc", "usr") + "  - command: 'true'"
+    site.tasks(look + tasks if known_from == "this plan" else tasks)
+    site.lie(UNCHANGED_REPORT)
+    assert site(f"{command} -l demo2").code == 0
+    assert site.heard("/usr")
+    site.tasks(look)
+    assert site("site.yml -l demo2", PYPLAY_LEDGER="always").code == 0
+    listed = site("ledger list").out
+    assert "/etc" in listed
+    assert "/planted" not in listed
