@@ -144,7 +144,7 @@ X = Contact("web", "x", "x")
 @pytest.mark.parametrize("is_first", [True, False])
 def test_the_workers_need_no_write_to_keep_an_impostor_apart(ledger: SqlLedger, says: str, *, is_first: bool) -> None:
     site, impostor = Site(ledger), Contact("web", "y", says, worker=1)
-    site.recorder._last_write = float("inf")  # pyright: ignore[reportPrivateUsage]  # as in a run's first half second
+    site.recorder._last_write = float("inf")  # as in a run's first half second
     for contact in (impostor, X) if is_first else (X, impostor):
         site.answer(contact)
     assert not ledger.documents(MACHINE)
