@@ -12,7 +12,10 @@ from pyplay.engine.failed_hosts import without
 from pyplay.engine.iterator import PlayIterator
 from pyplay.engine.render import Renderer
 from pyplay.engine.selection import walk
+from pyplay.engine.state import Phase
+from pyplay.playbook.model import TaskKind
 from pyplay.playbook.tags import matches
+from pyplay.source.text import Trusted, may_be_evaluated
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -60,6 +63,7 @@ class Batch:
         self._unlisted: set[str] = set()
         self.forces_handlers = forces_handlers
         self._cleared: set[str] = set()  # failed hosts whose errors were cleared
+        self._included_by: dict[int, Task] = {}  # by task id
 
     def is_selected(self, task: Task) -> bool:
         """Whether --tags, --skip-tags and --target select `task`."""
@@ -77,9 +81,36 @@ class Batch:
         """
         return self.renderer.may_be_set(task, "no_log", host, default=self.context.settings.no_log)
 
-    def define(self, blocks: Iterable[Block]) -> None:
-        """Send the definitions of the tasks in `blocks` to the workers."""
+    def has_others(self, hosts: Iterable[str]) -> bool:
+        """Whether a host of the batch other than `hosts` is still in the run."""
+        return not self.context.failed_hosts.out_of_run.union(hosts).issuperset(self.hosts)
+
+    def was_led_by_data(self, task: Task, host: str) -> bool:
+        """Whether the facts or results of `host` may have led it to `task`. Call this only after an error.
+
+        A mistake in such a task must fail only that host. Otherwise a host could end the run by choosing a branch that
+        no honest host takes.
+        """
+        state = self.iterator.state(host)
+        if state.in_handlers or any(frame.phase is Phase.RESCUE for frame in state.frames):
+            return True
+        if self.context.changes.was_regrouped(host):
+            return True
+        step: Task | None = task
+        while step is not None:
+            raws = [_as_template(condition) for condition in step.when if may_be_evaluated(condition)]
+            if step.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE):
+                raws += [*step.args.values(), step.apply]
+            if self.renderer.reads_data((*raws, step.loop), host, step):
+                return True
+            step = self._included_by.get(step.id)
+        return False
+
+    def define(self, blocks: Iterable[Block], include: Task | None = None) -> None:
+        """Send the definitions of the tasks in `blocks` to the workers. `include` is the task that loaded them."""
         tasks = list(walk(blocks))
+        if include is not None:
+            self._included_by.update((task.id, include) for task in tasks)
         if tasks:
             self.context.pool.define(tasks)
 
@@ -210,3 +241,8 @@ class Batch:
             return remaining
         staying, in_batch = set(remaining), set(self.hosts)
         return [host for host in self.play_hosts if host in staying or (host not in in_batch and host not in gone)]
+
+
+def _as_template(condition: Trusted) -> Any:
+    """Return a template that reads the same variables as `condition`."""
+    return condition if condition.lstrip().startswith(("{{", "{%")) else Trusted(f"{{{{ {condition} }}}}")

@@ -119,6 +119,10 @@ class InventoryChanges:
         self._record_change(host, {"add_group": change})
         return changed
 
+    def was_regrouped(self, host: str) -> bool:
+        """Whether `group_by` has put `host` in a group, so that its facts may have chosen its group variables."""
+        return any(name == host and "add_group" in change for name, change in self.applied_changes)
+
     def _check_group_count(self, host: str, new_groups: Sequence[str]) -> None:
         existing = self.inventory.hosts.get(host)
         if len(existing.groups if existing else ()) + len(new_groups) > MAX_GROUPS:

@@ -20,7 +20,7 @@ from pyplay.playbook.unused_plugins import late_plugins, unused_plugins
 from pyplay.report.events import CENSORED_ITEM
 from pyplay.source import outside
 from pyplay.source.booleans import read_boolean
-from pyplay.source.text import Trusted, may_be_evaluated, origin_of
+from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -175,7 +175,7 @@ class Includes:
             chosen = blocks if in_handlers else select(blocks, self._batch.is_selected)
             # Workers receive a role only as an attribute of its tasks. If tags have removed all of them, the task that
             # marks the end of the role still has to be sent.
-            self._batch.define([*chosen, *(block for block in blocks if block.ends_role and not in_handlers)])
+            self._batch.define([*chosen, *(block for block in blocks if block.ends_role and not in_handlers)], task)
             group.block = Block(tasks=list(chosen))
         for host, diagnostics in missing.items():  # the task fails once, however many loop items are missing
             self._results.fail(task, host, MissingIncludeError(list(dict.fromkeys(diagnostics))), count_as_failed=True)
@@ -188,12 +188,8 @@ class Includes:
         """
         if isinstance(error, MissingIncludeError):
             return True
-        if self._batch.context.failed_hosts.out_of_run.union(hosts).issuperset(self._batch.hosts):
-            return False
         is_cycle = error.diagnostics[0].code == "include-cycle"  # a retry that never succeeds, for example
-        conditions = [Trusted(f"{{{{ {text} }}}}") for text in task.when if may_be_evaluated(text)]
-        raws = (*task.args.values(), task.loop, task.apply, *conditions)
-        return is_cycle or self._batch.renderer.reads_data(raws, hosts[0], task)
+        return self._batch.has_others(hosts) and (is_cycle or self._batch.was_led_by_data(task, hosts[0]))
 
     def _load_blocks(self, task: Task, group: _IncludeGroup) -> list[Block]:
         call = group.call

@@ -160,19 +160,18 @@ class Results:
             self._context.stats.add_custom(result.host, call)
 
     def _fail_on_unknown_handler(self, task: Task, result: TaskResult) -> TaskResult:
-        """Return a failure if the host's data made the task notify an unknown handler. Otherwise return `result`.
+        """Return a failure if the host's data led it to notify an unknown handler. Otherwise return `result`.
 
         An unknown handler normally ends the whole run. One host's data must not be able to cause that.
         """
         batch = self._batch
         for name in result.notify:
-            if (
-                batch.handlers.has_handler(name)
-                or name in task.notify
-                or not self._context.settings.error_on_missing_handler
-            ):
+            if batch.handlers.has_handler(name) or not self._context.settings.error_on_missing_handler:
                 continue
-            if batch.renderer.reads_data((*task.notify, task.loop), result.host, task):
+            is_named_by_data = name not in task.notify and batch.renderer.reads_data(
+                (*task.notify, task.loop), result.host, task
+            )
+            if is_named_by_data or (batch.has_others((result.host,)) and batch.was_led_by_data(task, result.host)):
                 failure = author_failure(
                     task, result.host, batch.handlers.unknown_error(name, notify_origin(task, name))
                 )

@@ -48,14 +48,17 @@ class VarsFiles:
             try:
                 self._read(host)
             except AuthorError as error:
-                names = (name for choices in self._entries for name in choices)
-                if not host or self._needs_unknown_value(error) or not self._renderer.reads_data(names, host):
+                if not host or self._needs_unknown_value(error) or not self._depend_on_data(host):
                     raise
                 for diagnostic in error.with_prefix(f"{host} fails because its vars_files cannot be read:").diagnostics:
                     self._context.reporter.warn(replace(diagnostic, source=""))
                 self._context.stats.failed(host)
                 failed.append(host)
         return failed
+
+    def _depend_on_data(self, host: str) -> bool:
+        names = (name for choices in self._entries for name in choices)
+        return self._context.changes.was_regrouped(host) or self._renderer.reads_data(names, host)
 
     def _needs_unknown_value(self, error: AuthorError) -> bool:
         """Whether `error` occurred during planning, because a file name needs a value that is not known yet."""
