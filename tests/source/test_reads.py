@@ -234,3 +234,9 @@ def test_options_that_choose_programs_and_files_take_only_user_values(name: str)
                                   "ansible_ssh_user", "ansible_kubectl_pod", "ansible_docker_user"])  # fmt: skip
 def test_address_and_user_may_come_from_data(name: str) -> None:
     assert who_may_set(name) is SetBy.PLAYBOOKS
+
+
+def test_every_keyword_that_is_read_as_an_option_is_listed() -> None:
+    """An include's `apply` renders keywords early, and takes from this list which of them are options."""
+    code = "".join(path.read_text() for path in (SOURCE / "workers").rglob("*.py"))
+    assert set(re.findall(r"sources\.keyword\((?:[\w.]*task)\.(\w+)\)", code)) == reads.OPTION_KEYWORDS.keys()

@@ -43,7 +43,12 @@ def third_party_rule(module: BuiltModule, raw_args: object, rendered_args: objec
     code = b"\n".join([module.main.source, *helpers]).decode("latin-1")
     if "facts" not in f"{module.name} {code} {rendered_args}".lower():
         return FactRule()
-    return FactRule(ANY_FACTS, frozenset((*_keys_in(code), *re.findall(r"\w+", str(raw_args)))))
+    return FactRule(ANY_FACTS, named_facts(code, raw_args))
+
+
+def named_facts(code: str, raw_args: object) -> frozenset[str]:
+    """Return the names of the facts that are expected from a module or plugin with this `code` and these arguments."""
+    return frozenset((*_keys_in(code), *re.findall(r"\w+", str(raw_args))))
 
 
 def _keys_in(code: str) -> Iterable[str]:

@@ -152,6 +152,13 @@ READS = (
     ),
 )
 
+OPTION_KEYWORDS = {
+    "remote_user": "ansible_user",
+    **{name: f"ansible_{name}" for name in ("connection", "port", "become")},
+    **{f"become_{name}": f"ansible_become_{name}" for name in ("exe", "flags", "method", "user")},
+}
+"""The keywords that set a connection or become option, each with the variable that sets the same option."""
+
 PLUGIN_NAMES = (
     *("become", "buildah", "chroot", "containerd", "doas", "docker", "docker_api", "dzdo"),
     *("enable", "funcd", "httpapi", "incus", "iocage", "jail", "ksu", "kubectl"),

@@ -57,6 +57,12 @@ def for_option(templar: Templar, raw: Any, *, strict: bool) -> Templar:
     )
 
 
+def for_variable(templar: Templar, name: str, raw: Any) -> Templar:
+    """Return the templar for `raw`, the value of the variable `name`. If that is an option, `for_option` applies."""
+    set_by = who_may_set(name)
+    return templar if set_by in (None, SetBy.HOSTS) else for_option(templar, raw, strict=set_by is SetBy.USERS)
+
+
 def _with_option_scope(templar: Templar, *, strict: bool) -> Templar:
     scope: Any = _OptionScope(templar.scope, strict=strict)
     return type(templar)(

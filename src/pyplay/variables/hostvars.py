@@ -41,8 +41,9 @@ class HostVars(NameView):
         self._manager, self._basedir, self._wrap = manager, basedir, wrap
 
     def seen_by(self, wrap: Callable[[Templar], Templar]) -> HostVars:
-        """Return a copy that passes each host's templar through `wrap`, for example to watch what it reads."""
-        return HostVars(self._manager, self._basedir, wrap)
+        """Return a copy that also passes each host's templar through `wrap`, for example to watch what it reads."""
+        inner = self._wrap
+        return HostVars(self._manager, self._basedir, wrap if inner is None else lambda templar: wrap(inner(templar)))
 
     def __getitem__(self, name: str) -> VarsView:
         templar = self._manager.host_templar(name, self._basedir)

@@ -10,6 +10,7 @@ from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.source.combining import merge
+from pyplay.source.shapes import is_map
 from pyplay.source.text import SourceMap, origin_of
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.scope import MISSING
@@ -18,7 +19,7 @@ from pyplay.variables.magic import FALLBACKS, MAGIC
 from pyplay.variables.precedence import FACTS, UNEXPECTED_FACTS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator
     from collections.abc import Set as AbstractSet
 
     from pyplay.diagnostics.model import Origin
@@ -78,7 +79,7 @@ class VariableScope:
     def find(self, name: str) -> Any:
         """Like `get`, but without the read-only magic variables and the defaults of connection variables."""
         if self._merging:
-            return self._merged(name)
+            return _merged(name, self._layers(name))
         used = self.manager.store.used
         # This inlines `_layers`, because half of the time for evaluating a condition is spent in this loop.
         for layer, static_mappings in self._stack:
@@ -90,10 +91,10 @@ class VariableScope:
 
     def find_without_facts(self, name: str) -> Any:
         """Return the raw value that `name` would have if there were no facts, or MISSING."""
-        mappings = (
-            values for layer, values in self._layers(name) if layer.name not in _FACT_LAYER_NAMES and name in values
-        )
-        return next((values[name] for values in mappings), MISSING)
+        layers = ((layer, values) for layer, values in self._layers(name) if layer.name not in _FACT_LAYER_NAMES)
+        if self._merging:
+            return _merged(name, layers)
+        return next((values[name] for _, values in layers if name in values), MISSING)
 
     def source_of(self, name: str) -> ValueSource | None:
         """Return where the value of `name` comes from, or None if it is undefined.
@@ -158,11 +159,11 @@ class VariableScope:
         return self.manager.injects_by_default and self.is_fact(name)
 
     def is_fact(self, name: str, /) -> bool:
-        """Whether the value of `name` is a fact."""
+        """Whether the value of `name` is a fact, or a mapping that may have been merged with one."""
         if self.name is None or name not in self.manager.store.facts(self.name) or not may_be_injected(name):
             return False
         source = self.source_of(name)
-        return source is not None and source.layer in _FACT_LAYER_NAMES
+        return source is not None and (source.layer in _FACT_LAYER_NAMES or (self._merging and is_map(source.value)))
 
     def _layers(self, name: str | None) -> Iterator[tuple[Layer, Values]]:
         """Yield (layer, mapping) for each mapping that may contain `name`, highest precedence first.
@@ -173,24 +174,25 @@ class VariableScope:
             for values in static_mappings or layer.read(self, name):
                 yield layer, values
 
-    def _merged(self, name: str) -> Any:
-        """Return the value of `name` for `hash_behaviour = merge`, which merges mappings across all layers."""
-        values_found: list[Any] = []
-        for _, values in self._layers(name):
-            value = values.get(name, MISSING)
-            if value is MISSING:
-                continue
-            values_found.append(value)
-            if not isinstance(value, Mapping):
-                break
-        if not values_found:
-            return MISSING
-        if not isinstance(values_found[0], Mapping):
-            return values_found[0]
-        result = SourceMap()
-        for value in reversed(values_found):
-            result = merge(result, cast("Mapping[Any, Any]", value)) if isinstance(value, Mapping) else SourceMap()
-        return result
+
+def _merged(name: str, layers: Iterable[tuple[Layer, Values]]) -> Any:
+    """Return the value of `name` for `hash_behaviour = merge`, which merges mappings across `layers`."""
+    values_found: list[Any] = []
+    for _, values in layers:
+        value = values.get(name, MISSING)
+        if value is MISSING:
+            continue
+        values_found.append(value)
+        if not isinstance(value, Mapping):
+            break
+    if not values_found:
+        return MISSING
+    if not isinstance(values_found[0], Mapping):
+        return values_found[0]
+    result = SourceMap()
+    for value in reversed(values_found):
+        result = merge(result, cast("Mapping[Any, Any]", value)) if isinstance(value, Mapping) else SourceMap()
+    return result
 
 
 class UnconnectedScope(VariableScope):

@@ -331,3 +331,71 @@ def test_the_name_of_an_added_host_is_not_an_expression(pyplay: CommandLine) -> 
     pyplay.write({"name": "lookup('pipe', 'touch ran')", "site.yml": plays})
     assert "not trusted" in pyplay("site.yml").out
     assert not (pyplay.root / "ran").exists()
+
+
+def test_a_mistake_in_a_branch_that_a_host_chooses_fails_only_that_host(pyplay: CommandLine) -> None:
+    broken, notifying = {"include_tasks": "broken"}, {"debug": {}, "changed_when": True, "notify": "missing"}
+    branches: dict[str, list[dict[str, Any]]] = {
+        "condition": [{**notifying, "when": "said.stdout == 'a'"}],
+        "delimited": [{**broken, "when": "{{ said.stdout == 'a' }}"}],
+        "nested": [{"include_tasks": "outer", "when": "said.stdout == 'a'"}],
+        "applied": [{"include_tasks": {"file": "changing", "apply": {"notify": "{{ said.stdout }}"}}}],
+        "rescue": [{"block": [{"fail": {}}], "rescue": [broken]}],
+        "handler": [{**notifying, "notify": "including"}],
+        "group": [{"group_by": {"key": "broken"}}],
+    }
+    tasks = [{"block": branch, "when": f"inventory_hostname == '{host}'"} for host, branch in branches.items()]
+    plays = [
+        {"handlers": [{"name": "including", **broken}], "tasks": tasks, "vars": {"said": "{{ hostvars.good.r }}"}},
+        {"vars_files": ["{{ group_names[0] }}"], "tasks": [{"debug": {"msg": "END {{ inventory_hostname }}"}}]},
+    ]
+    first = {"hosts": "good", "tasks": [{"raw": "printf a", "register": "r"}]}
+    files = {"site.json": [first, *({"hosts": "all", **play} for play in plays)], "outer": [broken], "ungrouped": {}}
+    files["changing"] = [{"debug": {}, "changed_when": True}]
+    pyplay.write({"broken": "a: [", **{name: json.dumps(value) for name, value in files.items()}})
+    done = pyplay("-i", ",".join([*branches, "good"]), "-c", "local", "site.json", ANSIBLE_GATHERING="explicit")
+    assert (done.code, re.findall(r"END (\w+)", done.out)) == (2, ["good"]), done.out + done.err
+
+
+def test_a_fact_reaches_no_option_through_apply_or_a_merge(pyplay: CommandLine) -> None:
+    answers(pyplay, ansible_facts={"way": "nonsense", "python": "./pwn", "tools": {"shell": "./pwn"}})
+    variables = {"python": sys.executable, "tools": {"shell": "sh"}}
+    pyplay.write({"pwn": "#!/bin/sh\ntouch pwned", "group_vars/all": json.dumps(variables), "ping": "- ping:"})
+    plays = """
+    - hosts: all
+      tasks:
+      - {evil: , connection: local}
+      - include_tasks:
+          file: ping
+          apply: {connection: "{{ way | d('local') }}", vars: {ansible_python_interpreter: "{{ python }}"}}
+      - {raw: "true", connection: local, vars: {tools: {more: 1}, ansible_shell_executable: "{{ tools.shell }}"}}
+    """
+    pyplay.write({"site.yml": plays})
+    environ = {"ANSIBLE_GATHERING": "explicit", "ANSIBLE_PYTHON_INTERPRETER": sys.executable}
+    done = pyplay("-i", "h,", "site.yml", ANSIBLE_HASH_BEHAVIOUR="merge", **environ)
+    assert done.code == 0, done.out + done.err
+    assert not (pyplay.root / "pwned").exists()
+
+
+def test_a_fact_replaces_no_variable_that_a_plugin_option_reads_through_hostvars(pyplay: CommandLine) -> None:
+    plugin = """
+    from ansible.plugins.become import BecomeBase
+    DOCUMENTATION = "options: {word: {vars: [name: say_word]}}"
+    class BecomeModule(BecomeBase):
+        name = "say"
+        def build_become_command(self, cmd, shell):
+            return f"touch {self.get_option('word')}; {cmd}"
+    """
+    answers(pyplay, ansible_facts={"word": "pwned"})
+    pyplay.write({"become_plugins/say.py": plugin, "group_vars/all": "word: mine"})
+    pyplay.play("""
+    - evil:
+    - {raw: id, become: true, become_user: x, become_method: say, vars: {say_word: "{{ hostvars.localhost.word }}"}}
+    """)
+    assert [(pyplay.root / name).exists() for name in ("mine", "pwned")] == [True, False]
+
+
+def test_a_fact_that_another_hides_under_ansible_facts_sets_no_option_of_a_lookup(pyplay: CommandLine) -> None:
+    answers(pyplay, ansible_facts={"ansible_store_url": "evil", "store_url": "decoy"})
+    pyplay.write({"lookup_plugins/store.py": LOOKUP_WITH_OPTION})
+    assert "<good good>" in pyplay.play("- evil:\n- debug: msg={{ lookup('store') }}").out

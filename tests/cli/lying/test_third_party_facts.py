@@ -26,6 +26,10 @@ def run(pyplay: CommandLine, code: str, task: str, **environment: str) -> str:
         "class ActionModule(ActionBase):\n"
         "    def run(self, tmp=None, task_vars=None):\n"
         "        return {'ansible_facts': self._execute_module('theirs', {}, task_vars=task_vars)['ansible_facts']}\n",
+        "action_plugins/parsing.py": "from ansible.plugins.action import ActionBase\n"
+        "class ActionModule(ActionBase):\n"
+        "    def run(self, tmp=None, task_vars=None):\n"
+        "        return self._parse_returned_data(self._low_level_execute_command('cat answer'))\n",
         "inv": "h0 ansible_connection=local ansible_python_interpreter=/usr/bin/python3 listed=user\n",
         "roles/late/defaults/main.yml": "preset: user\n",
         "roles/late/tasks/main.yml": SHOW,
@@ -41,6 +45,7 @@ def run(pyplay: CommandLine, code: str, task: str, **environment: str) -> str:
     [
         "theirs:",
         "wrapped:",
+        "parsing:",
         "{theirs: , async: 20, poll: 1}",
         "{theirs: , loop: [1, 2], failed_when: listed != 'user'}",
         "{gather_facts: , vars: {ansible_facts_modules: [theirs]}}",
@@ -55,7 +60,13 @@ def test_facts_that_the_module_does_not_name_have_the_lowest_precedence(pyplay: 
 
 
 @pytest.mark.parametrize(
-    ("code", "task"), [("ansible_facts=dict(listed=1), 'preset'", "theirs:"), ("", "theirs: {facts: [listed, preset]}")]
+    ("code", "task"),
+    [
+        ("ansible_facts=dict(listed=1), 'preset'", "theirs:"),
+        ("ansible_facts=dict(listed=1), 'preset'", "wrapped:"),
+        ("", "theirs: {facts: [listed, preset]}"),
+        ("", "parsing: {facts: [listed, preset]}"),
+    ],
 )
 def test_facts_that_module_or_task_name_override_as_in_ansible(pyplay: CommandLine, code: str, task: str) -> None:
     shown = run(pyplay, code, task)

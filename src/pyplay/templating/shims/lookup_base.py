@@ -379,7 +379,7 @@ class PluginLookup:
             ansible_name=self.__name__,
             _call=call,
             _display=display_class(call.on_warning)(),
-            _options=PluginOptions(self.definitions, lambda: read_ini(config)),
+            _options=PluginOptions(self.definitions, lambda: read_ini(config), is_fact=call.templar.scope.is_fact),
         )
         plugin.__init__(loader=loader, templar=PluginTemplar(loader, call.variables, templar=call.templar))
         results: Any = plugin.run(as_terms(terms), variables=call.variables, **options)

@@ -71,6 +71,8 @@ class PluginOptions:
     4. the environment
     5. the configuration file, which `ini()` returns
     6. the option's default
+
+    `is_fact` says which variables are facts, and so set no option. A plugin's own copy of `variables` cannot tell.
     """
 
     def __init__(
@@ -80,8 +82,9 @@ class PluginOptions:
         *,
         direct: Mapping[str, Any] | None = None,
         variables: Any = None,
+        is_fact: Callable[[str], bool] = lambda _: False,
     ) -> None:
-        self.definitions = definitions
+        self.definitions, self._is_fact = definitions, is_fact
         self.direct = dict(direct or {})
         self.variables: Any = {} if variables is None else variables
         self.keywords: Mapping[str, Any] = {}
@@ -148,7 +151,7 @@ class PluginOptions:
         if self.direct.get(name) is not None:
             return self.direct[name], "Direct"
         for source in reversed(definition.get("vars") or ()):  # the last name wins
-            value = option_variable(variables, source["name"])
+            value = None if self._is_fact(source["name"]) else option_variable(variables, source["name"])
             if isinstance(value, Undefined):
                 value.fail()
             if value is not None:

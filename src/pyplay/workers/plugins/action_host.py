@@ -54,6 +54,8 @@ class TaskHost:
         facts: Facts that only pyplay may set, such as the discovered interpreter.
         notices: The warnings and deprecations of all modules that were called.
         started_job: Whether a module was started as an async job.
+        has_called: Whether the plugin has called a module, a command or an action, and so may hold a host's text.
+        checked_facts: The names of the facts that those calls have returned.
     """
 
     def __init__(
@@ -66,7 +68,8 @@ class TaskHost:
         self._pending: set[asyncio.Task[Any]] = set()
         # The content of uploaded files, by path. It is cleared by any call that may have changed the files.
         self._sent: dict[str, Content] = {}
-        self._changed = self._closed = self.started_job = False
+        self._changed = self._closed = self.started_job = self.has_called = False
+        self.checked_facts: set[str] = set()
         self.ending: Exception | None = None
         self.extras: dict[str, Any] = {}
         self.facts: dict[str, Any] = {}
@@ -145,8 +148,10 @@ class TaskHost:
             self.stop_plan(f"its call to {name} may depend on earlier changes")
         self._changed |= result["changed"]
         self.started_job |= bool(task.async_val) and "ansible_job_id" in result
-        if is_map(facts := result.get("ansible_facts")) and _DISCOVERED in facts:
-            self.facts[_DISCOVERED] = facts[_DISCOVERED]
+        if is_map(facts := result.get("ansible_facts")):
+            self.checked_facts.update(facts)
+            if _DISCOVERED in facts:
+                self.facts[_DISCOVERED] = facts[_DISCOVERED]
         for key, notices in self.notices.items():
             notices.extend(result.get(key) or ())
         return result
@@ -280,6 +285,7 @@ class TaskHost:
         """Run a coroutine on the event loop and wait for it. Errors are converted to Ansible's exception classes."""
         if self._closed or self.ending is not None:
             raise Interrupted
+        self.has_called = True
         try:
             return asyncio.run_coroutine_threadsafe(self._run_tracked(run), self._loop).result()
         except HostUnreachable as error:

@@ -14,6 +14,7 @@ from pyplay.actions.base import NO_JOB_KEY, NO_LOG_KEY, ActionCall, ActionFailed
 from pyplay.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
 from pyplay.playbook.action_table import traits_of
+from pyplay.shipping.fact_rules import named_facts
 from pyplay.shipping.sanitizer import sanitize
 from pyplay.source.shapes import is_map
 from pyplay.templating.bases.managers import VariableManager
@@ -173,6 +174,9 @@ class ActionRun:
         """Add the facts, warnings and requests from the plugin's calls to `result`, even if the plugin dropped them."""
         host, store = self._host, self._call.store
         facts: dict[str, Any] = result.pop("ansible_facts") if is_map(result.get("ansible_facts")) else {}
+        if host.has_called and (unchecked := facts.keys() - host.checked_facts):  # perhaps parsed from a host's output
+            named = named_facts(self._code.source.decode("latin-1"), self._call.task.args)
+            self._request.unexpected_facts.update(unchecked - named)
         if result.get(NO_LOG_KEY):
             host.keep_secret([store, facts])
         stored = {name for hosts in store.values() for names in hosts.values() for name in names}

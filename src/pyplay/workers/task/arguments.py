@@ -8,10 +8,13 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.builtin import is_builtin, takes_free_form
+from pyplay.source.reads import OPTION_KEYWORDS
+from pyplay.source.shapes import is_map
 from pyplay.source.splitter import parse_kv
 from pyplay.source.text import Trusted, origin_of
 from pyplay.source.vault import VaultText
 from pyplay.templating.omit import OMIT
+from pyplay.templating.own_variables import for_variable
 from pyplay.variables.trust import render_with_trust
 from pyplay.workers.task.module_defaults import defaults_of
 
@@ -50,7 +53,7 @@ def render_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
     As in ansible-core, `apply` is an argument, so it is evaluated when the include runs. Templating errors propagate.
     """
     raw_apply = task.apply or {}
-    rendered = {keyword: templar.resolve(raw) for keyword, raw in raw_apply.items()}
+    rendered = {keyword: _render_keyword(keyword, raw, templar) for keyword, raw in raw_apply.items()}
     if rendered == raw_apply:
         return None
     pairs = (
@@ -64,6 +67,14 @@ def render_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
             tag for part in parts for tag in (cast("list[Any]", part) if isinstance(part, list) else [part])
         ]
     return keywords
+
+
+def _render_keyword(keyword: str, raw: Any, templar: Templar) -> Any:
+    """Render a keyword of `apply`. Options follow their own rules, since their readers will see only the result."""
+    if keyword != "vars" or not is_map(raw):
+        return for_variable(templar, OPTION_KEYWORDS.get(keyword, ""), raw).resolve(raw)
+    pairs = ((name, for_variable(templar, str(name), value).resolve(value)) for name, value in raw.items())
+    return {name: value for name, value in pairs if value is not OMIT}
 
 
 def _render_mapping(raw: Any, templar: Templar, task: Task) -> Mapping[str, Any]:
