@@ -6,9 +6,9 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import REQUEST_KEY, ActionRefused
+from pyplay.actions.local.computed_names import value_to_store
 from pyplay.actions.local.group_names import refuse_host_names
 from pyplay.actions.options import Options, strings
-from pyplay.source.reads import with_computed_name
 from pyplay.source.shapes import is_scope_name
 from pyplay.variables.hostvars import names_only_a_group
 from pyplay.variables.trust import resolve_tracking_data
@@ -67,7 +67,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
         secrets.add(name)
     for key, value in args.items():
         if key not in _NON_VARIABLE_OPTIONS:
-            variables[key] = value if key in call.task.args else with_computed_name(str(key), value)
+            variables[key] = await value_to_store(call, key, value)
     groups: list[str] = []
     for key in _GROUP_OPTIONS:
         await refuse_host_names(call, key, strings(args, key), name)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionRefused
+from pyplay.actions.local.computed_names import value_to_store
 from pyplay.actions.options import Options
 from pyplay.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
-from pyplay.source.reads import with_computed_name
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
@@ -32,15 +32,12 @@ async def run(call: ActionCall) -> dict[str, Any]:
     facts: dict[str, Any] = {}
     for name, value in args.items():
         if name != "cacheable":
-            facts[str(await call.render(call.templar.resolve, name) if is_template(name) else name)] = value
+            rendered = await call.render(call.templar.resolve, name) if is_template(name) else name
+            facts[str(rendered)] = await value_to_store(call, rendered, value)
     if not facts:
         raise ActionRefused("No key/value pairs provided, at least one is required for this action to succeed")
     for name in facts:
         if not is_variable_name(name):
             raise ActionRefused(f"{invalid_name(name)}: {VARIABLE_NAME_RULES}")
-    facts = {
-        name: value if name in call.task.args else with_computed_name(name, value)
-        for name, value in facts.items()
-        if not name.startswith("_ansible_")
-    }
+    facts = {name: value for name, value in facts.items() if not name.startswith("_ansible_")}
     return {"ansible_facts": facts, "_ansible_facts_cacheable": args["cacheable"]}

@@ -67,7 +67,8 @@ def read_engine(
         value = settings.get(row.name) if value is None else value
         if value is not None:
             values[row.name] = _mapping_as_json(row, value) if row.name in engine.mappings else _as_text(row, value)
-            if SetBy.PLAYBOOKS in map(who_may_set, row.variables):  # the value may come from a host
+            # The value may come from a host. Secrets never go on the command line.
+            if not row.secret and SetBy.PLAYBOOKS in map(who_may_set, row.variables):
                 check_no_option(sources.host, row.name, values[row.name])
     if "timeout" in values:
         timeout = number(values.pop("timeout"), "timeout")
