@@ -15,14 +15,8 @@ NAMES = [
 PATHS = ["../a", "/etc/a", " /a", "~/a", "~root", ".", "a/../../b", "$HOME", "1./etc/a", "a/. ./b", ["/a"], {"/a": 1}]
 PATHS += ["Host_vars", "fetched/db1", "vars/db/vault", "a vars/sidney", "/sid", "*", "db[12]", "x" * 300]
 PATHS += ["a ~", "a .", "a -rf", "'.''.'", '".""."']
-PATHS += [
-    "a,.password,b",
-    "a,password,b",
-    "a:.hidden",
-    "a:~",
-    "a:",
-    "a ",
-]  # `first_found` splits names at these characters
+PATHS += ["a,.password,b", "a,password,b", "a:.hidden", "a:~"]  # `first_found` splits names at these characters
+PATHS += ["a:", "a ", ":a", " a"]
 SYNTAX = ["a;b", "a|b", "a&b", "`a`", "a>b", "a<b", "a\nb", "a\\", "a file=b", "-oProxyCommand", "{a,b}", "\ud800"]
 
 
@@ -53,6 +47,7 @@ def test_a_fact_is_empty_only_if_it_can_be_on_a_real_system(value: str | None) -
         ("ansible_default_ipv4", "address", "192.0.2.1"),
         ("default_ipv6", "gateway", "fe80::1%eth0"),
         ("default_ipv6", "address", "2001:db8::"),
+        ("default_ipv6", "address", "::1"),
     ],
 )
 def test_dates_and_addresses_are_names(name: str, key: str, honest: str) -> None:

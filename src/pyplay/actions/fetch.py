@@ -28,10 +28,10 @@ _OPTIONS = Options("fetch", with_module_options(OPTIONS))
 
 _CHUNK_SIZE = 1 << 20
 _FAILURE_KEYS = (
-    "changed", "deprecations", "exception", "failed", "file", "invocation", "module_stderr", "module_stdout", "msg",
-    "rc", "warnings",
+    "changed", "deprecations", "exception", "failed", "invocation", "module_stderr", "module_stdout", "msg", "rc",
+    "warnings",
 )  # fmt: skip
-"""What a host may say if it sends no file. Not `dest`: later tasks take that for a path that the playbook chose."""
+"""What a host may say if it sends no file. No paths: later tasks take those for what the playbook chose."""
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
@@ -54,7 +54,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
     try:
         module_result = await call.remote.module("fetch", module_args, sink=incoming.write)
         if module_result.get("failed") or module_result.get("missing"):
-            return {key: module_result[key] for key in _FAILURE_KEYS if key in module_result}
+            said = {key: module_result[key] for key in _FAILURE_KEYS if key in module_result}
+            said |= {"file": src} if "file" in module_result else {}
+            return {**said, "failed": True} if args["fail_on_missing"] else said
         result = _finish(module_result, incoming, target, src, validate=args["validate_checksum"])
         checksum = incoming.checksum() if module_result.get("sent") else local_checksum  # not the host's word
         return {**result, "checksum": checksum, "md5sum": await call.render(_md5, target)}
@@ -72,11 +74,13 @@ def _finish(
         "file": src,
     }
     if module_result.get("sent"):
-        if validate and incoming.checksum() != module_result.get("checksum"):
+        claimed = module_result.get("checksum")
+        claimed = claimed if isinstance(claimed, str) and claimed.isalnum() else None
+        if validate and incoming.checksum() != claimed:
             raise ActionFailed("checksum mismatch", file=src, dest=str(target), checksum=incoming.checksum(),
-                               remote_checksum=module_result.get("checksum"))  # fmt: skip
+                               remote_checksum=claimed)  # fmt: skip
         incoming.commit()
-        result.update(remote_checksum=module_result.get("checksum"), remote_md5sum=None)
+        result.update(remote_checksum=claimed, remote_md5sum=None)
     elif not is_file(target):
         raise ActionFailed(f"the host did not send {src}", file=src, dest=str(target))
     return result

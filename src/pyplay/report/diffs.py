@@ -7,6 +7,7 @@ import json
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.report.colour import paint
+from pyplay.report.dump import indent_for
 from pyplay.report.shown import printable
 
 if TYPE_CHECKING:
@@ -58,7 +59,7 @@ def _diff_lines(
 
 def _side_text(value: Any) -> str:
     if isinstance(value, dict | list):
-        return json.dumps(value, sort_keys=True, indent=4, default=str) + "\n"
+        return json.dumps(value, sort_keys=True, indent=indent_for(value, 4), default=str) + "\n"
     return str(value or "")
 
 

@@ -31,13 +31,17 @@ def dump(value: Any, *, indent: int | None = None, separators: tuple[str, str] |
         flat = _dump_flat(cast("dict[Any, Any]", value), " " * indent)
         if flat is not None:
             return flat
-    if indent and is_heavier(value, _MAX_INDENTED_WEIGHT):
-        indent = None
+    indent = indent and indent_for(value, indent)
     form: dict[str, Any] = {"sort_keys": True, "indent": indent, "separators": separators, "ensure_ascii": False}
     try:
         return json.dumps(value, default=_to_text, **form)
     except (TypeError, ValueError):  # mixed key types cannot be sorted, and 5,000-digit numbers cannot be written
         return json.dumps(make_serializable(value), default=_to_text, **form)
+
+
+def indent_for(value: Any, indent: int) -> int | None:
+    """Return `indent`, or None if `value` is too large to be indented."""
+    return None if is_heavier(value, _MAX_INDENTED_WEIGHT) else indent
 
 
 def is_heavier(value: Any, limit: int) -> bool:

@@ -50,7 +50,7 @@ _NAME = late_pattern(r"(?:[\w .:+~@#!%^()/\x80-\U0010ffff-]|(?<=\w)'(?=\w))*")
 
 There is no comma, because `first_found` and other lists would make several names of one.
 """
-_IPV6_NETWORK = late_pattern(r"[0-9a-fA-F:]{0,37}::")
+_IPV6_ADDRESS = late_pattern(r"[0-9a-fA-F:]{0,37}::|::[0-9a-fA-F][0-9a-fA-F:]{0,36}")  # with a colon at one end
 _HOST_NAME = late_pattern(r"[\w.:+@()-]*")
 _WORD_WITH_SLASH = late_pattern(
     r"(?i)n/a|gnu/\w+|[\w.]*\w/(?:sid|ceres|unstable)|os/\d+|z/os|pr/sm|[\d.(]*\d(?:/\d+)+\)?"
@@ -72,7 +72,7 @@ def _is_harmless(name: str, value: Any) -> bool:
     """Whether the value of the fact `name` is safe to use in a file name."""
     if name in _NAME_KEYS:
         texts = [value.get(key) for key in _NAME_KEYS[name]] if is_map(value) else []
-        return all(_is_name(text) or (name.endswith("ipv6") and _IPV6_NETWORK.fullmatch(str(text))) for text in texts)
+        return all(_is_name(text) or (name.endswith("ipv6") and _IPV6_ADDRESS.fullmatch(str(text))) for text in texts)
     if name.endswith(_NEVER_EMPTY) and (value is None or not str(value).strip()):
         return False
     return _is_name(value) and (not name.endswith(_HOST_NAME_ENDINGS) or _HOST_NAME.fullmatch(str(value)) is not None)
@@ -84,8 +84,9 @@ def _is_name(value: Any) -> bool:
         return False
     # In a command, each word is an argument of its own. In the `paths` of `first_found`, a colon starts another path.
     # After a final space or colon, the playbook's "/etc" in "{{ ansible_hostname }}/etc" would be an absolute path.
+    # Before a first one, the "cache/" in "cache/{{ ansible_hostname }}" would name the whole directory.
     words = text.replace(":", " ").split()
-    if text.endswith((" ", ":")):
+    if text != text.strip(" :"):
         return False
     if any(word.startswith((".", "~", "-")) for word in words) or ".." in text or not _NAME.fullmatch(text):
         return False

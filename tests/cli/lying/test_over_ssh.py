@@ -467,9 +467,17 @@ def test_a_host_does_not_choose_the_checksum_in_the_result_of_fetch(site: Site) 
 
 @pytest.mark.parametrize("claim", ["missing", "failed"])
 def test_a_host_does_not_choose_the_dest_in_the_result_of_fetch(site: Site, claim: str) -> None:
-    site.lie(f"result.update({claim}=True, dest='/etc/passwd')")
-    site.tasks("  - {fetch: {src: /etc/hosts, dest: got}, register: got, ignore_errors: true}\n  - debug: var=got.dest")
-    assert "/etc/passwd" not in site("site.yml -l demo1").out
+    site.lie(f"result.update({claim}=True, dest='/etc/passwd', file='/etc/passwd')")
+    site.tasks("  - {fetch: {src: /etc/hosts, dest: got}, register: got, ignore_errors: true}\n  - debug: var=got")
+    shown = site("site.yml -l demo1").out
+    assert "/etc/passwd" not in shown
+    assert "ignored=1" in shown
+
+
+def test_the_remote_checksum_of_fetch_is_one_word(site: Site) -> None:
+    site.lie("result.update(checksum='; reboot')")
+    site.tasks("  - fetch: {src: /etc/hosts, dest: got, validate_checksum: false}")
+    assert "reboot" not in site("site.yml -l demo1 -v").out
 
 
 @pytest.mark.parametrize("login", ["ansible_user: 'demo2:/a'", "ansible_user: /a", "ansible_host: /a"])

@@ -14,6 +14,7 @@ from pyplay.cli.running.retry_files import RetryFiles
 from pyplay.engine.changes import MAX_GROUPS
 from pyplay.playbook.fields import _text
 from pyplay.remote.module_utils.options import ConversionError, to_dict
+from pyplay.report.diffs import diff_text
 from pyplay.report.display_options import ResultFormat
 from pyplay.report.dump import dump
 from pyplay.report.masking import mask_value
@@ -69,6 +70,27 @@ def test_an_option_whose_name_a_host_chose_is_refused(pyplay: CommandLine, task:
     assert "its value is untrusted" in run(pyplay, "ansible_host_key_checking: false", task, login)
 
 
+def test_a_user_may_set_an_option_from_a_mapping_of_their_own(pyplay: CommandLine) -> None:
+    own = {"vars": {"own": {"ansible_host_key_checking": False}}}
+    check = {"assert": {"that": "ansible_host_key_checking is false and hostvars.b.ansible_host_key_checking is false"}}
+    added = {"add_host": {"name": "b"}, "args": "{{ own }}", **own}
+    tasks = [
+        added,
+        {**EACH_PAIR, "loop": "{{ own | dict2items }}", **own},
+        check,
+        {"set_fact": "{{ own }}", **own},
+        check,
+    ]
+    assert "RESCUED" not in run(pyplay, "", *tasks)
+
+
+def test_the_password_of_an_engine_may_begin_with_a_dash(pyplay: CommandLine) -> None:
+    login = {"ansible_connection": "kubectl", "ansible_kubectl_password": "-wombat"}
+    assert (
+        "wombat" not in run(pyplay, "", {"raw": "true", "vars": login, "ignore_unreachable": True}).partition("-->")[0]
+    )
+
+
 @pytest.mark.parametrize("name", ["warnings", "deprecations"])
 def test_a_variable_may_have_the_name_of_a_key_that_reporters_read(pyplay: CommandLine, name: str) -> None:
     shown = {"debug": {"var": name}, "vars": {name: "{{ parsed }}"}}
@@ -102,6 +124,7 @@ def test_depth_does_not_multiply_what_is_shown() -> None:
     text = "[" * 95 + "0, " * 100_000 + "0" + "]" * 95
     value = json.loads(text)
     assert dump(value, indent=4) == dump_yaml(value, ResultFormat(yaml=True)).strip() == text
+    assert text in diff_text({"before": "", "after": value})
 
 
 @pytest.mark.parametrize(
