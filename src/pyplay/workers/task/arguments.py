@@ -11,7 +11,7 @@ from pyplay.playbook.builtin import is_builtin, takes_free_form
 from pyplay.source.reads import OPTION_KEYWORDS
 from pyplay.source.shapes import is_map
 from pyplay.source.splitter import parse_kv
-from pyplay.source.text import Trusted, origin_of
+from pyplay.source.text import Computed, origin_of
 from pyplay.source.vault import VaultText
 from pyplay.templating.omit import OMIT
 from pyplay.templating.own_variables import for_variable
@@ -102,7 +102,7 @@ def _expand_raw_params(args: dict[str, Any], task: Task) -> None:
     elif isinstance(raw, str) and "=" in raw:
         del args[RAW]
         origin = origin_of(task.args.get(RAW)) or task.origin
-        parsed = parse_kv(Trusted(raw, origin))
+        parsed = parse_kv(Computed(raw, origin))
         args.update({name: str(value) for name, value in parsed.items() if name not in args})
     if RAW in args and is_builtin(task.resolved_action):
         raise PlaybookError.of(
