@@ -29,6 +29,11 @@ def test_cookies_are_reported(module: RunModule, address: str) -> None:
     assert (bare["cookies"], bare["cookies_string"], bare["json"]) == ({}, "", [1, None])
 
 
+def test_a_redirect_loop_fails_with_its_status(module: RunModule, address: str) -> None:
+    result = module("uri", url=f"{address}/round")
+    assert (result["failed"], result["status"]) == (True, 302)
+
+
 def test_a_redirect_that_is_not_followed_gives_the_full_address(module: RunModule, address: str) -> None:
     result = module("uri", url=f"{address}/kept", follow_redirects="none", status_code=[307])
     assert (result["location"], result["status"], result["body"]) == (f"{address}/echo", 307, "")

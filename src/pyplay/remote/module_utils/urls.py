@@ -147,7 +147,8 @@ class _Redirects(urllib.request.HTTPRedirectHandler):
         )
         if urllib.parse.urlsplit(url).hostname != urllib.parse.urlsplit(request.full_url).hostname:
             new.remove_header("Authorization")
-        fp.close()  # urllib would read the redirect's body, which may be endless
+        # urllib would read the redirect's body, which may be endless. It stays open, for the error of a redirect loop.
+        fp.read = lambda *_: b""
         return new
 
     http_error_308 = urllib.request.HTTPRedirectHandler.http_error_302
