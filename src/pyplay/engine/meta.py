@@ -18,6 +18,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
+    from pyplay.diagnostics.model import Origin
     from pyplay.engine.batch import Batch
     from pyplay.engine.results import Results
     from pyplay.playbook.model import Task
@@ -95,10 +96,18 @@ def run_meta(
 ) -> None:
     """Run the meta task for `hosts`; `announce` is called before a host is reported as skipped or failed.
 
-    Raises PlaybookError for an unknown action.
+    Raises AuthorError if the action is unknown or its name cannot be rendered, unless data led `hosts` to this task.
     """
     raw = task.args.get("_raw_params")
-    name = str(batch.renderer.value(raw, hosts[0], task)).strip()
+    try:
+        name = _action_name(batch.renderer.value(raw, hosts[0], task), origin_of(raw) or task.origin)
+    except AuthorError as error:
+        if not (batch.has_others(hosts) and batch.was_led_by_data(task, hosts[0])):
+            raise
+        for host in hosts:
+            announce(task, host)
+            results.fail(task, host, error)
+        return
     if task.when and name in UNCONDITIONAL:
         batch.context.reporter.warn(_ignored_when_warning(name, task))
         announce(task, hosts[0])
@@ -106,22 +115,22 @@ def run_meta(
         if name in UNCONDITIONAL or _filter_by_when(batch, results, task, hosts[:1], announce):
             BATCH_ACTIONS[name](batch, task, hosts)
             batch.context.reporter.meta_acted(name, (), task.id)
-    elif name in HOST_ACTIONS:
+    else:
         chosen = hosts if name in UNCONDITIONAL else _filter_by_when(batch, results, task, hosts, announce)
         if chosen:
             HOST_ACTIONS[name](batch, task, chosen)
             if not task.implicit:
                 batch.context.reporter.meta_acted(name, chosen, task.id)
-    else:
-        suggestion = nearest(name, [*BATCH_ACTIONS, *HOST_ACTIONS])
-        help_ = (
-            f"did you mean {suggestion!r}?"
-            if suggestion
-            else "one of " + ", ".join(sorted([*BATCH_ACTIONS, *HOST_ACTIONS]))
-        )
-        raise PlaybookError.of(
-            "unknown-meta", f"unknown meta action: {name}", origin_of(raw) or task.origin, help=help_
-        )
+
+
+def _action_name(value: object, origin: Origin) -> str:
+    """Return the action that a meta task names. Raises PlaybookError if there is none of that name."""
+    name, names = str(value).strip(), sorted([*BATCH_ACTIONS, *HOST_ACTIONS])
+    if name in names:
+        return name
+    suggestion = nearest(name, names)
+    help_ = f"did you mean {suggestion!r}?" if suggestion else "one of " + ", ".join(names)
+    raise PlaybookError.of("unknown-meta", f"unknown meta action: {name}", origin, help=help_)
 
 
 def _ignored_when_warning(name: str, task: Task) -> Diagnostic:

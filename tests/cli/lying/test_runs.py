@@ -341,6 +341,7 @@ def test_a_mistake_in_a_branch_that_a_host_chooses_fails_only_that_host(pyplay: 
         "nested": [{"include_tasks": "outer", "when": "said.stdout == 'a'"}],
         "applied": [{"include_tasks": {"file": "changing", "apply": {"notify": "{{ said.stdout }}"}}}],
         "rescue": [{"block": [{"fail": {}}], "rescue": [broken]}],
+        "meta": [{"block": [{"fail": {}}], "rescue": [{"meta": "{{ nothing }}"}]}],
         "handler": [{**notifying, "notify": "including"}],
         "group": [{"group_by": {"key": "broken"}}],
     }
