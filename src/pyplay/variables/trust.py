@@ -31,9 +31,14 @@ _MAGIC_NAMES = MAGIC.keys() | HOST_MAGIC.keys()
 
 def resolve_tracking_data(raw: Any, templar: Templar) -> tuple[Any, bool]:
     """Return `raw` rendered, and whether rendering read untrusted data, which may come from a host."""
+    value, has_read_data = run_tracking_data(lambda watching: watching.resolve(raw), templar)
+    return value, has_read_data or is_data(raw)
+
+
+def run_tracking_data(render: Callable[[Templar], Any], templar: Templar) -> tuple[Any, bool]:
+    """Call `render` with a copy of `templar`. Return its result, and whether it read untrusted data."""
     untrusted_reads: list[str] = []
-    value = _watching_templar(templar, untrusted_reads.append).resolve(raw)
-    return value, bool(untrusted_reads) or is_data(raw)
+    return render(_watching_templar(templar, untrusted_reads.append)), bool(untrusted_reads)
 
 
 def reads_data(raw_values: Iterable[Any], templar: Templar) -> bool:

@@ -63,7 +63,17 @@ def test_a_computed_name_cannot_turn_an_option_off(value: Any) -> None:
 
 
 @pytest.mark.parametrize(
-    "task", [EACH_PAIR, {"set_fact": "{{ parsed }}"}, {"add_host": "{{ parsed | combine({'name': 'a'}) }}"}]
+    "task",
+    [
+        EACH_PAIR,
+        {"set_fact": "{{ parsed }}"},
+        {"add_host": "{{ parsed | combine({'name': 'a'}) }}"},
+        {"set_fact": {"{{ parsed | first | lower }}": False}},
+        {"set_fact": "{{ item }}", "loop": ["{{ parsed }}"]},
+        {"set_fact": "{{ item }}", "with_items": "{{ [hostvars.a.parsed] }}"},
+        {"set_fact": "{{ item }}", "loop": "{{ [vars.parsed] }}"},
+        {"add_host": "{{ item | combine(parsed) }}", "loop": [{"name": "a", "ansible_host_key_checking": True}]},
+    ],
 )
 def test_an_option_whose_name_a_host_chose_is_refused(pyplay: CommandLine, task: dict[str, Any]) -> None:
     login = {"raw": "true", "vars": {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}}
@@ -82,6 +92,20 @@ def test_a_user_may_set_an_option_from_a_mapping_of_their_own(pyplay: CommandLin
         check,
     ]
     assert "RESCUED" not in run(pyplay, "", *tasks)
+
+
+@pytest.mark.parametrize(
+    "task",
+    [
+        {"add_host": "{{ item }}", "loop": "{{ nodes }}"},
+        {"add_host": None, "args": "{{ item }}", "with_items": "{{ nodes }}"},
+        {"set_fact": {"ansible_{{ option }}": False}},
+    ],
+)
+def test_a_user_may_compute_the_name_of_an_option(pyplay: CommandLine, task: dict[str, Any]) -> None:
+    own = {"nodes": [{"name": "a", "ansible_host_key_checking": False}], "option": "host_key_checking"}
+    check = {"assert": {"that": "ansible_host_key_checking is false"}}
+    assert "RESCUED" not in run(pyplay, "", {**task, "vars": own}, check)
 
 
 def test_the_password_of_an_engine_may_begin_with_a_dash(pyplay: CommandLine) -> None:

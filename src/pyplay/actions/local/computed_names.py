@@ -14,12 +14,15 @@ if TYPE_CHECKING:
 _MAPPINGS = ("_raw_params", "_variable_params")  # the arguments that may be a template for a whole mapping
 
 
-async def value_to_store(call: ActionCall, name: Any, value: Any) -> Any:
-    """Return `value`, or if a host may have chosen the variable's `name`, what `with_computed_name` makes of it."""
+async def value_to_store(call: ActionCall, name: Any, value: Any, raw_name: Any = None) -> Any:
+    """Return `value`, or if a host may have chosen the variable's `name`, what `with_computed_name` makes of it.
+
+    `raw_name` is the template that has returned `name`, if any.
+    """
     if str(name) in call.task.args or isinstance(name, Trusted):
         return value
     guarded = with_computed_name(str(name), value)
-    if guarded is value or str(name) not in call.args:
-        return guarded
-    raws = [call.task.args[key] for key in _MAPPINGS if key in call.task.args]
+    if guarded is value:
+        return value
+    raws = [call.task.args[key] for key in _MAPPINGS if key in call.task.args] if raw_name is None else [raw_name]
     return value if raws and not (await call.render(resolve_tracking_data, raws, call.templar))[1] else guarded

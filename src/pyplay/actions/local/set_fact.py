@@ -32,8 +32,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
     facts: dict[str, Any] = {}
     for name, value in args.items():
         if name != "cacheable":
-            rendered = await call.render(call.templar.resolve, name) if is_template(name) else name
-            facts[str(rendered)] = await value_to_store(call, rendered, value)
+            template = name if is_template(name) else None
+            rendered = await call.render(call.templar.resolve, template) if template else name
+            facts[str(rendered)] = await value_to_store(call, rendered, value, template)
     if not facts:
         raise ActionRefused("No key/value pairs provided, at least one is required for this action to succeed")
     for name in facts:

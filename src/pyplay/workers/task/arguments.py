@@ -47,6 +47,11 @@ def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[s
     return {name: value for name, value in args.items() if value is not OMIT}
 
 
+def sets_variables_from_mapping(task: Task) -> bool:
+    """Whether a template returns the names of the variables that `task` sets, as in `add_host: "{{ item }}"`."""
+    return (RAW in task.args or _VARIABLE_PARAMS in task.args) and traits_of(task.resolved_action).args_are_variables
+
+
 def render_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
     """Return an include's `apply` rendered for one host and item, or None if rendering changes nothing.
 

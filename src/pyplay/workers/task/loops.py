@@ -10,14 +10,17 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
 from pyplay.playbook.model import LoopControl
 from pyplay.source.prefixes import short_name
-from pyplay.source.text import TemplateKey, origin_of
+from pyplay.source.reads import is_data
+from pyplay.source.text import SourceMap, TemplateKey, origin_of
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.atoms import Placeholder
 from pyplay.templating.lazy import LazyMap
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import has_template
+from pyplay.variables.trust import run_tracking_data
 from pyplay.workers.contract.values import number, resolve_keyword, truth
+from pyplay.workers.task.arguments import sets_variables_from_mapping
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -83,7 +86,13 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
     """Return the loop of `task`. Raises PlaybookError and templating errors."""
     warnings: list[str] = []
     items_of = _loop_items if task.loop_with is None else _lookup_items
-    items = [_with_rendered_keys(item, templar) for item in items_of(task, templar, warnings)]
+    if sets_variables_from_mapping(task):  # such a task must know whether the user wrote the keys of an item
+        items, has_read_data = run_tracking_data(lambda watching: items_of(task, watching, warnings), templar)
+        if not (has_read_data or is_data(task.loop)):
+            items = [SourceMap(item) if item.__class__ is dict else item for item in items]
+    else:
+        items = items_of(task, templar, warnings)
+    items = [_with_rendered_keys(item, templar) for item in items]
     control = task.loop_control
     if control is None:
         return Loop(items, warnings=warnings + _shadowing_warnings("item", templar))
@@ -112,7 +121,7 @@ def _without_omitted(control: LoopControl, templar: Templar) -> LoopControl:
 
 def _with_rendered_keys(item: Any, templar: Templar) -> Any:
     """Render `item` if it is a mapping key that holds a template, or a `dict2items` entry with such a key."""
-    key: Any = item.get("key") if item.__class__ is dict else item
+    key: Any = item.get("key") if item.__class__ in (dict, SourceMap) else item
     return templar.resolve(item) if key.__class__ is TemplateKey else item
 
 
