@@ -3,8 +3,8 @@
 The content is sent only if it differs from the controller's copy.
 """
 
-# This is the part of fetch that runs on the host. The fetch action passes the checksum of the controller's copy as
-# `_have`, and stores the content that this module sends.
+# This is the part of fetch that runs on the host. The fetch action compares the checksums, and stores the content
+# that this module sends.
 
 import os
 
@@ -25,7 +25,7 @@ OPTIONS = {
         },
         "fail_on_missing": {"type": "bool", "default": True, "doc": "Fail if the file cannot be read."},
         "validate_checksum": {"type": "bool", "default": True, "doc": "Compare checksums after the transfer."},
-        "_have": {"type": "str", "doc": "SHA-1 of the controller's copy."},
+        "_send": {"type": "bool", "default": True, "doc": "Send the content, and not only its checksum."},
     },
     "check_mode": "none",
     "diff": False,
@@ -48,7 +48,7 @@ def read_pieces(path):
 
 
 def run(module):
-    """Send the file if the controller's copy differs."""
+    """Return the file's checksum, and send its content if the controller asks for it."""
     args = module.args
     path = args["src"]
     problem = ""
@@ -66,12 +66,11 @@ def run(module):
             module.fail(problem)
         result = {"changed": False, "msg": "%s, ignored" % problem, "missing": True}
         return result if os.path.isdir(path) else dict(result, file=path)
-    different = checksum != args["_have"]
-    result = {"changed": different, "checksum": checksum, "file": path, "src": path, "sent": False, "missing": False}
+    sends = args["_send"]
+    result = {"changed": sends, "checksum": checksum, "file": path, "src": path, "sent": sends, "missing": False}
     result["size"] = os.path.getsize(path)
-    if different:
+    if sends:
         channel.send_stream(read_pieces(path))
-        result["sent"] = True
     return result
 
 

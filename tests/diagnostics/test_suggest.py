@@ -41,3 +41,9 @@ def test_distance_is_symmetric_and_zero_for_equals(left: str, right: str) -> Non
 @given(st.text(max_size=8), st.text(max_size=8), st.integers(0, 4))
 def test_a_limit_only_caps_the_distance(left: str, right: str, limit: int) -> None:
     assert distance(left, right, limit) == min(distance(left, right, 20), limit + 1)
+
+
+def test_only_so_many_words_are_compared() -> None:
+    known = iter(["other"] * 1_000_000)
+    assert nearest("word", known) is None
+    assert len(list(known)) > 900_000

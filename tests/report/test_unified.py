@@ -10,6 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from pyplay.report.diffs import diff_text
 from pyplay.report.unified import unified_diff
 
 TEXTS = st.lists(st.sampled_from(["a\n", "b\n", "c\n", "\n"]), max_size=30)
@@ -70,3 +71,11 @@ def test_no_text_takes_long(shape: str) -> None:
     diff = list(unified_diff(before, after, "old", "new", 3))
     assert time.process_time() - begin < 15
     assert _applied(before, diff) == after
+
+
+def test_the_diffs_of_one_result_share_one_limit() -> None:
+    lines = [f"{number}\n" for number in range(600)]
+    hard, easy = {"before": "".join(lines), "after": "x\n".join(lines)}, {"before": "a\nb\nc\n", "after": "A\nb\nC\n"}
+    assert "\n-300\n" not in diff_text([hard])
+    assert diff_text([hard, easy] * 50).count("\n-300\n") == 50
+    assert diff_text([hard, easy] * 50).endswith(diff_text(easy))

@@ -44,22 +44,21 @@ async def run(call: ActionCall) -> dict[str, Any]:
         return {"skipped": True, "msg": "check mode not (yet) supported for this module"}
     target = _local_path(call, src, dest, flat=args["flat"])
     local_checksum = await call.render(_digest, target, "sha1") if is_file(target) else None
-    module_args = {
-        "src": src,
-        "dest": dest,
-        "_have": local_checksum,
-        "fail_on_missing": args["fail_on_missing"],
-    }
+    module_args = {"src": src, "dest": dest, "fail_on_missing": args["fail_on_missing"]}
     incoming = _IncomingFile(target)
     try:
+        # The host is not told `local_checksum`. It could repeat it, and so pass off the local file as its own.
+        if local_checksum is not None:
+            probe = await call.remote.module("fetch", {**module_args, "_send": False})
+            if probe.get("checksum") == local_checksum:
+                return await _describe(call, target, {"changed": False, "checksum": local_checksum, "file": src})
         module_result = await call.remote.module("fetch", module_args, sink=incoming.write)
         if module_result.get("failed") or module_result.get("missing"):
             said = {key: module_result[key] for key in _FAILURE_KEYS if key in module_result}
             said |= {"file": src} if "file" in module_result else {}
             return {**said, "failed": True} if args["fail_on_missing"] else said
         result = _finish(module_result, incoming, target, src, validate=args["validate_checksum"])
-        checksum = incoming.checksum() if module_result.get("sent") else local_checksum  # not the host's word
-        return {**result, "checksum": checksum, "md5sum": await call.render(_md5, target)}
+        return await _describe(call, target, result)
     finally:
         incoming.discard()
 
@@ -67,23 +66,21 @@ async def run(call: ActionCall) -> dict[str, Any]:
 def _finish(
     module_result: dict[str, Any], incoming: _IncomingFile, target: Path, src: str, *, validate: bool
 ) -> dict[str, Any]:
-    """Move the received file into place if the host sent one, and return the task's result."""
-    result: dict[str, Any] = {
-        "changed": bool(module_result.get("changed")),
-        "dest": str(target),
-        "file": src,
-    }
-    if module_result.get("sent"):
-        claimed = module_result.get("checksum")
-        claimed = claimed if isinstance(claimed, str) and claimed.isalnum() else None
-        if validate and incoming.checksum() != claimed:
-            raise ActionFailed("checksum mismatch", file=src, dest=str(target), checksum=incoming.checksum(),
-                               remote_checksum=claimed)  # fmt: skip
-        incoming.commit()
-        result.update(remote_checksum=claimed, remote_md5sum=None)
-    elif not is_file(target):
+    """Move the received file into place, and return the task's result."""
+    if not module_result.get("sent"):
         raise ActionFailed(f"the host did not send {src}", file=src, dest=str(target))
-    return result
+    claimed = module_result.get("checksum")
+    claimed = claimed if isinstance(claimed, str) and claimed.isalnum() else None
+    result = {"checksum": incoming.checksum(), "file": src, "remote_checksum": claimed}
+    if validate and incoming.checksum() != claimed:
+        raise ActionFailed("checksum mismatch", dest=str(target), **result)
+    incoming.commit()
+    return {**result, "changed": True, "remote_md5sum": None}
+
+
+async def _describe(call: ActionCall, target: Path, result: dict[str, Any]) -> dict[str, Any]:
+    """Return `result` with the path and the MD5 of the local file."""
+    return {**result, "dest": str(target), "md5sum": await call.render(_md5, target)}
 
 
 def _local_path(call: ActionCall, src: str, dest: str, *, flat: bool) -> Path:
@@ -93,13 +90,17 @@ def _local_path(call: ActionCall, src: str, dest: str, *, flat: bool) -> Path:
     dest_path = dest_path if dest_path.is_absolute() else base / dest_path
     if flat:
         if dest.endswith("/"):
-            return dest_path / os.path.basename(src)  # noqa: PTH119  # a path of another host
+            if posixpath.basename(src) in ("", ".", ".."):
+                raise ActionFailed(f"src must name a file, not a directory: {src}")
+            return dest_path / posixpath.basename(src)
         if is_dir(dest_path):
             raise ActionFailed(
                 "dest is an existing directory, use a trailing slash if you want to fetch src into that directory"
             )
         return dest_path
     remote_path = posixpath.normpath("/" + src.replace("\\", "/"))  # `..` cannot climb above the root
+    if not _safe_parts(remote_path):
+        raise ActionFailed(f"src must name a file, not a directory: {src}")
     return dest_path.joinpath(*_safe_parts(call.delegate or call.host), *_safe_parts(remote_path))
 
 

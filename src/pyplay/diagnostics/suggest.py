@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+from itertools import islice
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
+
+# The words may be the keys of a host's result, and comparing them is slow.
+_MAX_CANDIDATES, _MAX_LENGTH = 20_000, 64
 
 
 def distance(left: str, right: str, limit: int) -> int:
@@ -38,7 +42,7 @@ def nearest(word: str, known: Iterable[str]) -> str | None:
     folded = _fold(word)
     limit = 1 if len(word) < 5 else 2 if len(word) < 10 else 3
     best: tuple[int, str] | None = None
-    for candidate in known:
+    for candidate in islice(known, _MAX_CANDIDATES) if len(word) <= _MAX_LENGTH else ():
         edits = distance(folded, _fold(candidate), limit)
         if edits <= limit and (best is None or (edits, candidate) < best) and edits < len(word):
             best = (edits, candidate)

@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping
 
 _HEADER_LINES = 2
+_COMPARISONS_PER_LINE = 16  # enough for an ordinary diff, however many there are
 
 
 def diff_text(
@@ -31,12 +32,12 @@ def diff_text(
     - `palette` gives the colours. Without it, the lines are not coloured.
     """
     parts = cast("list[object]", diff if isinstance(diff, list) else [diff])
-    shown = (_diff_lines(part, safe, context, palette) for part in parts if isinstance(part, dict))  # pyright: ignore[reportUnknownArgumentType]  # any keys
+    shown = (_diff_lines(part, safe, context, palette, len(parts)) for part in parts if isinstance(part, dict))  # pyright: ignore[reportUnknownArgumentType]  # any keys
     return "".join(line for lines in shown for line in lines)
 
 
 def _diff_lines(
-    diff: Mapping[str, Any], safe: Callable[[str], str], context: int, palette: Mapping[str, str] | None
+    diff: Mapping[str, Any], safe: Callable[[str], str], context: int, palette: Mapping[str, str] | None, parts: int
 ) -> Iterator[str]:
     if diff.get("dst_binary"):
         yield "diff skipped: destination file appears to be binary\n"
@@ -48,7 +49,7 @@ def _diff_lines(
         yield safe(f"diff skipped: source file size is greater than {diff['src_larger']}\n")
     if "before" in diff and "after" in diff:
         before, after = _side_text(diff["before"]), _side_text(diff["after"])
-        lines = _unified_lines(before, after, _header("before", diff), _header("after", diff), context)
+        lines = _unified_lines(before, after, _header("before", diff), _header("after", diff), context, parts=parts)
         yield from _colour_lines((_safe_line(line, safe) for line in lines), palette)
     if diff.get("prepared"):
         prepared = str(diff["prepared"])
@@ -68,10 +69,15 @@ def _header(side: str, diff: Mapping[str, Any]) -> str:
     return f"{side}: {header}" if header else side
 
 
-def _unified_lines(before: str, after: str, before_header: str, after_header: str, context: int) -> Iterator[str]:
-    from pyplay.report.unified import unified_diff  # noqa: PLC0415  # most runs show no differences
+def _unified_lines(
+    before: str, after: str, before_header: str, after_header: str, context: int, *, parts: int
+) -> Iterator[str]:
+    """Yield the lines of one of a result's diffs. All its `parts` share one limit on the work."""
+    from pyplay.report.unified import MAX_COMPARISONS, unified_diff  # noqa: PLC0415  # most runs show no differences
 
-    lines = list(unified_diff(_split_lines(before), _split_lines(after), before_header, after_header, context))
+    old, new = _split_lines(before), _split_lines(after)
+    limit = max(MAX_COMPARISONS // parts, min(MAX_COMPARISONS, _COMPARISONS_PER_LINE * len(old)))
+    lines = list(unified_diff(old, new, before_header, after_header, context, max_comparisons=limit))
     for number, line in enumerate(lines):
         if line.endswith("\n"):
             yield line.rstrip(" \n") + "\n" if number < _HEADER_LINES or line.startswith("@@") else line

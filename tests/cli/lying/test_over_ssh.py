@@ -458,11 +458,18 @@ def test_a_fact_that_a_plan_stored_overrides_no_variable_in_the_apply(site: Site
     assert "mine too lie" in site("apply site.yml -l demo1 --no-refresh --auto-approve").out
 
 
-def test_a_host_does_not_choose_the_checksum_in_the_result_of_fetch(site: Site) -> None:
+def test_a_host_cannot_pass_off_a_local_file_as_fetched(site: Site) -> None:
     site.pyplay.write({"got": "old"})
     site.lie("result.update(sent=False, checksum='; reboot')")
-    site.tasks("  - {fetch: {src: /etc/hosts, dest: got, flat: true}, register: got}\n  - debug: var=got.checksum")
-    assert "c00dbbc9dadfbe1e232e93a729dd4752fade0abf" in site("site.yml -l demo1").out  # the SHA-1 of "old"
+    site.tasks("  - fetch: {src: /etc/hosts, dest: got, flat: true}")
+    assert "the host did not send /etc/hosts" in site("site.yml -l demo1").out
+    assert not site.heard("c00dbbc9dadfbe1e232e93a729dd4752fade0abf")  # the SHA-1 of "old"
+
+
+@pytest.mark.parametrize(("src", "flat"), [("/a/", True), ("/a/.", True), ("/a/..", True), ("/a/..", False)])
+def test_fetch_never_replaces_the_directory_that_it_fills(site: Site, src: str, *, flat: bool) -> None:
+    site.tasks(f"  - fetch: {{src: {src}, dest: logs/, flat: {flat}}}")
+    assert "src must name a file" in site("site.yml -l demo1").out
 
 
 @pytest.mark.parametrize("claim", ["missing", "failed"])
