@@ -98,7 +98,7 @@ def test_secrets_in_keys_are_masked_like_others() -> None:
 
 
 def test_rsync_is_bounded_and_reveals_no_environment_to_a_host(pyplay: CommandLine) -> None:
-    answers(pyplay, ansible_facts={"home": "/$TOKEN"})
+    answers(pyplay, ansible_facts={"home": "/$TOKEN", "url": "rsync://wombat"})
     rsync = '#!/bin/sh\necho "$*" >> sent\ncase "$*" in *:/hang) sleep 600;; *:/flood) exec cat /dev/zero >&2;; esac\n'
     pyplay.write({"bin/rsync": rsync})
     tasks = """
@@ -108,6 +108,8 @@ def test_rsync_is_bounded_and_reveals_no_environment_to_a_host(pyplay: CommandLi
       block:
       - synchronize: {src: /a, dest: "{{ home }}/app"}
       - synchronize: {src: /a, dest: "/$MEANT/{{ home | length }}"}
+      - synchronize: {src: /a, dest: "{{ url }}/app"}
+      - synchronize: {src: /a, dest: "rsync://meant/{{ home | length }}"}
       - {synchronize: {src: /a, dest: /hang}, timeout: 1}
       - synchronize: {src: /a, dest: /flood}
     """
@@ -115,6 +117,7 @@ def test_rsync_is_bounded_and_reveals_no_environment_to_a_host(pyplay: CommandLi
     sent = (pyplay.root / "sent").read_text()
     assert "wombat" not in sent
     assert ":/bilby/7" in sent
+    assert " rsync://meant/7" in sent
     assert "Timed out after 1" in done.out
     assert "it wrote more than" in done.out
 

@@ -35,6 +35,7 @@ if TYPE_CHECKING:
 
 _SUPPORTED_BECOME_METHODS = ("sudo", "doas")
 _PULL = "pull"
+_DAEMON = "rsync://"
 _ENVIRONMENT_VARIABLE = late_pattern(r"\$\{?([A-Za-z0-9_]+)")
 
 
@@ -45,7 +46,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     """
     if not call.args.get("src") or not call.args.get("dest"):
         raise ActionFailed("missing required arguments: src and dest are both needed")
-    await call.render(_check_expansion, call)
+    await call.render(_check_paths, call)
     connection, become = await call.remote.route()
     name = module_name(call.task)
     if call.delegate is None:
@@ -112,14 +113,17 @@ async def _read_all(read: Callable[[int], Awaitable[bytes]]) -> bytes:
     return b"".join(pieces)
 
 
-def _check_expansion(call: ActionCall) -> None:
-    """Raise ActionFailed if a `$NAME` in `src` or `dest` may have come from a task result or a fact.
+def _check_paths(call: ActionCall) -> None:
+    """Raise ActionFailed if a `$NAME` or `rsync://` in `src` or `dest` may have come from a task result or a fact.
 
     The module expands environment variables in paths. A host that controls a path could therefore read the controller's
-    environment.
+    environment, or send its rsync to another machine.
     """
     for option in ("src", "dest"):
         path, raw = str(call.args[option]), call.task.args.get(option, call.args[option])
+        is_written_url = isinstance(raw, Trusted) and raw.startswith(_DAEMON)
+        if path.startswith(_DAEMON) and not is_written_url and resolve_tracking_data(raw, call.templar)[1]:
+            raise ActionFailed(f"{option} is a URL but comes from a result or a fact: {path}. Write {_DAEMON} yourself")
         names = [name for name in _ENVIRONMENT_VARIABLE.findall(path) if call.delegate or name in os.environ]
         trusted_names: list[str] = _ENVIRONMENT_VARIABLE.findall(raw) if isinstance(raw, Trusted) else []
         if names and not set(names) <= set(trusted_names) and resolve_tracking_data(raw, call.templar)[1]:
@@ -200,7 +204,7 @@ def _remote_path(path: str, login: Mapping[str, Any], *, with_user: bool) -> str
 
     The host is added even if `path` already contains a colon, so that an untrusted path cannot select another host.
     """
-    if path.startswith("rsync://"):
+    if path.startswith(_DAEMON):
         return path
     host = str(login["host"])
     host = f"[{host}]" if ":" in host else host

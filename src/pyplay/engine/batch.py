@@ -101,7 +101,7 @@ class Batch:
             raws = [_as_template(condition) for condition in step.when if may_be_evaluated(condition)]
             if step.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE):
                 raws += [*step.args.values(), step.apply]
-            if self.renderer.reads_data((*raws, step.loop), host, step):
+            if self.renderer.may_depend_on_data((*raws, step.loop, *step.notify), host, step):
                 return True
             step = self._included_by.get(step.id)
         return False

@@ -16,7 +16,7 @@ from pyplay.templating.syntax import is_template
 from pyplay.workers.contract.values import KEYWORD_ERROR_PREFIX, number, truth
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.engine.context import Variables
     from pyplay.playbook.model import Play, Task
@@ -45,6 +45,13 @@ class Renderer:
         from pyplay.variables.trust import reads_data  # noqa: PLC0415  # only needed after an error
 
         return reads_data(raws, self._variables.templar(host, self._play, task))
+
+    def may_depend_on_data(self, raws: Sequence[Any], host: str, task: Task) -> bool:
+        """Like `reads_data`, but a variable that an earlier task has set counts, too."""
+        from pyplay.variables.trust import reads_task_variable  # noqa: PLC0415  # only needed after an error
+
+        templar = self._variables.templar(host, self._play, task)
+        return self.reads_data(raws, host, task) or reads_task_variable(raws, templar)
 
     def flag(self, raw: Any, keyword: str, host: str | None = None, task: Task | None = None) -> bool:
         """Render a boolean keyword; unset means false. Raises PlaybookError if it is not a boolean."""

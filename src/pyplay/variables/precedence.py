@@ -109,6 +109,8 @@ def _read_host_magic(context: LookupContext, name: str | None) -> Sequence[Value
     return () if value is MISSING else ({name: value},)
 
 
+SET_FACTS = _stored_for_host("set_fact and register", "set_facts")
+INCLUDE_VARS = _stored_for_host("include_vars", "include_vars")
 FACTS = Layer("facts", read=_read_facts, with_host=True)
 UNEXPECTED_FACTS = Layer("unexpected facts", read=partial(_injected_facts, unexpected=True), with_host=True)
 """Facts that a third-party module returned, although neither its code nor the task mentions their names.
@@ -120,8 +122,8 @@ PRECEDENCE: tuple[Layer, ...] = (
     Layer("extra vars", lambda static_vars: (static_vars.extra_vars,)),
     Layer("include params", StaticVars.include_params),
     Layer("role params", StaticVars.role_params),
-    _stored_for_host("set_fact and register", "set_facts"),
-    _stored_for_host("include_vars", "include_vars"),
+    SET_FACTS,
+    INCLUDE_VARS,
     Layer("task vars", StaticVars.task_vars),
     Layer("block vars", StaticVars.block_vars),
     Layer("role vars", StaticVars.role_vars),

@@ -18,6 +18,7 @@ from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, mark_tr
 from pyplay.templating.scope import MISSING
 from pyplay.variables.hostvars import HostVars
 from pyplay.variables.magic import HOST_MAGIC, MAGIC
+from pyplay.variables.precedence import INCLUDE_VARS, SET_FACTS
 from pyplay.variables.scope import VariableScope
 
 if TYPE_CHECKING:
@@ -27,6 +28,7 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 _MAGIC_NAMES = MAGIC.keys() | HOST_MAGIC.keys()
+_TASK_LAYER_NAMES = (SET_FACTS.name, INCLUDE_VARS.name)
 
 
 def resolve_tracking_data(raw: Any, templar: Templar) -> tuple[Any, bool]:
@@ -46,11 +48,26 @@ def reads_data(raw_values: Iterable[Any], templar: Templar) -> bool:
 
     If rendering fails, the variables that were read up to that point still count.
     """
-    untrusted_reads: list[str] = []
+    return bool(_names_read(raw_values, templar, _is_untrusted))
+
+
+def reads_task_variable(raw_values: Iterable[Any], templar: Templar) -> bool:
+    """Whether rendering any of `raw_values` reads a variable that `set_fact` or `include_vars` has set.
+
+    Even if the user wrote its value, a fact may have selected the task or the file.
+    """
+    scope = templar.scope
+    names = _names_read(raw_values, templar, lambda value: value is not MISSING)
+    sources = map(scope.source_of, names) if isinstance(scope, VariableScope) else ()
+    return any(source is not None and source.layer in _TASK_LAYER_NAMES for source in sources)
+
+
+def _names_read(raw_values: Iterable[Any], templar: Templar, test: Callable[[object], bool]) -> list[str]:
+    names: list[str] = []
     for raw in raw_values:
         with suppress(AuthorError):
-            _watching_templar(templar, untrusted_reads.append, _is_untrusted).resolve(raw)
-    return bool(untrusted_reads)
+            _watching_templar(templar, names.append, test).resolve(raw)
+    return names
 
 
 def render_with_trust(name: str, raw: Any, templar: Templar) -> Any:

@@ -344,6 +344,8 @@ def test_a_mistake_in_a_branch_that_a_host_chooses_fails_only_that_host(pyplay: 
         "meta": [{"block": [{"fail": {}}], "rescue": [{"meta": "{{ nothing }}"}]}],
         "handler": [{**notifying, "notify": "including"}],
         "group": [{"group_by": {"key": "broken"}}],
+        "variable": [{"set_fact": {"way": "broken"}}, {"include_tasks": "{{ way }}"}],
+        "loaded": [{"include_vars": {"file": "names"}}, {**notifying, "notify": "{{ handler }}"}],
     }
     tasks = [{"block": branch, "when": f"inventory_hostname == '{host}'"} for host, branch in branches.items()]
     plays = [
@@ -353,6 +355,7 @@ def test_a_mistake_in_a_branch_that_a_host_chooses_fails_only_that_host(pyplay: 
     first = {"hosts": "good", "tasks": [{"raw": "printf a", "register": "r"}]}
     files = {"site.json": [first, *({"hosts": "all", **play} for play in plays)], "outer": [broken], "ungrouped": {}}
     files["changing"] = [{"debug": {}, "changed_when": True}]
+    files["names"] = {"handler": "missing"}
     pyplay.write({"broken": "a: [", **{name: json.dumps(value) for name, value in files.items()}})
     done = pyplay("-i", ",".join([*branches, "good"]), "-c", "local", "site.json", ANSIBLE_GATHERING="explicit")
     assert (done.code, re.findall(r"END (\w+)", done.out)) == (2, ["good"]), done.out + done.err
