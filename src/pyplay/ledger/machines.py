@@ -250,7 +250,7 @@ def review(
     if unproven:
         message = (
             f"{_join_names(unproven)}: the ledger does not record this host's tasks, because it may be another "
-            "machine: it withholds its machine id, or both its address and its host key are new"
+            "machine: it withholds its machine id, or is reached in a new way and its host key is new or unknown"
         )
         hint = "if it has moved, run: pyplay ledger rebind HOST; if it was rebuilt: pyplay ledger forget 'HOST:*'"
         yield unproven, _warning("machine-unproven", message, hint)

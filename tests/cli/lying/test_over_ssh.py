@@ -366,7 +366,9 @@ def test_another_machine_gets_no_arguments_for_an_endpoint(site: Site) -> None:
     site("site.yml -l demo2", PYPLAY_LEDGER="always")
     as_demo1(site)
     site.lie("pass")
-    assert "another machine" in site("drift -l demo2").out
+    drift = site("drift -l demo2").out
+    assert "another machine" in drift
+    assert "pyplay ledger rebind" in drift
     assert "another machine" in site("destroy site.yml -l demo2 --auto-approve").out
     assert not site.heard("wombat")
 

@@ -106,7 +106,8 @@ def _machine_report(
     if answer.is_replaced:
         report |= {
             "status": "replaced",
-            "reason": "this name now belongs to another machine, so its entries no longer apply",
+            "reason": "this name may now belong to another machine, so its entries are not compared; "
+            "run `pyplay ledger rebind` if the machine has only moved",
         }
         scopes = [scope for scope in scopes if scope != answer.machine]
     batch, writer = Batch(durable=True), Writer(ledger, "")
