@@ -98,7 +98,7 @@ _REARRANGING_FILTERS = frozenset({
 
 
 _SPLITTING_FILTERS = frozenset({"first", "last", "list", "random", "reverse", "shuffle", "slice", "string"})
-NON_DERIVING_FILTERS = _REARRANGING_FILTERS - _SPLITTING_FILTERS | {"attr", "bool", "count", "length", "wordcount"}
+_NON_DERIVING_FILTERS = _REARRANGING_FILTERS - _SPLITTING_FILTERS | {"attr", "bool", "count", "length", "wordcount"}
 """Built-in filters that pass a secret on unchanged, or only count.
 
 The result of any other filter is secret if an argument is, because it may reveal the secret or be able to replace it.
@@ -123,7 +123,7 @@ def wrap_function(
     `kind` is "filter" or "test". Values that a filter derives from secrets are added to `secrets`. If the function
     raises, `tolerate` turns the exception into an undefined value that fails when it is used.
     """
-    derives_secrets = kind == "filter" and not (name in NON_DERIVING_FILTERS and is_builtin_function(function))
+    derives_secrets = kind == "filter" and not (name in _NON_DERIVING_FILTERS and is_builtin_function(function))
     is_marked_lazy = is_lazy(function)
     lazy = is_marked_lazy or name in _JINJA_LAZY
     prepare = (
