@@ -60,3 +60,9 @@ def test_dates_and_addresses_are_names(name: str, key: str, honest: str) -> None
 def test_no_module_can_make_a_standard_fact_a_structure(value: Any) -> None:
     """`ansible_facts.hostname` is also the name of a fact called `hostname`, and `first_found` takes mappings."""
     assert sanitize({"ansible_facts": {"hostname": value, "ansible_kernel": value}})["ansible_facts"] == {}
+
+
+@pytest.mark.parametrize(("value", "stays"), [(8, True), ("8", True), (None, True), ("8" * 300, False), ([8], False)])
+def test_a_number_cannot_be_a_long_text(value: Any, *, stays: bool) -> None:
+    facts = dict.fromkeys(("ansible_memtotal_mb", "processor_vcpus"), value)
+    assert sanitize({"ansible_facts": dict(facts)})["ansible_facts"] == (facts if stays else {})

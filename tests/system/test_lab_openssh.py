@@ -37,6 +37,7 @@ MATRIX = (
     Row("KexAlgorithms=sntrup761x25519-sha512@openssh.com", "", SSH),
     Row("", "-o KexAlgorithms=sntrup761x25519-sha512@openssh.com", SSH),
     Row("", "-o KexAlgorithms=sntrup761x25519-sha512@openssh.com,curve25519-sha256", ASYNCSSH),
+    Row("KexAlgorithms=diffie-hellman-group18-sha512", "-o KexAlgorithms=+diffie-hellman-group18-sha512", SSH),
     Row("KexAlgorithms=diffie-hellman-group14-sha1", "-o KexAlgorithms=+diffie-hellman-group14-sha1", ASYNCSSH),
     Row("Ciphers=3des-cbc", "-c 3des-cbc", ASYNCSSH),
     Row("Ciphers=3des-cbc", "", "no matching cipher found"),

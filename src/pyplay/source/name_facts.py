@@ -25,6 +25,13 @@ _NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in
 ))  # fmt: skip
 """The standard facts that playbooks use in file names. On an honest host, none of them is a path."""
 
+_NUMBER_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in (
+    "memfree_mb", "memtotal_mb", "processor_cores", "processor_count", "processor_nproc", "processor_threads_per_core",
+    "processor_vcpus", "swapfree_mb", "swaptotal_mb",
+))  # fmt: skip
+"""The standard facts that playbooks multiply. A long text would be repeated: `ansible_memtotal_mb * 1024 * 1024`."""
+_NUMBER = late_pattern(r"[\w.]{0,20}")
+
 _ADDRESS_KEYS = ("address", "alias", "broadcast", "gateway", "interface", "macaddress", "netmask", "network", "prefix")
 _NAME_KEYS = {prefix + name: keys for prefix in ("", "ansible_") for name, keys in (
     ("lsb", ("id", "codename", "release", "major_release")),
@@ -61,15 +68,22 @@ _WORD_WITH_SLASH = late_pattern(
 def drop_paths(facts: dict[str, Any]) -> list[str]:
     """Remove the standard facts that are not plain names, and return a warning for each."""
     names = sorted(
-        name for name in (*_NAME_FACTS, *_NAME_KEYS) if name in facts and not _is_harmless(name, facts[name])
+        name
+        for name in (*_NAME_FACTS, *_NAME_KEYS, *_NUMBER_FACTS)
+        if name in facts and not _is_harmless(name, facts[name])
     )
     for name in names:
         del facts[name]
-    return [f"the fact {name} is ignored: it must be a name, but the host sent a path or other text" for name in names]
+    return [
+        f"the fact {name} is ignored: it must be a name or number, but the host sent a path or other text"
+        for name in names
+    ]
 
 
 def _is_harmless(name: str, value: Any) -> bool:
     """Whether the value of the fact `name` is safe to use in a file name."""
+    if name in _NUMBER_FACTS:  # some systems report digits as text
+        return value is None or (isinstance(value, (int, float, str)) and _NUMBER.fullmatch(str(value)) is not None)
     if name in _NAME_KEYS:
         texts = [value.get(key) for key in _NAME_KEYS[name]] if is_map(value) else []
         return all(_is_name(text) or (name.endswith("ipv6") and _IPV6_ADDRESS.fullmatch(str(text))) for text in texts)

@@ -116,12 +116,13 @@ def test_refusals_say_why(tmp_path: Path, match: str, changes: dict[str, Any], r
     refused(tmp_path, match, changes, **rules)
 
 
-def test_a_server_without_a_common_algorithm_is_left_to_ssh(tmp_path: Path) -> None:
+@pytest.mark.parametrize("exchange", ["kex-of-the-future", "diffie-hellman-group-exchange-sha256"])
+def test_a_server_without_a_common_quick_algorithm_is_left_to_ssh(exchange: str) -> None:
     def text(value: bytes) -> bytes:
         return struct.pack(">I", len(value)) + value
 
     names = [
-        b"kex-of-the-future",
+        exchange.encode(),
         b"ssh-ed25519",
         *[b"aes128-ctr"] * 2,
         *[b"hmac-sha2-256"] * 2,
@@ -144,7 +145,7 @@ def test_a_server_without_a_common_algorithm_is_left_to_ssh(tmp_path: Path) -> N
             host="h", address="127.0.0.1", port=server.sockets[0].getsockname()[1], ssh_args="-F none"
         )
         transport = load_ssh().SshTransport()
-        with pytest.raises(NeedsSsh, match=r"none of the key exchange .* offers: kex-of-the-future"):
+        with pytest.raises(NeedsSsh, match=f"none of the key exchange .* offers: {exchange}"):
             await transport.connect(options)
         await transport.close()
         server.close()

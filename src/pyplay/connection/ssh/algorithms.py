@@ -37,6 +37,7 @@ DEFAULT: Mapping[str, Callable[[], list[bytes]]] = {
     "PubkeyAcceptedAlgorithms": get_default_public_key_algs,
 }
 """asyncssh's default algorithms. Host key algorithms are omitted, since they depend on the host's known keys."""
+_SLOW_KEY_EXCHANGES = ("diffie-hellman-group-exchange", "diffie-hellman-group17", "diffie-hellman-group18")
 
 
 @cache
@@ -63,6 +64,17 @@ def list_algorithms(keyword: str, text: str | None) -> tuple[str, ...]:
     if not algorithms:
         raise NeedsSsh(f"{keyword} {text}: asyncssh supports none of the remaining algorithms")
     return tuple(dict.fromkeys(algorithms))
+
+
+@cache
+def quick_key_exchanges(names: tuple[str, ...]) -> tuple[str, ...]:
+    """Return `names` without the key exchanges that would hold up the event loop. Raises NeedsSsh if none is left.
+
+    In a group exchange the server chooses a prime, and checking that can take over a minute.
+    """
+    if quick := tuple(name for name in names if not name.startswith(_SLOW_KEY_EXCHANGES)):
+        return quick
+    raise NeedsSsh(f"KexAlgorithms {','.join(names)}: other hosts would have to wait for these key exchanges")
 
 
 def fit_algorithms(keyword: str, text: str | None) -> str | None:

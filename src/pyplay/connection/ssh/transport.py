@@ -25,7 +25,7 @@ from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.login.target import SshTarget, collect_arguments, plan_login
 from pyplay.connection.login.texts import TOO_MANY_FAILURES
 from pyplay.connection.ssh.acks import acknowledge_at_once
-from pyplay.connection.ssh.algorithms import fit_algorithms, list_algorithms
+from pyplay.connection.ssh.algorithms import fit_algorithms, list_algorithms, quick_key_exchanges
 from pyplay.connection.ssh.auth import begins_with_keys, sign_at_once, try_keys_first
 from pyplay.connection.ssh.coalesce import CoalescingTransport
 from pyplay.connection.ssh.connection import SshConnection
@@ -242,7 +242,9 @@ class SshTransport:
             # types. A changed key of another type could then not be reported. `_Client` checks the key instead.
             known_hosts=((), (), known.revoked),
             server_host_key_algs=_host_key_algorithms(target, known),
-            kex_algs=list_algorithms("KexAlgorithms", target.kex) or list_algorithms("KexAlgorithms", KEX),
+            kex_algs=quick_key_exchanges(
+                list_algorithms("KexAlgorithms", target.kex) or list_algorithms("KexAlgorithms", KEX)
+            ),
             encryption_algs=list_algorithms("Ciphers", target.ciphers) or list_algorithms("Ciphers", CIPHERS),
             mac_algs=list_algorithms("MACs", target.macs),
             signature_algs=list_algorithms("PubkeyAcceptedAlgorithms", target.signatures),
