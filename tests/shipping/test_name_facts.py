@@ -66,3 +66,8 @@ def test_no_module_can_make_a_standard_fact_a_structure(value: Any) -> None:
 def test_a_number_cannot_be_a_long_text(value: Any, *, stays: bool) -> None:
     facts = dict.fromkeys(("ansible_memtotal_mb", "processor_vcpus"), value)
     assert sanitize({"ansible_facts": dict(facts)})["ansible_facts"] == (facts if stays else {})
+
+
+def test_an_address_is_missing_or_not_empty() -> None:
+    facts = {"ansible_default_ipv4": {"address": ""}, "ansible_default_ipv6": {}}
+    assert sanitize({"ansible_facts": facts})["ansible_facts"] == {"ansible_default_ipv6": {}}

@@ -86,6 +86,8 @@ def _is_harmless(name: str, value: Any) -> bool:
         return value is None or (isinstance(value, (int, float, str)) and _NUMBER.fullmatch(str(value)) is not None)
     if name in _NAME_KEYS:
         texts = [value.get(key) for key in _NAME_KEYS[name]] if is_map(value) else []
+        if is_map(value) and value.get("address") == "":  # "certs/{{ address }}/" would name all hosts' directories
+            return False
         return all(_is_name(text) or (name.endswith("ipv6") and _IPV6_ADDRESS.fullmatch(str(text))) for text in texts)
     if name.endswith(_NEVER_EMPTY) and (value is None or not str(value).strip()):
         return False
