@@ -13,7 +13,7 @@ import re
 from functools import reduce
 from itertools import chain, groupby
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 import pyplay
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
@@ -121,7 +121,7 @@ class RemovalVisit:
             users.update(kept["owners"])
         if users <= _users_in_control(claim):
             return claim.route
-        user = kept.get("first_user")
+        user = cast("str | None", kept.get("first_user"))
         if is_path and users == {user} and (removal.entry.attributes or {}).get("owner") == user:
             return next((each.route for each in removal.claims if each.limited_user == user), None)
         return None
