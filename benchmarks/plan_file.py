@@ -18,8 +18,9 @@ from pathlib import Path
 
 from pyplay.plan.builder import PlanBuilder
 from pyplay.plan.document import document_of
+from pyplay.plan.file import read_proposal, write_proposal
 from pyplay.plan.model import Call, Step, Verdict
-from pyplay.plan.proposal import Proposal, read_proposal, write_proposal
+from pyplay.plan.proposal import Proposal
 from pyplay.plan.snapshot.recorder import Recorder
 from pyplay.resources.model import Change, Resource, ResourceId
 from pyplay.source.sealing import Key
@@ -53,7 +54,7 @@ def measure(count: int, own: int) -> None:
         path = f"{directory}/plan"
         write_proposal(path, Proposal(plan=plan, document=document, options={}, snapshot=Recorder().blank), key, "")
         times.append(time.process_time())
-        read_proposal(path, key, "")
+        read_proposal(path, key)
         times.append(time.process_time())
         size = Path(path).stat().st_size >> 10
     seconds = " | ".join(f"{end - start:.2f}" for start, end in pairwise(times))

@@ -24,8 +24,8 @@ def saved(tmp_path: Path) -> Path:
     return tmp_path / "x"
 
 
-def read(path: Path, key: Key | None = KEY, version: str = "1") -> list[bytes]:
-    return read_archive(str(path), key, version, ["plan"])
+def read(path: Path, key: Key | None = KEY) -> list[bytes]:
+    return read_archive(str(path), key, ["plan"])
 
 
 def test_a_plan_file_is_private(saved: Path) -> None:
@@ -67,13 +67,16 @@ def test_a_repacked_file_is_refused(saved: Path, change, message: str) -> None:
         read(saved)
 
 
-@pytest.mark.parametrize(
-    ("key", "version", "message"),
-    [(None, "1", "needs a key"), (Key(b"other"), "1", "another key"), (KEY, "2", "made by pyplay '1'")],
-)
-def test_key_and_version_must_fit(saved: Path, key: Key | None, version: str, message: str) -> None:
+@pytest.mark.parametrize(("key", "message"), [(None, "needs a key"), (Key(b"other"), "another key")])
+def test_the_key_must_fit(saved: Path, key: Key | None, message: str) -> None:
     with pytest.raises(AuthorError, match=message):
-        read(saved, key, version)
+        read(saved, key)
+
+
+def test_a_newer_format_asks_for_an_upgrade(tmp_path: Path) -> None:
+    write_archive(str(tmp_path / "x"), KEY, {"pyplay_version": "9.0.0", "format_version": 9}, {"plan": b""})
+    with pytest.raises(AuthorError, match=r"made by pyplay '9\.0\.0' in format 9.*upgrade pyplay"):
+        read(tmp_path / "x")
 
 
 def test_only_a_plan_is_replaced(saved: Path) -> None:

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import inspect
+import re
+
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyplay.diagnostics.model import Origin
+from pyplay.diagnostics.model import Origin, Severity
 from pyplay.plan.codec import decode, encode
 from pyplay.plan.model import Call, HostPlan, Plan, Step, Verdict
+from pyplay.plan.records import RECORDS
 from pyplay.plan.values import Pending
 from pyplay.resources.model import Change, Resource, ResourceId
 from pyplay.source.text import Computed, SourceMap, Trusted
@@ -58,3 +62,16 @@ def test_equal_hosts_are_written_once() -> None:
     back = decode(encode(plan))
     assert back == plan
     assert back.hosts["one"] is back.hosts["two"]
+
+
+def test_a_record_without_a_tag_is_not_stored_as_something_else() -> None:
+    with pytest.raises(TypeError, match="cannot store a Severity"):
+        encode(Severity.WARNING)
+
+
+def test_every_class_that_a_record_holds_has_a_tag() -> None:
+    names = {kind.__name__ for kind in RECORDS.values()} | {"Any", "Mapping", "None", "SourceMap"}
+    for kind in RECORDS.values():
+        for field, annotation in inspect.get_annotations(kind).items():
+            text = getattr(annotation, "__forward_arg__", str(annotation))
+            assert set(re.findall(r"\b[A-Z]\w+", text)) <= names, f"{kind.__name__}.{field}"

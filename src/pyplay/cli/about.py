@@ -12,7 +12,7 @@ from pyplay.cli import options as o
 from pyplay.cli.names import Program
 from pyplay.remote.module_utils.core_version import COMPATIBLE
 
-VERSION = "0.1.0"
+VERSION = "0.2.0"
 """The version of pyplay. The build reads it from here."""
 
 

@@ -1,4 +1,4 @@
-"""The container of a plan file: a zip with a signed manifest and encrypted entries. See `docs/plan-format.md`.
+"""The container of a plan file: a zip with a signed manifest and encrypted entries.
 
 To *seal* data is to encrypt and authenticate it. BrokenSealError means that the data was tampered with.
 """
@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 
 FORMAT, FORMAT_VERSION = "pyplay-plan", 1
 MANIFEST, SIGNATURE = "manifest.json", "signature"
+UPGRADE = "upgrade pyplay, or make a new plan"
 
 _KEY_PURPOSE = "plan file"
 _ZIP_MAGIC = b"PK\x03\x04"
@@ -87,11 +88,10 @@ def _write_zip(target: Path, entries: Mapping[str, bytes]) -> None:
         Path(temporary).unlink(missing_ok=True)
 
 
-def read_archive(path: str, key: Key | None, version: str, names: Sequence[str]) -> list[bytes]:
+def read_archive(path: str, key: Key | None, names: Sequence[str]) -> list[bytes]:
     """Verify the whole file, and return the decrypted contents of the entries that are listed in `names`.
 
-    Raises AuthorError if the file is damaged or was altered, or if it was made with a different key or a different
-    version of pyplay.
+    Raises AuthorError if the file is damaged or was altered, or if it has a different key or an unknown format.
     """
     if not is_plan_file(path):
         problem = "is not a plan file" if os.access(path, os.R_OK) else "does not exist or cannot be read"
@@ -100,7 +100,7 @@ def read_archive(path: str, key: Key | None, version: str, names: Sequence[str])
         with zipfile.ZipFile(path) as archive:
             manifest = _entry(archive, MANIFEST, _MAX_MANIFEST)
             fields = json.loads(manifest)
-            file_key = _key_for(path, fields, key, version)
+            file_key = _key_for(path, fields, key)
             if not hmac.compare_digest(file_key.digest(manifest).encode(), _entry(archive, SIGNATURE, _MAX_MANIFEST)):
                 raise BrokenSealError  # noqa: TRY301  # same message for all tampering
             sealed = _listed_entries(archive, fields["entries"])
@@ -111,15 +111,14 @@ def read_archive(path: str, key: Key | None, version: str, names: Sequence[str])
         raise plan_file_error(path, "is damaged or incomplete", "copy it again, or make a new plan") from error
 
 
-def _key_for(path: str, fields: Any, key: Key | None, version: str) -> Key:
+def _key_for(path: str, fields: Any, key: Key | None) -> Key:
     """Check the manifest's `fields`, which are not verified yet, and return the file's key. Raises AuthorError."""
     if not is_map(fields) or fields.get("format") != FORMAT:
         raise plan_file_error(path, "is not a plan file")
     made_by, layout = fields.get("pyplay_version"), fields.get("format_version")
-    if (made_by, layout) != (version, FORMAT_VERSION):
-        raise plan_file_error(
-            path, f"was made by pyplay {made_by!a:.40} in format {layout!a:.10}, but this is pyplay {version}"
-        )
+    if layout != FORMAT_VERSION:
+        problem = f"was made by pyplay {made_by!a:.40} in format {layout!a:.10}, which this release cannot read"
+        raise plan_file_error(path, problem, UPGRADE)
     if key is None or fields.get("key") != key.fingerprint:
         problem = "needs a key, but none was found" if key is None else "was made with another key"
         raise plan_file_error(path, problem, f"provide that key in {KEY_VARIABLE} or {KEY_FILE_VARIABLE}")

@@ -1,7 +1,7 @@
-"""Serialize plans as JSON, with tags for the types that JSON lacks. `docs/plan-format.md` lists the tags.
+"""Serialize plans as JSON, with tags for the types that JSON lacks.
 
-Any dataclass, named tuple or enum of pyplay is written field by field, so a new field needs no change here. The output
-has one JSON value, called a row, per line. Equal frozen dataclasses are written only once, in a row to which later rows
+The classes in `records.py` are written field by field, so a new field needs no change here. The output has one JSON
+value, called a row, per line. Equal frozen dataclasses are written only once, in a row to which later rows
 refer. The last row holds the top-level value.
 
 Decoding recreates `Trusted` strings, whose templates may be rendered. Text must therefore be decoded only after its
@@ -13,13 +13,13 @@ from __future__ import annotations
 import base64
 import dataclasses
 import datetime as dt
-import importlib
 import json
 from collections.abc import Callable, Mapping
 from enum import Enum
 from functools import cache
 from typing import Any
 
+from pyplay.plan.records import RECORDS, TAGS_OF_0_1
 from pyplay.plan.values import Pending
 from pyplay.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted
 from pyplay.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
@@ -77,6 +77,8 @@ _TYPE_CODECS: Mapping[type, _TypeCodec] = {
     DecryptedText: _TypeCodec("opened", lambda value: [_text(value), value.sealed], DecryptedText),
 }
 _MAKERS = {codec.tag: codec.make for codec in _TYPE_CODECS.values()}
+_RECORD_TAGS = {kind: tag for tag, kind in RECORDS.items()}
+_RECORDS = {**RECORDS, **{old: RECORDS[tag] for old, tag in TAGS_OF_0_1.items()}}
 
 
 def encode(value: Any, *, share_maps: bool = False) -> str:
@@ -103,13 +105,17 @@ def decode(text: str, vault: VaultSecrets | None = None) -> Any:
             return data
         if tag == "vault":
             return VaultText(*data["v"], secrets=vault)
-        return _MAKERS[tag](*data["v"]) if tag in _MAKERS else _class_named(tag)(**data)
+        if tag in _MAKERS:
+            return _MAKERS[tag](*data["v"])
+        if tag not in _RECORDS:
+            raise ValueError(f"unknown tag {tag}")
+        return _RECORDS[tag](**data)
 
     decoder = json.JSONDecoder(object_hook=revive)
     try:
         for line in text.split("\n"):
             rows.append(decoder.decode(line))  # noqa: PERF401  # each row may refer to those before it
-    except (TypeError, LookupError, ImportError, AttributeError) as error:
+    except (TypeError, LookupError) as error:
         raise ValueError(str(error)) from error
     return rows[-1]
 
@@ -136,10 +142,10 @@ class _Encoder:
             return self._share(value, data) if self._share_maps else data
         if codec := _TYPE_CODECS.get(kind):
             return {_TAG: codec.tag, "v": self.data(codec.parts(value))}
-        return self._record(value, kind) if _is_record(kind) else self.data(_as_builtin(value))
+        return self._record(value, kind) if kind in _RECORD_TAGS else self.data(_as_builtin(value))
 
     def _record(self, value: Any, kind: Any) -> Any:
-        data: dict[str, Any] = {_TAG: f"{kind.__module__}:{kind.__name__}"}
+        data: dict[str, Any] = {_TAG: _RECORD_TAGS[kind]}
         for name, default in _fields(kind):
             if (member := getattr(value, name)) is not default:
                 data[name] = member if member.__class__ in _SCALARS else self.data(member)
@@ -155,21 +161,11 @@ def _as_builtin(value: Any) -> Any:
     """Convert an instance of a subclass to its built-in base type. Raises TypeError."""
     kind: type = value.__class__
     bases: Any = ((str, _text), (Mapping, dict), (list, list), (tuple, tuple), (int, int), (float, float))
+    is_untagged_record = kind.__module__.startswith("pyplay.") and (issubclass(kind, Enum) or hasattr(kind, "_fields"))
     for base, convert in bases:
-        if issubclass(kind, base):
+        if issubclass(kind, base) and not is_untagged_record:
             return convert(value)
     raise TypeError(f"a plan cannot store a {kind.__name__}")
-
-
-@cache
-def _is_record(kind: Any) -> bool:
-    """Whether `kind` is one of pyplay's own dataclasses, named tuples or enums, which are encoded field by field.
-
-    Decoding instantiates only these classes. The vault's classes are excluded, so that no password is ever stored.
-    """
-    if not kind.__module__.startswith("pyplay.") or kind.__module__ == VaultSecrets.__module__:
-        return False
-    return Enum in kind.__mro__ or hasattr(kind, "_fields") or dataclasses.is_dataclass(kind)
 
 
 @cache
@@ -178,12 +174,3 @@ def _fields(kind: Any) -> list[tuple[str, Any]]:
     if dataclasses.is_dataclass(kind):
         return [(field.name, field.default) for field in dataclasses.fields(kind) if field.init]
     return [(name, dataclasses.MISSING) for name in getattr(kind, "_fields", ("value",))]
-
-
-@cache
-def _class_named(tag: str) -> Callable[..., Any]:
-    module, _, name = tag.partition(":")
-    kind = getattr(importlib.import_module(module), name) if module.startswith("pyplay.") else None
-    if not isinstance(kind, type) or not _is_record(kind):
-        raise ValueError(f"unknown tag {tag}")
-    return kind

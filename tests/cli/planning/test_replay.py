@@ -12,9 +12,8 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.cli.about import VERSION
 from pyplay.plan.archive import read_archive
-from pyplay.plan.proposal import read_proposal
+from pyplay.plan.file import read_proposal
 from pyplay.source.sealing import find_key
 from pyplay.source.vault import VaultSecret, encrypt
 
@@ -142,7 +141,7 @@ def test_what_happens_to_the_project_after_the_plan_makes_no_difference(pyplay: 
     files = {str(path.relative_to(out)): path.read_text() for path in out.rglob("*") if path.is_file()}
     assert not [name for name, text in files.items() if "NEW" in text]
     assert [files[f"one-{name}"] for name in ("script", "include", "role")] == ["OLD\n", "OLD\n", "OLD OLD\n"]
-    saved = read_proposal(str(root / "x.plan"), find_key(pyplay.environ), VERSION)
+    saved = read_proposal(str(root / "x.plan"), find_key(pyplay.environ))
     for host in HOSTS:
         step = next(step for step in saved.plan.hosts[host].steps if step.action.endswith("template"))
         assert files[f"{host}-all"] == step.diffs[0]["after"]
@@ -197,8 +196,8 @@ def test_passwords_are_not_saved_and_replayed_secrets_stay_masked(pyplay: Comman
     assert plan.code == 0, plan.out + plan.err
 
     path, key = str(pyplay.root / "x.plan"), find_key(pyplay.environ)
-    assert "-PASSWORD" not in repr(read_proposal(path, key, VERSION))
-    (document,) = read_archive(path, key, VERSION, ["document"])
+    assert "-PASSWORD" not in repr(read_proposal(path, key))
+    (document,) = read_archive(path, key, ["document"])
     assert b"-PASSWORD" not in document
     assert b"vaulted-value" not in document
     (pyplay.root / "files/vault").rename(pyplay.root / "home/moved")

@@ -7,7 +7,6 @@ import os
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.about import VERSION
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
@@ -18,13 +17,13 @@ def command(*, path: str, as_json: bool, verbose: int) -> int:
     """Show a saved plan."""
     from pyplay.cli.planning.making import show  # noqa: PLC0415  # --help needs none of it
     from pyplay.cli.running.screen import Screen  # noqa: PLC0415
-    from pyplay.plan.proposal import read_document  # noqa: PLC0415
+    from pyplay.plan.file import read_document  # noqa: PLC0415
     from pyplay.source.options import RunOptions  # noqa: PLC0415
     from pyplay.source.sealing import find_key  # noqa: PLC0415
     from pyplay.source.settings import load_settings  # noqa: PLC0415
     from pyplay.templating.secrets import SecretTexts  # noqa: PLC0415
 
-    document = read_document(path, find_key(os.environ), VERSION)
+    document = read_document(path, find_key(os.environ))
     settings = load_settings(os.environ, os.getcwd()).changed(progress="never")  # noqa: PTH109  # str paths
     show(document, Screen(settings, RunOptions(verbosity=verbose), SecretTexts()).output, as_json=as_json)
     return 0

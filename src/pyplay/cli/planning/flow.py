@@ -22,7 +22,8 @@ from pyplay.cli.planning.snapshots import replaying, take_snapshot
 from pyplay.cli.running.session import Session
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.plan.archive import check_destination
-from pyplay.plan.proposal import Proposal, read_proposal, write_proposal
+from pyplay.plan.file import read_proposal, write_proposal
+from pyplay.plan.proposal import Proposal
 from pyplay.plan.snapshot.recorder import Recorder
 from pyplay.source.collections import split_name
 from pyplay.source.paths import exists
@@ -73,7 +74,7 @@ def save(proposal: Proposal, path: str) -> None:
 
 def restore(path: str) -> Proposal:
     """Read the proposal in a plan file. Raises AuthorError if the file cannot be verified with the user's key."""
-    return read_proposal(path, find_key(os.environ), VERSION)
+    return read_proposal(path, find_key(os.environ))
 
 
 def check_can_ask(params: Mapping[str, Any], hint: str = "") -> None:
