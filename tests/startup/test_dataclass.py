@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import copy
 import dataclasses
+import os
 import pickle
 import re
+import subprocess
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import field
 from pathlib import Path
@@ -16,7 +19,7 @@ from profiled import calls_of
 
 import pyplay
 from pyplay.startup.dataclass import dataclass as quick
-from pyplay.startup.dataclass import replace
+from pyplay.startup.dataclass import replace, uses_standard
 
 KINDS = [
     pytest.param({}, id="plain"),
@@ -254,3 +257,35 @@ def test_the_controllers_modules_use_it() -> None:
         path for path in files if re.search(r"^from dataclasses import .*\bdataclass\b", path.read_text(), re.MULTILINE)
     ]
     assert slow == [], "import it from pyplay.startup.dataclass: one base frozen there cannot be extended here"
+
+
+@pytest.mark.parametrize(
+    ("python", "plain_start", "standard"),
+    [
+        ((3, 11), "", False),
+        ((3, 15), "0", False),
+        ((3, 11), "patterns,late_modules", False),
+        ((3, 11), "patterns,dataclass", True),
+        ((3, 11), "all", True),
+        ((3, 11), "1", True),
+        ((3, 16), "", True),
+    ],
+)
+def test_the_standard_decorator_is_used_on_request_and_on_an_untested_python(python, plain_start, standard):
+    assert uses_standard(python, plain_start) is standard
+
+
+def test_a_playbook_runs_with_the_standard_decorator(tmp_path):
+    (tmp_path / "site.yml").write_text("- hosts: all\n  tasks:\n    - {command: 'echo {{ item }}', loop: [a, b]}\n")
+    script = "from pyplay.startup.dataclass import dataclass as d; assert d.__module__ == 'dataclasses'\n"
+    script += "from pyplay.cli.main import main; main()"
+    done = subprocess.run(
+        [sys.executable, "-c", script, "-i", "localhost,", "-c", "local", "site.yml"],
+        cwd=tmp_path,
+        env={**os.environ, "PYPLAY_PLAIN_START": "all"},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "changed=1" in done.stdout

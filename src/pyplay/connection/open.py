@@ -11,7 +11,6 @@ from pyplay.connection.local import LocalConnection
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.startup.ssh_library import load_asyncssh
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -30,7 +29,6 @@ STANDARD_SSH_PROGRAMS = frozenset({"ssh", "/usr/bin/ssh", "/bin/ssh"})
 
 def load_ssh() -> ModuleType:
     """Return the module `ssh.transport`. It imports asyncssh, which is slow to load and which not every run needs."""
-    load_asyncssh()
     return import_module("pyplay.connection.ssh.transport")
 
 

@@ -8,26 +8,22 @@ decorator puts off as much of that work as it can:
 - For a class with slots, the standard library's metadata is computed only if a function such as `dataclasses.fields`
   asks for it. A class with slots therefore cannot have class variables.
 
-Without this optimization, the benchmark playbook W1 (docs/performance.md) takes 19 % longer on one host, and
-`--syntax-check` needs 20 % more instructions.
+With the standard decorator, a short playbook takes about a fifth longer on one host. The standard one is used on a
+Python that this one has not been tested with, and if `PYPLAY_PLAIN_START` is set.
 """
 
 from __future__ import annotations
 
+import dataclasses
+import os
+import sys
+from dataclasses import MISSING, Field, FrozenInstanceError
 from functools import cache
 from operator import attrgetter
 from reprlib import recursive_repr
 from threading import RLock
 from types import GenericAlias, MemberDescriptorType
 from typing import TYPE_CHECKING, Any
-
-from pyplay.startup.late_modules import late_modules
-from pyplay.startup.patterns import late_patterns
-from pyplay.startup.switch import OFF
-
-with late_modules("copy", "inspect"), late_patterns():
-    import dataclasses
-    from dataclasses import MISSING, Field, FrozenInstanceError
 
 __all__ = ["dataclass", "replace"]
 
@@ -37,7 +33,17 @@ _EMPTY_LITERALS: dict[Any, str] = {dict: "{}", list: "[]"}
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-if TYPE_CHECKING or "dataclass" in OFF:
+NEWEST_TESTED_PYTHON = (3, 15)
+_RETIRED_SWITCHES = frozenset({"", "0", "late_modules", "patterns", "plain_annotations", "ssh_library"})
+"""Words that `PYPLAY_PLAIN_START` accepts, and that do not ask for the standard decorator."""
+
+
+def uses_standard(python: tuple[int, int], plain_start: str) -> bool:
+    """Whether to use the standard decorator, given the Python version and the value of `PYPLAY_PLAIN_START`."""
+    return python > NEWEST_TESTED_PYTHON or not _RETIRED_SWITCHES.issuperset(plain_start.split(","))
+
+
+if TYPE_CHECKING or uses_standard(sys.version_info[:2], os.environ.get("PYPLAY_PLAIN_START", "")):
     from dataclasses import dataclass, replace
 else:
 

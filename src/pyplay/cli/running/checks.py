@@ -17,7 +17,6 @@ from pyplay.inventory.patterns import select
 from pyplay.playbook.places import search_path
 from pyplay.playbook.unused_plugins import unused_plugins
 from pyplay.source.shapes import is_map
-from pyplay.startup.worker_libraries import load_quickly
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import has_template
 from pyplay.workers.contract.values import variable
@@ -140,7 +139,6 @@ class _TemplateChecker:
 
     @cached_property
     def _inspector(self) -> Inspector:
-        load_quickly("jinja2")
         from pyplay.templating.inspection import Inspector  # noqa: PLC0415  # the template engine
 
         return Inspector(self._session.environment)

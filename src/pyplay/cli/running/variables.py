@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.inventory.patterns import select_names
-from pyplay.startup.worker_libraries import load_quickly
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -67,7 +66,6 @@ def preload_vars_plugins(session: Session, plays: Sequence[Play]) -> None:
 
 
 def _make_manager(session: Session, plays: Sequence[Play]) -> VariableManager:
-    load_quickly("jinja2")
     from pyplay.variables.manager import VariableManager  # noqa: PLC0415  # the template engine
 
     return VariableManager(

@@ -10,8 +10,6 @@ import importlib
 import os
 from typing import TYPE_CHECKING
 
-from pyplay.startup.patterns import late_patterns
-from pyplay.startup.worker_libraries import load_quickly
 from pyplay.workers.processes.zygote import Zygote
 
 if TYPE_CHECKING:
@@ -21,6 +19,7 @@ if TYPE_CHECKING:
 
 SHARED = (
     "datetime",
+    "json",
     "pyplay.inventory.model",
     "pyplay.playbook.workspace",
     "pyplay.shipping.search",
@@ -115,14 +114,11 @@ def _load_ssh() -> None:
 
 def load_shared() -> None:
     """Import the modules that both the controller and workers need."""
-    with late_patterns():
-        importlib.import_module("json")  # most of its regular expressions are never used
     _import(*SHARED)
 
 
 def load() -> None:
     """Import the worker code. This normally runs in the zygote, while the controller continues with its own work."""
-    load_quickly("asyncio", "jinja2")
     _import("pyplay.workers.processes.worker_setup", "pyplay.templating.plugins.standard", "pyplay.shipping.search")
 
 

@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.registry import find_action
 from pyplay.source import outside
-from pyplay.startup.ssh_library import load_asyncssh
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.codec import Codec
 from pyplay.variables.fact_cache import fact_cache
@@ -80,9 +79,7 @@ def load_for_hosts(*, talks: bool, connects: bool) -> None:
         for name in HOST_ACCESS_MODULES:
             importlib.import_module(name)
     if connects:
-        load_asyncssh()
         importlib.import_module("pyplay.connection.ssh.transport")
-        importlib.import_module("ssl")  # asyncio checks whether each socket is an SSL socket
 
 
 def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
