@@ -1,0 +1,87 @@
+"""What a release has stored still opens, and works. `support/stored_data.py` shows how the data was made."""
+
+from __future__ import annotations
+
+import json
+import shutil
+
+import pytest
+from stored_data import ARCHIVES, StoredData, can_mount
+
+
+@pytest.fixture(params=sorted(path.name.removesuffix(".tar.gz") for path in ARCHIVES.glob("*.tar.gz")))
+def data(request, tmp_path) -> StoredData:
+    if not can_mount():
+        pytest.skip("needs mount namespaces")
+    return StoredData.unpacked(request.param, tmp_path)
+
+
+@pytest.fixture(params=["database", "backup"])
+def ledger(request, data) -> StoredData:
+    if request.param == "backup":
+        shutil.rmtree(data.root / "site/.pyplay")
+        data.run("site", "ledger", "push", "backup.jsonl")
+    return data
+
+
+def test_drift_finds_an_edit(ledger) -> None:
+    ledger.run("site", "drift")
+    ledger.write("host/app/app.conf", "edited\n")
+    assert "app.conf" in ledger.run("site", "drift", code=2)
+
+
+def test_undo_restores_former_contents(ledger) -> None:
+    ledger.run("site", "undo", "last", "--auto-approve")
+    assert (ledger.read("host/motd"), ledger.read("host/hosts")) == ("original\n", "localhost\n")
+    assert not (ledger.root / "host/app").exists()
+
+
+def test_a_saved_plan_is_shown(data) -> None:
+    assert json.loads(data.run("site", "show", "change.plan", "--json")) == json.loads(data.read("site/change.json"))
+    text = data.run("site", "show", "change.plan")
+    assert ("+port=81" in text, "app/notes" in text, "open-sesame" in text) == (True, True, False)
+
+
+def test_a_saved_plan_is_applied_from_its_own_inputs(data) -> None:
+    data.write("site/templates/app.conf.j2", "edited after the plan\n")
+    data.write("host/app/cache", "")
+    data.run("site", "apply", "change.plan", COLOUR="red")
+    assert data.read("host/app/app.conf") == "port=81\npassword=open-sesame\n"
+    assert (data.read("host/app/token"), data.read("host/reloads")) == ("token green", "reloaded\nreloaded\n")
+    assert sorted(path.name for path in (data.root / "host/app").iterdir()) == [
+        "app.conf",
+        "cache",
+        "initialised",
+        "token",
+    ]
+    data.run("site", "drift")
+
+
+def test_a_saved_plan_stops_at_a_change_made_since(data) -> None:
+    data.write("host/app/app.conf", "hotfix\n")
+    data.run("site", "apply", "change.plan", code=6)
+    assert data.read("host/app/app.conf") == "hotfix\n"
+
+
+def test_a_rollout_goes_on_where_it_paused(data) -> None:
+    data.write("host/shop-dev", "a second sync would replace this")
+    data.run("fleet", "playset", "sync", code=3)
+    assert not (data.root / "host/shop-prod").exists()
+    data.run("fleet", "rollout", "promote")
+    data.run("fleet", "playset", "sync")
+    assert (data.read("host/shop-dev"), data.read("host/shop-prod")) == ("a second sync would replace this", "r1")
+
+
+def test_a_locked_install_repeats_from_the_mirror(data) -> None:
+    lock = data.read("client/pyplay.lock")
+    data.run("client", "mirror", "verify", "../mirror")
+    assert "1.1.0" in data.run("client", "mirror", "list", "../mirror")
+    data.run("client", "install", "-r", "requirements.yml", "--frozen", "-p", "again")
+    for name in "ansible_collections/acme/demo/MANIFEST.json", "acme.web/tasks/main.yml":
+        assert data.read(f"client/again/{name}") == data.read(f"client/installed/{name}")
+    data.run("client", "install", "-r", "requirements.yml", "--locked", "-p", "installed")
+    assert data.read("client/pyplay.lock") == lock
+
+
+def test_cached_facts_are_read(data) -> None:
+    assert '"north"' in data.run("facts", "adhoc", "localhost", "-m", "debug", "-a", "var=rack")
