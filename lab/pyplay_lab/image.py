@@ -1,0 +1,76 @@
+"""Build the base image that all hosts share."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import shutil
+import time
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay_lab.access import write_files
+from pyplay_lab.hosts import names
+from pyplay_lab.system import BASE, BUILD, FLEET, HOST_PACKAGES, HOSTS, KEY, LAB_DIR, LabError, discard, run, write
+from pyplay_lab.units import kill, pids, spawn
+
+if TYPE_CHECKING:
+    import argparse
+
+SUITE = "bookworm"
+IMAGE_PACKAGES = (
+    "systemd systemd-sysv libpam-systemd dbus openssh-server sudo python3 python3-apt iproute2"
+    " iputils-ping ca-certificates procps cron git unzip zip xz-utils bzip2 zstd acl rsync"
+    " gnupg tzdata"
+).split()
+REPO_PACKAGES = "nginx-light tree hello jq curl cowsay".split()
+FETCH_REPO = Path(__file__).with_name("fetch_repo.sh").read_text()
+CUSTOMIZE = Path(__file__).with_name("customize.sh").read_text()
+
+
+def require_image() -> None:
+    if missing := [package for command, package in HOST_PACKAGES.items() if not shutil.which(command)]:
+        raise LabError(f"missing on this machine: {' '.join(missing)}; run: lab build")
+    if not (BASE / "etc/lab-recipe").exists():
+        raise LabError(f"no base image in {LAB_DIR}; run: lab build")
+
+
+def cmd_build(_args: argparse.Namespace) -> None:
+    start = time.monotonic()
+    if missing := sorted({p for c, p in HOST_PACKAGES.items() if not shutil.which(c)}):
+        print(f"installing on this machine: {' '.join(missing)}")
+        env = {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}
+        run("apt-get", "-qq", "update")
+        run("apt-get", "-qq", "install", "--yes", "--no-install-recommends", *missing, env=env)
+    if not KEY.exists():
+        run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "lab", "-f", KEY)
+    pubkey = KEY.with_name("id_ed25519.pub").read_text().strip()
+    recipe = repr((SUITE, IMAGE_PACKAGES, REPO_PACKAGES, FETCH_REPO, CUSTOMIZE, pubkey))
+    digest = hashlib.sha256(recipe.encode()).hexdigest()
+    stamp = BASE / "etc/lab-recipe"
+    if stamp.exists() and stamp.read_text() == digest:
+        print(f"base image is current: {BASE}")
+        return
+    if live := [n for n in [*names(), FLEET] if pids(n)]:
+        raise LabError(f"the recipe changed but {' '.join(live)} use the old image; run: lab down; lab fleet down")
+    discard(HOSTS)
+    (LAB_DIR / "fleet.size").unlink(missing_ok=True)
+    write_files()
+    fresh = LAB_DIR / "base.new"
+    discard(fresh)
+    print("building the base image ...")
+    log = LAB_DIR / "build.log"
+    command = ["mmdebstrap", "--mode=root", "--variant=minbase", "--format=directory",
+               f"--include={','.join(IMAGE_PACKAGES)}", "--skip=cleanup/apt/lists", f"--customize-hook={FETCH_REPO}",
+               '--customize-hook=chroot "$1" sh -euc "$LAB_CUSTOMIZE"', SUITE, fresh]  # fmt: skip
+    env = {"LAB_REPO_PACKAGES": " ".join(REPO_PACKAGES), "LAB_PUBKEY": pubkey, "LAB_CUSTOMIZE": CUSTOMIZE}
+    try:
+        if code := spawn(BUILD, 'exec "$@"', *command, log=log, **env).wait():
+            raise LabError(f"mmdebstrap failed ({code}); see {log}")
+        write(fresh / "etc/lab-recipe", digest)
+        discard(BASE)
+        fresh.rename(BASE)
+    finally:
+        kill(BUILD)
+        discard(fresh)
+    print(f"built {BASE} in {time.monotonic() - start:.0f} s")
