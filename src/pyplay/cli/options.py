@@ -48,7 +48,7 @@ class PositiveInt(click.IntRange):
             self.fail(f"expected a positive integer, not '{value}'", param, ctx)
 
 
-class Seconds(click.ParamType[float]):
+class Seconds(click.types.FloatParamType):
     """A number of seconds."""
 
     name = "seconds"
