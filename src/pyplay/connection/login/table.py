@@ -121,7 +121,7 @@ _KEYWORD_ROWS = (
     # the connection
     *_honoured("yes and no; a path or variable needs ssh", "ForwardAgent"),
     *_honoured("off by default", "Compression"),
-    *_honoured("detects dead connections; the default is 3 probes, 30 s apart", "ServerAliveInterval",
+    *_honoured("sets how long a silent host is waited for; the default is 5 minutes", "ServerAliveInterval",
                "ServerAliveCountMax"),
     *_honoured("bytes and seconds", "RekeyLimit"),
     *_honoured("accepts patterns; a leading `-` removes names", "SendEnv"),

@@ -15,6 +15,7 @@ Source: ssh(1), ssh_config(5).
 from __future__ import annotations
 
 import getpass
+import math
 import os
 import re
 import socket
@@ -109,6 +110,11 @@ class SshTarget:
     rekey: str | None
     control_path: str | None
     environment: tuple[tuple[str, str], ...]
+
+    @property
+    def patience(self) -> float:
+        """The seconds of silence after which the server counts as gone. As in ssh, an interval of 0 means never."""
+        return self.keepalive * (self.keepalive_count + 1) or math.inf
 
     @property
     def checks_keys(self) -> bool:
@@ -265,7 +271,8 @@ class _TargetBuilder:
             connect_timeout=self.number("connecttimeout", 10.0),
             attempts=int(self.number("connectionattempts", 1)),
             keepalive=self.number("serveraliveinterval", 30.0),
-            keepalive_count=int(self.number("serveralivecountmax", 3)),
+            # Without settings, wait five minutes: after a gap of two, TCP may take two more to send again.
+            keepalive_count=int(self.number("serveralivecountmax", 3 if "serveraliveinterval" in values else 9)),
             tcp_keepalive=self.flag("tcpkeepalive", default=True),
             compression=self.flag("compression", default=False),
             public_key=self.flag("pubkeyauthentication", default=True),

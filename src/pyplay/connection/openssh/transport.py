@@ -8,6 +8,7 @@ module `failures` interprets its errors.
 from __future__ import annotations
 
 import asyncio
+import os
 import random
 import shutil
 import tempfile
@@ -43,7 +44,7 @@ if TYPE_CHECKING:
 
 MAX_CONCURRENT_LOGINS = 20  # per worker
 LOGIN_TIMEOUT = 60.0  # seconds, in addition to the connect timeout
-MAX_DIRECTORY_LENGTH = 60  # a socket path is limited to about a hundred bytes
+MAX_DIRECTORY_LENGTH = 60  # a socket path is limited to 104 bytes on macOS and the BSDs
 
 
 _INSTALL_HINT = "install the OpenSSH client, or set ansible_ssh_executable"
@@ -102,7 +103,7 @@ class OpensshTransport:
         """Return the private directory, creating it on first use."""
         if self._directory is None:
             default = tempfile.gettempdir()
-            parent = default if len(default) <= MAX_DIRECTORY_LENGTH else "/tmp"  # noqa: S108  # mkdtemp makes it private
+            parent = default if len(os.fsencode(default)) <= MAX_DIRECTORY_LENGTH else "/tmp"  # noqa: S108  # mkdtemp makes it private
             self._directory = Path(tempfile.mkdtemp(prefix="pyplay-ssh-", dir=parent))
             write_program(self._directory)
         return self._directory
@@ -121,6 +122,7 @@ class OpensshConnection:
         self, options: ConnectionOptions, plan: LoginPlan, transport: OpensshTransport, fallback_reason: str
     ) -> None:
         self._options, self._plan, self._transport, self._fallback_reason = options, plan, transport, fallback_reason
+        self.patience = plan.target.patience
         self._running: set[OpensshProcess] = set()
         self._fingerprints: set[str] = set()  # the host keys that the logs of all logins name
         self._closed = False

@@ -36,9 +36,11 @@ class SshConnection:
         login: Callable[[], Awaitable[asyncssh.SSHClientConnection]],
         *,
         checks_keys: bool,
+        patience: float,
     ) -> None:
         self._options = options
         self.host_key = _host_key(first, is_checked=checks_keys)
+        self.patience = patience
         self._connections = [first]
         self._login = login
         self._login_lock = asyncio.Lock()

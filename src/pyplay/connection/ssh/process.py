@@ -117,8 +117,10 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
         return self._status
 
     def close(self) -> None:
-        """Close the channel."""
+        """Close the channel, and send SIGHUP to a program that still runs, as a closing terminal does."""
         if self._channel is not None:
+            if not self._ended.is_set() and not self._channel.is_closing():
+                self._channel.send_signal("HUP")
             self._channel.close()
         self._out.end()
         self._error.end()

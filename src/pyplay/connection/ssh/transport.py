@@ -98,7 +98,7 @@ class SshTransport:
         """Log in. Raises HostUnreachable, with a suggested fix if one is known, and NeedsSsh."""
         target = self._target(options)
         first, again = await self._login(options, target), partial(self._login_again, options)
-        return SshConnection(options, first, again, checks_keys=target.checks_keys)
+        return SshConnection(options, first, again, checks_keys=target.checks_keys, patience=target.patience)
 
     async def close(self) -> None:
         """Close jump hosts and agents."""
