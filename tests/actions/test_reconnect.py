@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from waiting import simulate
 
 from pyplay.actions import reboot
 from pyplay.actions.base import ActionFailed
@@ -36,31 +36,29 @@ def attempts(*attempt_timeout: Any) -> Any:
 
 @pytest.mark.parametrize("attempt", [hang, refuse], ids=["hangs", "refuses"])
 def test_the_time_is_measured_by_the_clock(attempt: Any) -> None:
-    begin = time.monotonic()
-    with pytest.raises(HostNotReadyError):
-        asyncio.run(wait_until(attempts(attempt), seconds=0.4, pause=0.05, attempt_timeout=60, min_attempt_timeout=0.1))
-    assert 0.4 <= time.monotonic() - begin < 5
+    async def wait() -> None:
+        with pytest.raises(HostNotReadyError):
+            await wait_until(attempts(attempt), seconds=40, pause=5, attempt_timeout=600, min_attempt_timeout=1)
+
+    assert simulate(wait()) == pytest.approx(40)
 
 
 def test_an_attempt_that_was_cut_off_does_not_hide_why_the_one_before_it_failed() -> None:
     with pytest.raises(HostNotReadyError, match="port 22: refused"):
-        asyncio.run(
+        simulate(
             wait_until(attempts(refuse, hang), seconds=0.3, pause=0.01, attempt_timeout=60, min_attempt_timeout=0.1)
         )
 
 
 def test_the_first_attempt_has_time_to_succeed() -> None:
-    async def slowly() -> None:
-        await asyncio.sleep(0.2)  # the delay is what is tested, and `wait_until` reads the real clock
-
-    asyncio.run(wait_until(slowly, seconds=0.01, pause=0.01, attempt_timeout=60))
+    assert simulate(wait_until(lambda: asyncio.sleep(2), seconds=0.01, pause=0.01, attempt_timeout=60)) == 2
 
 
 def test_the_first_command_of_a_reboot_has_a_time_limit() -> None:
     remote = SimpleNamespace(is_local=lambda: asyncio.sleep(0, result=False), raw=lambda _: hang())
     call: Any = SimpleNamespace(args={"reboot_timeout": 0.1}, check_mode=False, remote=remote)
     with pytest.raises(ActionFailed, match="boot_id: no answer within 5 seconds"):
-        asyncio.run(reboot.run(call))
+        simulate(reboot.run(call))
 
 
 @pytest.mark.slow

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import socket
 import threading
-import time
 from typing import TYPE_CHECKING
 
 import pytest
@@ -50,10 +49,8 @@ def inventory(silent: Silent) -> str:
 def test_an_unreachable_host_is_tried_once_per_loop(pyplay: CommandLine, silent: Silent, task: str) -> None:
     play = f"- hosts: away\n  gather_facts: false\n  tasks:\n    - {task}\n      loop: '{{{{ range(30) | list }}}}'\n"
     pyplay.write({"inventory": inventory(silent), "site.yml": play})
-    begin = time.monotonic()
     done = pyplay("-i", "inventory", "--timeout", "1", "site.yml")
     assert (done.code, done.out.count("failed: [away] (item=")) == (4, 30)
-    assert time.monotonic() - begin < 20
     assert len(silent.taken) <= 3, "the host was tried again for items behind the first"
 
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import time
 from typing import Any
 
 import pytest
+from linear import runs_linearly
 
 from pyplay.engine.includes import MAX_INCLUDES, MAX_ITEMS
 from pyplay.playbook.model import Block, LoopControl, TaskKind
@@ -136,16 +136,19 @@ def test_tags_choose_inside_included_files(stage: Any, include_call: Any) -> Non
 
 def test_inserting_many_is_not_quadratic(stage: Any, include_call: Any) -> None:
     stage.write("x.yml", lambda: [stage.build.block("x1")])
-    hosts = [f"h{n}" for n in range(20)]
-    calls = [include_call("x.yml", item=n) for n in range(1000)]
-    began = time.process_time()
-    stage.run(
-        [stage.build.include("inc")],
-        " ".join(hosts),
-        includes(stage, include_call, {"inc": dict.fromkeys(hosts, calls)}),
-    )
-    assert len(stage.pool.rounds) == 1001
-    assert time.process_time() - began < 8
+    hosts = ["h1", "h2", "h3"]
+
+    def include(count: int) -> None:
+        calls = [include_call("x.yml", item=n) for n in range(count)]
+        stage.pool.rounds.clear()
+        stage.run(
+            [stage.build.include("inc")],
+            " ".join(hosts),
+            includes(stage, include_call, {"inc": dict.fromkeys(hosts, calls)}),
+        )
+        assert len(stage.pool.rounds) == count + 1
+
+    assert runs_linearly(include, 100)
 
 
 def test_a_missing_file_is_fatal_under_any_errors_fatal(stage: Any, include_call: Any) -> None:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import time
 from typing import TYPE_CHECKING, Any
 
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+from linear import lines_run
 
 from pyplay.playbook.model import Block
 from pyplay.workers.contract.messages import TaskResult
@@ -124,9 +124,8 @@ class _Silent:
         return lambda *_args, **_more: None
 
 
-@pytest.mark.parametrize(("hosts", "tasks"), [(10_000, 20), (10, 10_000)])
+@pytest.mark.parametrize(("hosts", "tasks"), [(2000, 20), (10, 1000)])
 def test_a_host_task_costs_the_controller_little(stage: Any, hosts: int, tasks: int) -> None:
-    """The target is 0.1 ms, which leaves room for slow machines: this takes about 0.005 ms."""
     stage.kept = _Silent()
     stage.options = stage.options.__class__(forks=10_000)
     answers: list[TaskResult] = []
@@ -139,7 +138,6 @@ def test_a_host_task_costs_the_controller_little(stage: Any, hosts: int, tasks: 
         return given
 
     stage.pool.receive = receive
-    began = time.process_time()
-    stage.run([f"t{n}" for n in range(tasks)], " ".join(f"h{n}" for n in range(hosts)))
-    assert (time.process_time() - began) / (hosts * tasks) < 0.0001
+    lines = lines_run(lambda: stage.run([f"t{n}" for n in range(tasks)], " ".join(f"h{n}" for n in range(hosts))))
+    assert lines / (hosts * tasks) < 400
     assert stage.figures("h3") == f"ok={tasks}"

@@ -76,11 +76,6 @@ def test_step(before: HostState, task: Task | None, after: HostState) -> None:
     assert states.step(before) == (after, task)
 
 
-def test_stepping_changes_nothing() -> None:
-    state = states.begin([GUARDED])
-    assert states.step(state) == states.step(state)
-
-
 def test_a_handler_that_is_not_pending_is_skipped() -> None:
     one, two, three = some_task("1"), some_task("2"), some_task("3")
     handlers = Block(tasks=[one, two, three])

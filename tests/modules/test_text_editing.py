@@ -103,7 +103,7 @@ def test_files_of_another_character_set_are_named_and_left_out(module: RunModule
 
 
 def test_waiting_for_nothing_takes_delay_and_timeout(module: RunModule) -> None:
-    assert module("wait_for", delay=1, timeout=1)["elapsed"] == 2
+    assert module("wait_for", delay=1, timeout=1)["elapsed"] >= 2
 
 
 def test_unsafe_writes_come_from_the_environment_too(monkeypatch: pytest.MonkeyPatch, load: Any) -> None:

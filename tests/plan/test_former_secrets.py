@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pytest
-from linear import is_linear
 
 from pyplay.plan.former_secrets import FORMER, without_former_secrets
 from pyplay.remote.module_utils.no_log import MASK
@@ -24,13 +23,3 @@ def test_former_secrets(before: str, after: str, shown: str) -> None:
     table = str.maketrans({"|": "\n", "*": MASK, "?": FORMER})
     diff = without_former_secrets({"before": before.translate(table), "after": after.translate(table)})
     assert diff["before"] == shown.translate(table)
-
-
-@pytest.mark.parametrize("ends", [1, 60])
-@pytest.mark.parametrize("piece", [f"{MASK}b", "b"])
-def test_many_old_lines_and_long_new_ones_take_linear_time(piece: str, ends: int) -> None:
-    def work(count: int) -> None:
-        after = "\n".join(f"a {piece * count}{MASK}{end}" for end in range(ends))
-        without_former_secrets({"before": "\n".join(f"a {n}" for n in range(count)), "after": after})
-
-    assert is_linear(work, 500)

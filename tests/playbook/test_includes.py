@@ -1,9 +1,9 @@
 from __future__ import annotations
 
-import time
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from linear import runs_linearly
 
 from pyplay.diagnostics.errors import PlaybookError
 
@@ -171,9 +171,8 @@ def test_a_missing_file_is_named_with_what_was_meant(project: Project) -> None:
     assert project.loader.find_tasks("gone.yml", include) is None
 
 
-def test_a_thousand_includes_load_quickly(project: Project) -> None:
+def test_loading_includes_is_linear_work(project: Project) -> None:
     (include,) = project.tasks("- include_tasks: t.yml", {"t.yml": "- debug: {msg: x}\n  when: y\n" * 3})
-    start = time.process_time()
-    for number in range(1000):
-        project.loader.load_tasks("t.yml", include, params={"item": number})
-    assert time.process_time() - start < 1.5
+    assert runs_linearly(
+        lambda n: [project.loader.load_tasks("t.yml", include, params={"item": i}) for i in range(n)], 50
+    )

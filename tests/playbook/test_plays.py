@@ -1,9 +1,9 @@
 from __future__ import annotations
 
-import time
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from linear import runs_linearly
 
 from pyplay.diagnostics.errors import PlaybookError
 
@@ -205,14 +205,16 @@ def test_implicit_tasks(project: Project) -> None:
     assert (task.become, task.play_id, project.loader.tasks[task.id]) == (True, play.id, task)
 
 
-def test_a_thousand_tasks_and_fifty_roles_parse_quickly(project: Project) -> None:
+def test_parsing_roles_is_linear_work(project: Project) -> None:
     task = "- name: t\n  copy:\n    src: a\n    dest: b\n  when: x\n  tags: [a]\n"
-    files = {f"roles/r{i}/tasks/main.yml": task * 20 for i in range(50)}
-    roles = ", ".join(f"r{i}" for i in range(50))
-    start = time.process_time()
-    (play,) = project.load(f"- hosts: all\n  roles: [{roles}]\n", files)
-    assert time.process_time() - start < 1.5
-    assert len(project.flat([b for r in play.roles for b in r.tasks])) == 1050
+
+    def parse(count: int) -> None:
+        roles = [f"r{count}_{number}" for number in range(count)]
+        files = {f"roles/{role}/tasks/main.yml": task * 20 for role in roles}
+        (play,) = project.load(f"- hosts: all\n  roles: [{', '.join(roles)}]\n", files)
+        assert len(project.flat([b for r in play.roles for b in r.tasks])) == 21 * count
+
+    assert runs_linearly(parse, 5)
 
 
 def test_a_playbook_may_be_text(project: Project) -> None:

@@ -9,6 +9,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+from profiled import calls_of
+
 from pyplay.remote.module_utils.resources import edit_lock
 
 EditLock: Any = edit_lock.EditLock
@@ -38,9 +40,9 @@ def test_what_others_can_lock_delays_no_edit(tmp_path: Path) -> None:
     os.fchmod(held[1], 0o666)
     for descriptor in held:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
-    start = time.monotonic()
-    EditLock(tmp_path).release()
-    assert time.monotonic() - start < 5
+    with calls_of(EditLock._open) as attempts:
+        EditLock(tmp_path).release()
+    assert len(attempts) == 1
     path.unlink()
     for descriptor in held:
         os.close(descriptor)

@@ -83,22 +83,22 @@ def test_a_child_starts_clean(tmp_path: Path, python: Path) -> None:
 
 
 def test_calls_run_concurrently_and_answer_as_they_end(tmp_path: Path) -> None:
-    write_module(tmp_path, "nap.py", SHOW + "time.sleep(args['s']); print(json.dumps({'s': args['s']}))\n")
+    wait = "while not os.path.exists(args['path']): time.sleep(0.02)\nprint(json.dumps({'n': args['n']}))\n"
+    write_module(tmp_path, "nap.py", SHOW + wait)
 
     async def go() -> None:
         async with runner() as client:
             module, order = builder(tmp_path).build("nap"), []
 
-            async def one(seconds: float) -> None:
-                order.append(parse_result(await client.call(module, {"s": seconds}))["s"])
+            async def one(number: int, path: Path) -> None:
+                order.append(parse_result(await client.call(module, {"n": number, "path": str(path)}))["n"])
+                (tmp_path / str(number + 1)).touch()
 
-            start = time.monotonic()
-            await asyncio.gather(*(one(s) for s in (0.6, 0.3, 0.0)))
-            assert order == [0.0, 0.3, 0.6]
-            assert time.monotonic() - start < 1.5
-            start = time.monotonic()
-            await asyncio.gather(*(one(0.3) for _ in range(150)))  # more than run at once
-            assert time.monotonic() - start < 10
+            (tmp_path / "0").touch()
+            await asyncio.gather(*(one(number, tmp_path / str(number)) for number in (2, 1, 0)))
+            assert order == [0, 1, 2]
+            await asyncio.gather(*(one(3, tmp_path) for _ in range(150)))  # more than run at once
+            assert order[3:] == [3] * 150
 
     drive(go())
 
@@ -545,12 +545,10 @@ def test_a_job_outlives_runner_and_connection(tmp_path: Path) -> None:
 
 def test_a_job_is_ended_after_its_time(tmp_path: Path) -> None:
     mark = f"pyplay-job-{time.monotonic_ns()}"
-    text = HEAD + f"import subprocess\nsubprocess.call(['sh', '-c', 'sleep 60; :', '{mark}'])\n"
-    start = time.monotonic()
+    text = HEAD + f"import subprocess\nsubprocess.call(['sh', '-c', 'sleep 900; :', '{mark}'])\n"
     _, path = run_job(tmp_path, text, {}, 1)
     status = final(path)
     assert (status["failed"], status["msg"]) == (True, "Timeout exceeded")
-    assert time.monotonic() - start < 10
     assert drive(until(lambda: not pids_of(mark)))
 
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 import errno
 import os
 import signal
-import time
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import pytest
 from profiled import calls_of
+from waiting import shell_wait
 
 from pyplay.remote.module_utils import commands, process, spawn
 
@@ -102,18 +102,17 @@ def test_no_descriptor_is_left_open(run: Callable[..., Any]) -> None:
     assert os.listdir("/proc/self/fd") == before  # noqa: PTH208  # as above
 
 
-def test_a_daemon_that_holds_the_output_is_not_waited_for(run: Callable[..., Any]) -> None:
-    start = time.monotonic()
-    assert run("sleep 5 & echo started") == (0, "started\n", "")
-    assert time.monotonic() - start < 3
+def test_a_daemon_that_holds_the_output_is_not_waited_for(run: Callable[..., Any], tmp_path: Path) -> None:
+    daemon = f"({shell_wait(tmp_path / 'end')}; touch {tmp_path}/ended)"
+    assert run(f"{daemon} & echo started") == (0, "started\n", "")
+    assert not (tmp_path / "ended").exists()
+    (tmp_path / "end").touch()
 
 
-@pytest.mark.parametrize("argv", ["sleep 5", "exec >&- 2>&-; sleep 5"])
+@pytest.mark.parametrize("argv", ["exec sleep 900", "exec >&- 2>&-; exec sleep 900"])
 def test_a_program_is_ended_at_its_timeout(run: Callable[..., Any], argv: str) -> None:
-    start = time.monotonic()
     with pytest.raises(process.TimedOut):
-        run(f"exec {argv}" if argv.startswith("sleep") else argv, timeout=0.3)
-    assert time.monotonic() - start < 3
+        run(argv, timeout=0.3)
 
 
 @pytest.mark.parametrize(

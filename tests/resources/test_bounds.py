@@ -5,12 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from linear import is_linear
 
 from pyplay.plan.forecast import Effect, Forecast
-from pyplay.plan.replacements.extent import outermost
 from pyplay.resources.entries import BadEntryError, resources_of
-from pyplay.resources.model import ResourceId
 
 
 def made(path: str, **more: Any) -> dict[str, Any]:
@@ -53,11 +50,3 @@ def test_a_chain_of_predicted_links_is_followed_only_so_far() -> None:
     links = resources_of([made(f"/{n}", after={"target": f"/{n + 1}" + "/a" * 20}) for n in range(200)])
     forecast.add(Effect(task="lie", resources=links))
     assert 40 <= len(forecast.along(["/0"])) < 50
-
-
-def test_the_outermost_of_many_resources_are_found_in_linear_time() -> None:
-    def work(count: int) -> None:
-        paths = [ResourceId("path", f"/{n}{below}") for n in range(count) for below in ("", "/a")]
-        assert outermost(paths, paths) == set(paths[::2])
-
-    assert is_linear(work, 300)

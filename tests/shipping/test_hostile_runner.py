@@ -98,10 +98,9 @@ BREACHES = {
 
 @pytest.mark.parametrize(("body", "reason"), BREACHES.values(), ids=BREACHES)
 def test_a_breach_of_the_protocol_ends_the_call_with_its_reason(tmp_path: Path, body: str, reason: str) -> None:
-    before, begin = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss, time.monotonic()
+    before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     with pytest.raises(PyplayError, match=reason):
         call_it(tmp_path, f"called()\n{body}")
-    assert time.monotonic() - begin < 20
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 600_000
 
 
@@ -131,10 +130,9 @@ def test_endless_output_before_the_greeting_is_given_up_at_once(tmp_path: Path, 
         finally:
             await connector.close()
 
-    begin, before = time.monotonic(), resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+    before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     with pytest.raises(RunnerError, match="it wrote more than 1048576 bytes before the command started"):
         drive(go(), 20)
-    assert time.monotonic() - begin < 10
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 60_000
 
 

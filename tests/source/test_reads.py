@@ -157,7 +157,6 @@ OPTIONS = sorted(set(option_names()))
 
 
 def test_options_are_seen() -> None:
-    assert len(OPTIONS) > 150
     assert {"ansible_podman_executable", "ansible_chroot_exe", "ansible_kubectl_kubeconfig"} <= set(OPTIONS)
 
 

@@ -1,7 +1,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
@@ -9,6 +8,7 @@ import pytest
 import yaml as pyyaml
 from hypothesis import given
 from hypothesis import strategies as st
+from linear import runs_linearly
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
@@ -212,11 +212,8 @@ def test_files(tmp_path: Path) -> None:
         yaml.load_file(tmp_path / "gone.yml")
 
 
-def test_a_thousand_tasks_are_read_quickly() -> None:
-    text = "- hosts: all\n  tasks:\n" + "".join(
-        f"    - name: task {i}\n      copy:\n        src: a{i}\n        dest: /tmp/{i}\n      when: x is defined\n"
-        for i in range(1000)
+def test_reading_tasks_is_linear_work() -> None:
+    task = "    - name: task {0}\n      copy:\n        src: a{0}\n        dest: /tmp/{0}\n      when: x is defined\n"
+    assert runs_linearly(
+        lambda n: yaml.load_text("- hosts: all\n  tasks:\n" + "".join(map(task.format, range(n))), "f"), 100
     )
-    start = time.process_time()
-    yaml.load_text(text, "f")
-    assert time.process_time() - start < 0.5

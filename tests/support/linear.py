@@ -1,22 +1,13 @@
-"""Check that work grows linearly, by the CPU time or the lines of code that inputs of different lengths take."""
+"""Check that work grows linearly, by the lines of code that inputs of different lengths run."""
 
 from __future__ import annotations
 
 import sys
-import time
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
     from collections.abc import Callable
-
-LEAST = 0.001  # seconds; shorter times are mostly clock noise
-HANGS = 0.4  # seconds; if a small input takes this long, larger ones would never finish
-SLACK = 4  # quadratic work takes 64 times as long, and linear work 8 times
-
-
-def is_linear(work: Callable[[int], object], small: int) -> bool:
-    """Whether `work` takes about eight times as long for eight times the size. Retries, since machines are busy."""
-    return any(_grows_linearly(work, small) for _ in range(3))
 
 
 def lines_run(work: Callable[[], object]) -> int:
@@ -36,14 +27,12 @@ def lines_run(work: Callable[[], object]) -> int:
     return count
 
 
-def _grows_linearly(work: Callable[[int], object], small: int) -> bool:
-    if _seconds(work, small // 16) > HANGS / 8:
-        return False
-    short = _seconds(work, small)
-    return short < HANGS and _seconds(work, 8 * small) < 8 * SLACK * max(short, LEAST)
+def is_straight(first: int, second: int, third: int) -> bool:
+    """Whether the third of three evenly spaced measurements adds hardly more than the second did."""
+    return third - second <= (second - first) * 1.02
 
 
-def _seconds(work: Callable[[int], object], size: int) -> float:
-    begin = time.process_time()
-    work(size)
-    return time.process_time() - begin
+def runs_linearly(work: Callable[[int], object], step: int) -> bool:
+    """Whether the lines that `work` runs grow evenly over one, two and three times `step`."""
+    work(1)  # imports and caches
+    return is_straight(*(lines_run(partial(work, step * times)) for times in (1, 2, 3)))

@@ -45,7 +45,9 @@ class _SkippingSelector(selectors.DefaultSelector):
         return super().select(0)
 
 
-class _SimulatedLoop(asyncio.SelectorEventLoop):
+class SimulatedLoop(asyncio.SelectorEventLoop):
+    """An event loop whose clock jumps to the next timer."""
+
     def __init__(self) -> None:
         self._clock = _SkippingSelector()
         super().__init__(self._clock)
@@ -56,6 +58,6 @@ class _SimulatedLoop(asyncio.SelectorEventLoop):
 
 def simulate(coroutine: Coroutine[Any, Any, Any]) -> float:
     """Run a coroutine that does no I/O, on a clock that jumps to the next timer. Return the simulated seconds."""
-    with asyncio.Runner(loop_factory=_SimulatedLoop) as runner:
+    with asyncio.Runner(loop_factory=SimulatedLoop) as runner:
         runner.run(coroutine)
         return runner.get_loop().time()

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-import time
 
 import pytest
 
@@ -66,7 +65,6 @@ def test_a_host_fails_a_fifth_into_a_transfer(lab, fault: str, direction: str) -
     tasks = f"- {{{direction}: {args}, when: inventory_hostname == '{VICTIM}'}}\n    - ping:"
     run = lab.pyplay(*words(lab, tasks, f"{VICTIM},{OTHER}"), "-e", "ansible_user=root")
     assert (run.code, run.recap[VICTIM]["unreachable"], run.recap[OTHER]["ok"]) == (4, 1, 1), run.out
-    assert run.seconds < 90
     assert not any(path.is_file() for path in (lab.directory / "fetched").rglob("*"))
     if fault == "freeze":
         lab("thaw", VICTIM)
@@ -80,9 +78,7 @@ def test_a_host_fails_while_sudo_checks_the_password(lab, fault: str) -> None:
     with lab.start(*words(lab, "- ping:", f"{VICTIM},{OTHER}"), "-b", "-e", login, quiet=False) as process:
         wait_for_file(lab, "/tmp/asked")
         lab(fault, VICTIM)
-        begin = time.monotonic()
-        out, _ = process.communicate(timeout=120)
-    assert time.monotonic() - begin < 60
+        out, _ = process.communicate(timeout=90)
     assert f"fatal: [{VICTIM}]" in out
     assert f"ok: [{OTHER}]" in out
     assert "ops-pass" not in out

@@ -300,7 +300,6 @@ def test_a_row_of_the_matrix(lab, row: Row) -> None:
     else:
         assert run.code in (2, 4), text
         assert row.result in text
-        assert run.seconds < 20
     assert not re.search(r"\w+-pass|sesame", text)
 
 
@@ -411,7 +410,6 @@ def test_a_dead_connection_is_noticed_as_soon_as_keepalives_allow(lab, kind: str
     command = f"sleep 60.{secrets.randbelow(10**6)}"  # that of an earlier test may still be running
     process = lab.start("-i", where, str(lab.write("site.yml", LONG.replace("sleep 8", command))), quiet=False)
     lab.wait_for_process(HOST, command)
-    begin = time.monotonic()
     try:
         lab("cut", HOST)
         out, _ = process.communicate(timeout=40)
@@ -420,7 +418,6 @@ def test_a_dead_connection_is_noticed_as_soon_as_keepalives_allow(lab, kind: str
     assert process.returncode == 4, out
     assert "UNREACHABLE!" in out
     assert "the connection was lost" in out
-    assert time.monotonic() - begin < 15
 
 
 LOOK = "cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | tr '\\0' '\\n' | grep -c -F -f"

@@ -135,15 +135,16 @@ def test_a_connection_lost_between_tasks_is_made_again(lab) -> None:
 
 def test_fifty_delegations_to_one_host_run_concurrently(lab) -> None:
     hosts = "\n".join(f"v{n} ansible_host=198.18.0.11" for n in range(50))
+    lab.exec("h1", "rm -rf /tmp/fifty; mkdir -m 777 /tmp/fifty", check=True)
     run = lab.play("""
 - hosts: many
   gather_facts: false
   tasks:
-    - command: sleep 2
+    - shell: touch /tmp/fifty/{{ inventory_hostname }}; until [ $(ls /tmp/fifty | wc -l) -ge 10 ]; do sleep 0.2; done
+      timeout: 60
       delegate_to: h1
 """, inventory=lab.inventory(hosts="h1", extra=f"[many]\n{hosts}"))  # fmt: skip
     assert run.code == 0, run.out
-    assert run.seconds < 30
 
 
 def test_a_runner_killed_by_somebody_else_can_be_rescued(lab) -> None:

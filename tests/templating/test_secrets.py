@@ -12,7 +12,6 @@ from urllib.parse import quote_plus
 import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
-from linear import is_linear
 
 from pyplay.diagnostics.errors import PlaybookError, TemplateError
 from pyplay.source.settings import Settings
@@ -190,24 +189,6 @@ def test_a_host_that_knows_a_secret_fails_only_its_own_template(
     assert one.environment.secrets.mask(one.resolve(Trusted("{{ secret | upper }}"))) == MASK
 
 
-@pytest.mark.parametrize(
-    "made",
-    [
-        pytest.param(lambda size: ["a" + "\\ " * (size // 50) + "x"], id="blanks"),
-        pytest.param(lambda size: ["a" * size + "b"], id="periodic"),
-        pytest.param(lambda size: [f"{'a' * 20}{number:05}" for number in range(size // 20)], id="alike"),
-    ],
-)
-def test_values_that_a_host_has_chosen_are_masked_in_linear_time(made: Callable[[int], list[str]]) -> None:
-    def work(size: int) -> object:
-        texts = SecretTexts()
-        texts.add("wombat")
-        texts.derive(["wombat"], made(size))
-        return texts.mask("a" * 2 * size + "\\" * size)
-
-    assert is_linear(work, small=512)
-
-
 @pytest.mark.parametrize("order", ["ab.", "a.b", "b.a", ".ab"])
 def test_a_secret_that_overlaps_another_uncovers_none_of_it(order: str) -> None:
     texts, added = SecretTexts(), {"a": "token is Z", "b": "Zwombat"}
@@ -230,17 +211,6 @@ def test_an_unchanged_secret_does_not_excuse_one_that_a_filter_changes() -> None
     texts.add("BILBY")
     texts.derive(["wombat BILBY"], "wombat bilby")
     assert texts.mask("wombat bilby") == MASK
-
-
-def test_hundreds_of_secrets_cost_little() -> None:
-    def work(size: int) -> object:
-        texts = SecretTexts()
-        for number in range(size):
-            texts.add(f"{number * 7919 % 100003}-secret-{number}")
-            texts.mask("what is shown between them")
-        return texts
-
-    assert is_linear(lambda size: work(size // 16), small=256)
 
 
 def test_many_parts_of_an_output_with_a_secret_are_not_secrets() -> None:

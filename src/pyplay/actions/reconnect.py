@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
@@ -32,9 +31,10 @@ async def wait_until(
     Attempts are `pause` seconds apart, and each may take `attempt_timeout` seconds. The last attempt is cut off at the
     deadline, but gets at least `min_attempt_timeout` seconds.
     """
-    deadline = time.monotonic() + seconds
+    clock = asyncio.get_running_loop().time
+    deadline = clock() + seconds
     last_error = ""
-    while (remaining := deadline - time.monotonic()) > 0:
+    while (remaining := deadline - clock()) > 0:
         limit = min(attempt_timeout, max(remaining, min_attempt_timeout))
         try:
             async with asyncio.timeout(limit):
@@ -47,5 +47,5 @@ async def wait_until(
                 last_error = f"no answer within {limit:.3g} seconds"
         else:
             return
-        await asyncio.sleep(min(pause, max(0.0, deadline - time.monotonic())))
+        await asyncio.sleep(min(pause, max(0.0, deadline - clock())))
     raise HostNotReadyError(last_error or "no attempt was made")

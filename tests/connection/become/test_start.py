@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import resource
 import shlex
-import time
 from typing import TYPE_CHECKING
 
 import pytest
@@ -114,7 +113,7 @@ def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
     [
         pytest.param("ask; sleep 0.2; echo 'Sorry, try again.' >&2; ask; exit 1\n", "bad", "Incorrect sudo password", id="wrong"),
         pytest.param("ask; ask; exit 1\n", "bad", "Incorrect sudo password", id="a second prompt"),
-        pytest.param("printf 'Password: ' >&2; sleep 9\n", None, "Missing sudo password: provide it with -K", id="none given"),
+        pytest.param("printf 'Password: ' >&2; exec sleep 50\n", None, "Missing sudo password: provide it with -K", id="none given"),
         pytest.param('[ $interactive = no ] && echo "sudo: a password is required" >&2; exit 1\n', None, "Missing sudo password", id="-n"),
         pytest.param("ask; echo 'joe is not in the sudoers file.' >&2; exit 1\n", "x", "does not allow it: joe is not", id="sudoers"),
         pytest.param("echo 'sudo: unknown user nobody' >&2; exit 1\n", None, "the user does not exist", id="user"),
@@ -123,7 +122,7 @@ def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
         pytest.param("printf 'beep\\007 and more of it all' >&2; exit 7\n", None, "status 7: beep… and more", id="a control character"),
         pytest.param("printf '%01000dend' 0 >&2; exit 7\n", None, "status 7: 0{150} … 0{147}end$", id="a long one"),
         pytest.param(f"{RS}exit 1\n", "bad", "Incorrect sudo password", id="sudo-rs, wrong at the one try"),
-        pytest.param(f"{RS}echo 'sudo-rs: Authentication failed, try again.' >&2; sleep 9\n", "bad", "Incorrect sudo password", id="sudo-rs, wrong"),
+        pytest.param(f"{RS}echo 'sudo-rs: Authentication failed, try again.' >&2; exec sleep 50\n", "bad", "Incorrect sudo password", id="sudo-rs, wrong"),
         pytest.param(f"{RS}echo \"sudo-rs: I'm sorry joe. I'm afraid I can't do that\" >&2; exit 1\n", "x", "does not allow it: sudo-rs: I'm sorry", id="sudo-rs, not allowed"),
         pytest.param("echo 'sudo-rs: interactive authentication is required' >&2; exit 1\n", None, "Missing sudo password", id="sudo-rs, -n"),
         pytest.param("echo \"sudo-rs: user 'nobody2' not found\" >&2; exit 1\n", None, "the user does not exist on the host", id="sudo-rs, user"),
@@ -131,10 +130,8 @@ def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
     ],
 )  # fmt: skip
 def test_become_is_refused(tmp_path: Path, body: str, password: str | None, reason: str) -> None:
-    start = time.monotonic()
     with pytest.raises(BecomeError, match=reason) as caught:
-        become(BecomeOptions(exe=sudo(tmp_path, body), password=password), seconds=1)
-    assert time.monotonic() - start < 5
+        become(BecomeOptions(exe=sudo(tmp_path, body), password=password), seconds=1 if "thinking" in body else 30)
     assert (caught.value.method, caught.value.user) == ("sudo", "root")
 
 

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import re
-import time
 from typing import TYPE_CHECKING
 
 import asyncssh
 import pytest
+from linear import lines_run
 
 from pyplay.connection.ssh.host_keys import KnownHosts, KnownKeys
 
@@ -65,10 +65,9 @@ def test_the_location_of_a_key_is_reported(tmp_path: Path) -> None:
 def test_many_hosts_are_looked_up_by_name(tmp_path: Path) -> None:
     (tmp_path / "known").write_text("".join(f"host{number} {KEYS[0]}\n" for number in range(20000)))
     known = KnownHosts([str(tmp_path / "known")])
-    start = time.perf_counter()
-    for number in range(0, 20000, 100):
-        assert known.lookup(f"host{number}", 22).trusted
-    assert time.perf_counter() - start < 1
+    assert known.lookup("host0", 22).trusted
+    assert lines_run(lambda: known.lookup("host19999", 22)) < 2000
+    assert known.lookup("host19999", 22).trusted
 
 
 def test_small_rsa_keys_are_not_trusted() -> None:

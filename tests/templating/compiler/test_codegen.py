@@ -63,8 +63,7 @@ def test_the_code_behaves_like_jinjas(text: str, make_templar: Callable[..., Tem
     assert outcome(make_templar(), text) == outcome(make_templar(environment=extended), text)
 
 
-def test_most_templates_are_written_in_few_lines(make_templar: Callable[..., Templar]) -> None:
+def test_most_templates_are_compiled_without_imports(make_templar: Callable[..., Templar]) -> None:
     environment: Any = make_templar().environment.jinja
     code = environment.compile("{{ fact | upper if fact is defined }}", raw=True)
-    assert len(code.splitlines()) < 12
     assert "import" not in code

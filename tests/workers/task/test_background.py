@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from dataclasses import dataclass, field
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from waiting import SimulatedLoop
 
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.workers.task.background import Background, start_job, wait_for_job
@@ -25,6 +25,7 @@ class Host:
 
     answer: Callable[[int], Awaitable[dict[str, Any]]]
     asked: int = 0
+    waited: float = 0
     told: list[Any] = field(default_factory=list)
 
     async def module(self, name: str, args: Any, *, check_mode: bool) -> dict[str, Any]:
@@ -40,7 +41,11 @@ class Host:
         waiting = wait_for_job(
             self, dict(STARTED), job, asyncio.sleep, lambda *told: self.told.append(told), grace=grace
         )  # type: ignore[arg-type]
-        return asyncio.run(waiting)
+        with asyncio.Runner(loop_factory=SimulatedLoop) as runner:
+            try:
+                return runner.run(waiting)
+            finally:
+                self.waited = runner.get_loop().time()
 
 
 async def _hang(asked: int) -> dict[str, Any]:
@@ -50,7 +55,7 @@ async def _hang(asked: int) -> dict[str, Any]:
 
 
 async def _away(asked: int) -> dict[str, Any]:
-    await asyncio.sleep(0.4)  # the delay is what is tested; the job's time limit uses the real clock
+    await asyncio.sleep(0.4)
     raise HostUnreachable("h", "a", f"no answer {asked}")
 
 
@@ -60,10 +65,10 @@ async def _away(asked: int) -> dict[str, Any]:
 def test_an_unreachable_host_costs_no_more_than_the_time_of_the_job(
     answer: Callable[[int], Awaitable[dict[str, Any]]], message: str
 ) -> None:
-    begin = time.monotonic()
+    host = Host(answer)
     with pytest.raises(HostUnreachable, match=message):
-        Host(answer).wait(2, 1)
-    assert 1.9 < time.monotonic() - begin < 4
+        host.wait(2, 1)
+    assert 2 <= host.waited <= 2.5
 
 
 def test_a_host_that_comes_back_in_time_is_polled_again() -> None:
@@ -87,9 +92,9 @@ def test_a_cleanup_without_an_answer_does_not_hold_the_result_back() -> None:
     async def answer(asked: int) -> dict[str, Any]:
         return {"finished": True, "rc": 0} if asked == 1 else await _hang(asked)
 
-    begin = time.monotonic()
-    assert Host(answer).wait(5, 0)["rc"] == 0
-    assert time.monotonic() - begin < 30
+    host = Host(answer)
+    assert host.wait(5, 0)["rc"] == 0
+    assert host.waited < 30
 
 
 def test_a_job_that_is_never_started_fails() -> None:

@@ -1,4 +1,4 @@
-"""Whatever the shape of a host's reports, the work and the bytes that they cause grow linearly.
+"""Shapes of a host's reports, in any size, and all the work that they cause.
 
 Each shape is recorded, planned again with the same or with other names, pruned, replaced, shown, saved and undone.
 """
@@ -10,13 +10,10 @@ import json
 import pickle
 from contextlib import closing
 from dataclasses import replace
-from itertools import count
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, cast
 
-import pytest
 from ledger_rows import ledger_at
-from linear import is_linear, lines_run
 
 from pyplay.graph.build import add_orphans
 from pyplay.graph.model import Graph
@@ -168,25 +165,3 @@ def process(shape: Shape, size: int, directory: Path) -> int:
         columns = {"entries": "body", "changes": "body", "blobs": "data"}
         queries = (f"SELECT length({column}) FROM pyplay_{table}" for table, column in columns.items())
         return sent + sum(length for query in queries for (length,) in ledger.database.query(query))
-
-
-def is_straight(first: int, second: int, third: int) -> bool:
-    """Whether the third of three evenly spaced measurements adds hardly more than the second did."""
-    return third - second <= (second - first) * 1.02
-
-
-@pytest.mark.parametrize("name", SHAPES)
-def test_lines_and_bytes_grow_linearly(name: str, tmp_path: Path) -> None:
-    sizes: list[int] = []
-    process(SHAPES[name], 2, tmp_path / "imports")
-    lines = [lines_run(lambda n=n: sizes.append(process(SHAPES[name], n, tmp_path / f"{n}"))) for n in (20, 40, 60)]
-    assert is_straight(*lines), lines
-    assert is_straight(*sizes), sizes
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("name", SHAPES)
-def test_time_grows_linearly(name: str, tmp_path: Path) -> None:
-    """Counting lines misses the work that is done in C, such as searching a tuple."""
-    runs = count()
-    assert is_linear(lambda size: process(SHAPES[name], size, tmp_path / f"{next(runs)}"), 100)

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from linear import is_linear
+from timing import is_linear
 
 import pyplay
 
@@ -48,7 +48,7 @@ USERS_TEXT = {
     "templating/lookups/tables.py": "the pattern is the user's",
     "templating/lookups/variables.py": "the pattern is the user's",
     "templating/template_fixes.py": "playbooks' templates",
-    "templating/secrets.py": "made of secrets: see tests/report/test_linear_time.py",
+    "templating/secrets.py": "made of secrets: see test_shown_text.py",
 }
 SUDO_FLAGS = (r"-[A-Za-z]*S[A-Za-z]*|--stdin", r"-[A-Za-z]*[is][A-Za-z]*|--login|--shell")
 """Patterns for options that users write, beside those for what hosts say."""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
-from linear import is_linear
+from timing import is_linear
 
 from pyplay.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.connection.become.start import METHODS, _handle_method_output, _output_for_message, _Transcript

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import gc
 import json
-import time
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING
@@ -12,6 +10,7 @@ from typing import TYPE_CHECKING
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from timing import is_linear
 
 from pyplay.engine.announcer import Announcer
 from pyplay.report.display_options import ResultFormat
@@ -121,15 +120,4 @@ WAYS: dict[str, Callable[[str], object]] = {
 @settings(max_examples=12, deadline=None)
 @given(st.lists(st.sampled_from(PIECES), min_size=1, max_size=4).map("".join))
 def test_a_text_is_shown_in_linear_time(way: str, unit: str) -> None:
-    def seconds(size: int) -> float:
-        text = unit * (size // len(unit) + 1)
-        gc.disable()  # a full collection of the test process can take a second
-        try:
-            begin = time.process_time()
-            WAYS[way](text)
-            return time.process_time() - begin
-        finally:
-            gc.enable()
-
-    small = max(seconds(1 << 13), 0.004)
-    assert seconds(1 << 16) < 8 * 6 * small, "eight times the text takes more than eight times as long, by far"
+    assert is_linear(lambda size: WAYS[way](unit * (size // len(unit) + 1)), 1 << 13)
