@@ -8,12 +8,12 @@ rest of the command line code is imported only after that fork.
 from __future__ import annotations
 
 import gc
-import os
 import sys
 from typing import TYPE_CHECKING
 
 from pyplay.cli.names import INTERRUPTED, interrupt_message, will_run
 from pyplay.cli.streams import open_missing
+from pyplay.startup.portable import allow_enough_open_files, usable_cpus
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -26,6 +26,7 @@ def main(argv: Sequence[str] | None = None) -> None:
     gc.disable()  # start-up creates no garbage; runs enable collection again (workers.zygote)
     arguments = list(sys.argv if argv is None else ["pyplay", *argv])
     open_missing()
+    allow_enough_open_files()
     zygote = None
     try:
         zygote = _start_zygote(arguments[1]) if will_run(arguments) else None
@@ -47,7 +48,7 @@ def _start_zygote(command: str) -> Zygote | None:
 
     Return None if the fork fails. Also return None on a single core, where importing in parallel gains nothing.
     """
-    if len(os.sched_getaffinity(0)) < 2:
+    if usable_cpus() < 2:
         return None
     try:
         from pyplay.workers.processes import preload  # noqa: PLC0415  # most commands run nothing

@@ -99,6 +99,7 @@ def _output(process: subprocess.Popen[bytes], deadline: float, max_bytes: int) -
 def terminate_group(process: subprocess.Popen[bytes]) -> None:
     """Send SIGTERM and then SIGKILL to the process group of `process`, which must be a session leader."""
     for number in (signal.SIGTERM, signal.SIGKILL):
-        with suppress(ProcessLookupError, subprocess.TimeoutExpired):
+        # macOS raises PermissionError for a group whose members have all exited.
+        with suppress(ProcessLookupError, PermissionError, subprocess.TimeoutExpired):
             os.killpg(process.pid, number)
             process.wait(_GRACE_SECONDS)

@@ -202,7 +202,6 @@ def test_a_program_that_ends_early_is_reported() -> None:
             """/bin/sh -c 'cd "$1" && shift && exec "$@"' sh '/a b' sudo -H -S -n -u root -- id""",
             id="chdir",
         ),
-        pytest.param(BecomeOptions(method="su", user="b"), "su -s /bin/sh b -c 'exec id'", id="su"),
         pytest.param(BecomeOptions(method="su", flags="-l"), "su -l root -c 'exec id'", id="su with flags"),
         pytest.param(BecomeOptions(method="doas"), "doas -n -u root id", id="doas"),
         pytest.param(BecomeOptions(method="doas", password="x"), "doas -u root id", id="doas with password"),

@@ -16,7 +16,7 @@ from private_system import in_child
 from waiting import wait_until
 
 from pyplay.diagnostics.errors import WorkerError
-from pyplay.workers.processes.zygote import Zygote
+from pyplay.workers.processes.zygote import Zygote, _send
 
 
 def test_the_zygote_ends_quietly_when_the_controller_is_gone_before_its_answer(tmp_path: Path) -> None:
@@ -31,7 +31,7 @@ def test_the_zygote_ends_quietly_when_the_controller_is_gone_before_its_answer(t
     os.close(after)
     zygote.send_setup([])
     ours, theirs = socket.socketpair()
-    socket.send_fds(zygote._socket, [b"fork"], [theirs.fileno()])
+    _send(zygote._socket, "fork", [theirs.fileno()])
     theirs.close()
     zygote._socket.close()
     gone.touch()

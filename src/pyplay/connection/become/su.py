@@ -1,4 +1,4 @@
-"""su: its command line, prompts and refusals. Source: su(1) of util-linux and of shadow, BusyBox."""
+"""su: its command line, prompts and refusals. Source: su(1) of util-linux and of shadow, BusyBox, FreeBSD."""
 
 from __future__ import annotations
 
@@ -26,6 +26,9 @@ FAILURE_MESSAGE = re.compile(
     rb"(?i)authentication fail|incorrect password|permission denied|sorry|authentication token|fehlgeschlagen|"
     rb"(?:^|\n)su: .*(?:\xc3\xa9chec|fallo|errore|\xe5\xa4\xb1\xe8\xb4\xa5)"
 )
+_CHOOSE_SHELL_OPTION = (
+    'case $(uname 2>/dev/null) in *BSD|DragonFly|Darwin|SunOS|AIX) exec {su} "$@";; *) exec {su} -s /bin/sh "$@";; esac'
+)
 
 
 class Su:
@@ -38,10 +41,14 @@ class Su:
         """Return su's argv.
 
         The command is quoted for a POSIX shell, so `-s /bin/sh` is added, unless the flags choose a shell or a login.
+        It is left out on systems where `-s` means something else or nothing, which only the host can tell.
         """
         flags = shlex.split(options.flags) if options.flags else []
-        shell = [] if {"-s", "--shell", "-", "-l", "--login"} & set(flags) else ["-s", "/bin/sh"]
-        return [*shlex.split(options.exe or "su"), *flags, *shell, options.user, "-c", "exec " + shlex.join(argv)]
+        su = [*shlex.split(options.exe or "su"), *flags]
+        arguments = [options.user, "-c", "exec " + shlex.join(argv)]
+        if {"-s", "--shell", "-", "-l", "--login"} & set(flags):
+            return [*su, *arguments]
+        return ["/bin/sh", "-c", _CHOOSE_SHELL_OPTION.format(su=shlex.join(su)), "sh", *arguments]
 
     def has_prompt(self, output: bytes, key: str) -> bool:  # noqa: ARG002  # su has its own prompt
         """Whether `output` ends in a translation of "Password" and a colon."""

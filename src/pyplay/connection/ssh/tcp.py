@@ -7,6 +7,7 @@ import socket
 from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.login.qos import set_class
+from pyplay.connection.ssh.resolver import resolve
 
 if TYPE_CHECKING:
     from pyplay.connection.login.target import SshTarget
@@ -16,7 +17,7 @@ async def connect_socket(target: SshTarget) -> socket.socket:
     """Connect to the first address that answers. Raises OSError, TimeoutError."""
     loop = asyncio.get_running_loop()
     async with asyncio.timeout(target.connect_timeout):
-        addresses = await _addresses(loop, target)
+        addresses = await _addresses(target)
         last_error: OSError | None = None
         for family, kind, protocol, _, address in addresses:
             sock = socket.socket(family, kind, protocol)
@@ -37,7 +38,7 @@ async def connect_socket(target: SshTarget) -> socket.socket:
     raise last_error or OSError(f"no address for {target.address}")
 
 
-async def _addresses(loop: asyncio.AbstractEventLoop, target: SshTarget) -> list[Any]:
+async def _addresses(target: SshTarget) -> list[Any]:
     """Return the target's socket addresses. An IP address is parsed directly, which avoids the resolver's thread."""
     for family in (socket.AF_INET, socket.AF_INET6):
         try:
@@ -46,4 +47,4 @@ async def _addresses(loop: asyncio.AbstractEventLoop, target: SshTarget) -> list
             continue
         address = (target.address, target.port) + ((0, 0) if family is socket.AF_INET6 else ())
         return [(family, socket.SOCK_STREAM, 0, "", address)]
-    return list(await loop.getaddrinfo(target.address, target.port, family=target.family, type=socket.SOCK_STREAM))
+    return await resolve(target.address, target.port, target.family)

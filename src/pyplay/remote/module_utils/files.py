@@ -180,7 +180,7 @@ def read_context(path: str) -> object:
             .rstrip(b"\0")
             .decode("utf-8", "replace")
         )
-    except OSError:
+    except (AttributeError, OSError):  # Python offers extended attributes only on Linux
         return None
     return text.split(":", 3)
 
@@ -631,7 +631,7 @@ def _copy_xattrs(source: str, target: str, mode: int) -> None:
     """
     try:
         names = os.listxattr(source)
-    except OSError:
+    except (AttributeError, OSError):  # Python offers extended attributes only on Linux
         return
     for name in names:
         if name.startswith(("user.", "system.posix_acl")) or name == _SELINUX:

@@ -41,10 +41,12 @@ def _ioctl_number(read: bool, kind: str, index: int) -> int:
 
 
 def _open(path: str) -> object:
-    """Open a regular file or directory and return the file descriptor. Returns None for other types and on errors.
+    """Open a regular file or directory and return the file descriptor. Returns None if it can have no flags.
 
     Symlinks are not followed, except for the paths below /proc that `files.descriptor_path` returns.
     """
+    if os.uname().sysname != "Linux":  # the same ioctl numbers mean other things elsewhere
+        return None
     is_descriptor_path = path.startswith("/proc/self/fd/")
     try:
         mode = os.stat(path, follow_symlinks=is_descriptor_path).st_mode

@@ -201,8 +201,8 @@ def open_url(request: Request) -> object:
     Raises RequestFailed.
     """
     handlers = [_Redirects(request.follow), *request.handlers]
-    if not request.use_proxy:
-        handlers.append(urllib.request.ProxyHandler({}))
+    # Only the environment names proxies: asking macOS for its own can crash a forked process.
+    handlers.append(urllib.request.ProxyHandler(urllib.request.getproxies_environment() if request.use_proxy else {}))
     try:
         if request.url.startswith("https"):
             handlers.append(urllib.request.HTTPSHandler(context=request.context or _context(request)))

@@ -126,8 +126,8 @@ def _build_request(url: str, user: str | None, password: str, options: Request) 
 
 def _opener(url: str, user: str | None, password: str, options: Request) -> urllib.request.OpenerDirector:
     handlers: list[Any] = [_Redirects(options.follow_redirects), urllib.request.HTTPSHandler(context=_context(options))]
-    if not options.use_proxy:
-        handlers.append(urllib.request.ProxyHandler({}))
+    # Only the environment names proxies: asking macOS for its own can crash a forked process.
+    handlers.append(urllib.request.ProxyHandler(urllib.request.getproxies_environment() if options.use_proxy else {}))
     if options.unix_socket:
         handlers.append(_UnixHandler(options.unix_socket))
     if user is not None and not options.force_basic_auth:

@@ -26,6 +26,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
+from pyplay.startup.portable import possible_descriptors
 from pyplay.templating.plugins.channel import Channel
 from pyplay.templating.shims.errors import AnsibleError
 
@@ -39,6 +40,7 @@ _LOCKING_PACKAGES = ("pyplay.", "jinja2.", "functools")
 _LOCK_NAMES = frozenset({"lock", "_lock", "_wlock"})
 _RETRY_SECONDS, _MAX_WAIT_SECONDS = 0.005, 10
 _PIPE_BYTES = 1 << 16
+_PARENT_CHECK_MS = 1000
 _CALL, _NOTIFY, _DONE = range(3)
 
 
@@ -187,10 +189,11 @@ def fork(*, session: bool, collect_output: bool = False) -> Child | Parent:
         sys.stdout.flush()
     parent_socket, child_socket = socket.socketpair()
     reading, writing = os.pipe() if collect_output else (None, None)
+    parent = os.getpid()
     pid = _fork_when_no_lock_is_held()
     if pid == 0:
         try:
-            _detach(child_socket, writing, session=session)
+            _detach(parent, child_socket, writing, session=session)
         except BaseException:  # noqa: BLE001  # the child must not continue in its parent's code
             os._exit(1)
         return Parent(Channel(child_socket))
@@ -234,7 +237,7 @@ def _may_lock(frame: FrameType) -> bool:
     )
 
 
-def _detach(channel: socket.socket, output: int | None, *, session: bool) -> None:
+def _detach(parent: int, channel: socket.socket, output: int | None, *, session: bool) -> None:
     """In the child, drop the parent's exit handlers, sockets and pipes, and set up its own streams and signals.
 
     If the child kept the parent's sockets open, the parent's connections would not close when it closes them.
@@ -253,20 +256,22 @@ def _detach(channel: socket.socket, output: int | None, *, session: bool) -> Non
         os.dup2(output, 2)
         stream = io.TextIOWrapper(io.FileIO(1, "w", closefd=False), "utf-8", "replace", write_through=True)
         sys.stdout = sys.stderr = stream
-    for fd in set(map(int, os.listdir("/dev/fd"))) - {0, 1, 2, devnull, channel.fileno()}:  # noqa: PTH208
-        with suppress(OSError):  # the file descriptor that `listdir` used is already closed
+    for fd in possible_descriptors() - {0, 1, 2, devnull, channel.fileno()}:
+        with suppress(OSError):  # it is not open
             is_inherited = not session and os.get_inheritable(fd)  # from the program that started pyplay
             if not (is_inherited or stat.S_ISREG(os.fstat(fd).st_mode)):
                 os.dup2(devnull, fd, inheritable=False)
     os.register_at_fork(after_in_child=channel.close)
-    threading.Thread(target=_end_with_parent, args=(channel.fileno(), session), daemon=True).start()
+    threading.Thread(target=_end_with_parent, args=(parent, channel.fileno(), session), daemon=True).start()
 
 
-def _end_with_parent(channel: int, session: bool) -> None:  # noqa: FBT001
+def _end_with_parent(parent: int, channel: int, session: bool) -> None:  # noqa: FBT001
     """Wait until the parent's end of the channel closes, then kill this process (or its whole process group)."""
     poll = select.poll()
     poll.register(channel, select.POLLHUP)
-    poll.poll()
+    # On macOS, arriving data makes `poll` return nothing, or miss the hang-up that follows.
+    while not poll.poll(_PARENT_CHECK_MS) and os.getppid() == parent:
+        pass
     os.kill(0 if session else os.getpid(), signal.SIGKILL)
 
 

@@ -76,8 +76,8 @@ def open_url(  # noqa: PLR0917  # Ansible's signature
     handlers: list[Any] = [
         urllib.request.HTTPSHandler(context=_context(validate_certs, ca_path, client_cert, client_key))
     ]
-    if not use_proxy:
-        handlers.append(urllib.request.ProxyHandler({}))
+    # Only the environment names proxies: asking macOS for its own can crash a forked process.
+    handlers.append(urllib.request.ProxyHandler(urllib.request.getproxies_environment() if use_proxy else {}))
     if cookies is not None:
         handlers.append(urllib.request.HTTPCookieProcessor(cookies))
     if url_username and force_basic_auth:

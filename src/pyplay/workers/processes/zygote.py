@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
     RunWorker = Callable[[socket.socket], None]
 
-_MAX_MESSAGE_SIZE = 4096
+_MESSAGE_SIZE = 64  # Messages are padded to this size, since macOS has no sockets that keep message boundaries.
 _REAP_SECONDS = 2.0
 _GC_THRESHOLD = 50_000  # objects
 
@@ -58,7 +58,7 @@ class Zygote:
     """
 
     def __init__(self, load: Callable[[], object], set_up: Callable[[Sequence[int]], RunWorker]) -> None:
-        ours, theirs = _socket_pair(socket.SOCK_SEQPACKET)
+        ours, theirs = _socket_pair()
         # Skip the usual collection before freezing. It takes 25 ms and frees little, since early objects last the whole
         # run.
         gc.freeze()
@@ -76,6 +76,9 @@ class Zygote:
             theirs.close()
         self._socket, self._forked = ours, False
         self._expected: socket.socket | None = None  # our socket to a worker requested in advance
+        # Copies of the descriptors that the zygote may not have received yet. macOS can lose a descriptor in transit
+        # if the sender closes it.
+        self._in_transit: list[int] = []
         self._end: str | None = None  # a description of how the zygote exited, once it has
 
     def send_setup(self, fds: Sequence[int]) -> None:
@@ -84,7 +87,7 @@ class Zygote:
         The zygote processes the inputs while the controller continues. If the zygote has died, `fork` reports that.
         """
         with suppress(OSError):
-            socket.send_fds(self._socket, [b"settle"], list(fds))
+            self._request("settle", fds)
 
     def expect(self) -> None:
         """Request a worker in advance; the next `fork` returns it.
@@ -112,16 +115,25 @@ class Zygote:
 
     def _request_worker(self) -> socket.socket:
         """Request a worker and return our end of its socket; `_read_answer` reads the reply."""
-        ours, theirs = _socket_pair(socket.SOCK_STREAM)
+        ours, theirs = _socket_pair()
         self._forked = True
         try:
-            socket.send_fds(self._socket, [b"fork"], [theirs.fileno()])
+            self._request("fork", [theirs.fileno()])
         except OSError as error:
             ours.close()
             raise self._exit_error() from error
         finally:
             theirs.close()
         return ours
+
+    def _request(self, text: str, fds: Sequence[int]) -> None:
+        with suppress(OSError):  # out of descriptors: the copies are only a precaution
+            self._in_transit.extend(map(os.dup, fds))
+        _send(self._socket, text, fds)
+
+    def _close_copies(self) -> None:
+        while self._in_transit:
+            os.close(self._in_transit.pop())
 
     def _exit_error(self) -> WorkerError:
         end = self._wait()
@@ -131,7 +143,7 @@ class Zygote:
     def reap(self, pid: int) -> str:
         """Wait for the worker to exit, killing it if it lingers, and describe how it ended."""
         try:
-            self._socket.send(f"reap {pid}".encode())
+            _send(self._socket, f"reap {pid}")
             return self._read_answer()[1]
         except OSError:
             return "its parent process has exited"
@@ -141,6 +153,7 @@ class Zygote:
         if self._socket.fileno() < 0:
             return
         self._socket.close()
+        self._close_copies()
         if self._expected is not None:
             self._expected.close()
         if not self._forked:
@@ -155,10 +168,11 @@ class Zygote:
 
     def _read_answer(self) -> tuple[str, str]:
         """Return the kind of an answer (`pid`, `errno`, `end`) and its text."""
-        data = self._socket.recv(_MAX_MESSAGE_SIZE)
-        if not data:
+        answer, _ = _receive(self._socket)
+        self._close_copies()
+        if not answer:
             raise ConnectionResetError("the process that forks workers has exited")
-        kind, _, text = data.decode().partition(" ")
+        kind, _, text = answer.partition(" ")
         return kind, text
 
 
@@ -168,12 +182,33 @@ def relax_garbage_collection() -> None:
     gc.enable()
 
 
-def _socket_pair(kind: socket.SocketKind) -> tuple[socket.socket, socket.socket]:
-    """Return a connected socket pair of this `kind`. Raises WorkerError on failure."""
+def _socket_pair() -> tuple[socket.socket, socket.socket]:
+    """Return a connected socket pair. Raises WorkerError on failure."""
     try:
-        return socket.socketpair(socket.AF_UNIX, kind)
+        return socket.socketpair()
     except OSError as error:
         raise _start_error(error) from error
+
+
+def _send(channel: socket.socket, text: str, fds: Sequence[int] = ()) -> None:
+    data = text.encode().ljust(_MESSAGE_SIZE)
+    sent = socket.send_fds(channel, [data], fds) if fds else 0
+    if sent < len(data):
+        channel.sendall(data[sent:])
+
+
+def _receive(channel: socket.socket) -> tuple[str, list[int]]:
+    """Return the next message and its file descriptors. The message is "" if the other process has exited."""
+    data, fds = b"", list[int]()
+    while len(data) < _MESSAGE_SIZE:
+        try:
+            piece, more_fds, _, _ = socket.recv_fds(channel, _MESSAGE_SIZE - len(data), 2)
+        except ConnectionResetError:  # it has exited with a message unread
+            return "", []
+        if not piece:
+            return "", []
+        data, fds = data + piece, fds + more_fds
+    return data.decode().rstrip(), fds
 
 
 def _start_error(error: OSError) -> WorkerError:
@@ -228,14 +263,11 @@ def _serve(
     load()
     run_worker: RunWorker | None = None
     while True:
-        try:
-            data, fds, _, _ = socket.recv_fds(control, _MAX_MESSAGE_SIZE, 2)
-        except ConnectionResetError:  # the controller exited with an answer unread
-            data, fds = b"", []
-        if not data:
+        message, fds = _receive(control)
+        if not message:
             _reap_all()
             return
-        request, _, pid = data.decode().partition(" ")
+        request, _, pid = message.partition(" ")
         if request == "settle":
             run_worker = set_up(fds)
             gc.freeze()
@@ -247,7 +279,7 @@ def _serve(
         else:
             answer = f"end {_reap(int(pid))}"
         with suppress(BrokenPipeError, ConnectionResetError):  # the controller may have been interrupted meanwhile
-            control.send(answer.encode())
+            _send(control, answer)
 
 
 def _fork(control: socket.socket, fd: int, run_worker: RunWorker) -> str:

@@ -25,13 +25,13 @@ def _linux_only(collect: object) -> object:
     return lambda root, request: collect(root) if root.uname().sysname == "Linux" else {}  # noqa: ARG005
 
 
-def _by_kernel(collect: object, name: str) -> object:
-    """Return a collector that calls the function `name` in `freebsd` on FreeBSD, and `collect` everywhere else."""
+def _by_kernel(collect: object, name: str, kernels: tuple = ("FreeBSD",)) -> object:
+    """Return a collector that calls the function `name` in `freebsd` on `kernels`, and `collect` everywhere else."""
 
     def choose(root: Root, request: Request) -> dict:  # noqa: ARG001  # the signature of a collector
-        if root.uname().sysname != "FreeBSD":
+        if root.uname().sysname not in kernels:
             return collect(root)
-        from pyplay.remote.module_utils.facts import freebsd  # noqa: PLC0415  # needed only on FreeBSD
+        from pyplay.remote.module_utils.facts import freebsd  # noqa: PLC0415  # not needed on Linux
 
         return getattr(freebsd, name)(root)
 
@@ -116,7 +116,7 @@ _TABLE = (
         "all",
         ("interfaces", "default_ipv4", "default_ipv6", "all_ipv4_addresses", "all_ipv6_addresses"),
         ("distribution", "platform"),
-        _by_kernel(network.collect, "network"),
+        _by_kernel(network.collect, "network", ("FreeBSD", "OpenBSD", "NetBSD", "DragonFly", "Darwin")),
     ),
     (
         "hardware",
@@ -135,6 +135,10 @@ def _hardware(root: Root, request: Request) -> dict:
         from pyplay.remote.module_utils.facts import freebsd  # noqa: PLC0415  # needed only on FreeBSD
 
         return freebsd.hardware(root, request.timeout)
+    if root.uname().sysname == "Darwin":
+        from pyplay.remote.module_utils.facts import darwin  # noqa: PLC0415  # needed only on macOS
+
+        return darwin.hardware(root)
     facts = {}
     for part in (hardware.processor, hardware.memory, hardware.dmi, hardware.uptime, storage.devices, storage.lvm):
         facts.update(part(root))

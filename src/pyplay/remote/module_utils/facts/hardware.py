@@ -91,7 +91,8 @@ def processor(root: Root) -> dict:
     facts["processor_cores"] = per_socket
     facts["processor_threads_per_core"] = threads
     facts["processor_vcpus"] = facts["processor_count"] * per_socket * threads
-    facts["processor_nproc"] = len(os.sched_getaffinity(0)) if root.is_real_host else count
+    has_affinity = root.is_real_host and hasattr(os, "sched_getaffinity")
+    facts["processor_nproc"] = len(os.sched_getaffinity(0)) if has_affinity else count
     return facts
 
 

@@ -1,0 +1,46 @@
+"""What the controller asks of the operating system, where Linux, macOS and the BSDs answer differently."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import resource
+from contextlib import suppress
+
+USUAL_OPEN_FILES = 1024  # Linux's default; that of macOS is 256
+RAISED_OPEN_FILES = 10240  # the most that macOS always grants
+_MAX_PATH_BYTES = 1024  # what F_GETPATH needs
+
+
+def usable_cpus() -> int:
+    """Return the number of CPUs that this process may run on."""
+    return len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
+
+
+def allow_enough_open_files() -> None:
+    """Raise an unusually low soft limit on open files, as far as the hard limit allows. Each host needs several."""
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if 0 <= soft < USUAL_OPEN_FILES:
+        wanted = RAISED_OPEN_FILES if hard == resource.RLIM_INFINITY else min(hard, RAISED_OPEN_FILES)
+        with suppress(ValueError, OSError):  # the kernel has a lower limit of its own
+            resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))
+
+
+def possible_descriptors() -> set[int]:
+    """Return numbers that include all file descriptors of this process. Some of them may not be open."""
+    with suppress(OSError):
+        listed = set(map(int, os.listdir("/dev/fd")))  # noqa: PTH208  # only the names are needed
+        if len(listed) > 3:  # without fdescfs, the BSDs list only 0, 1 and 2, and not even the directory being read
+            return listed
+    return set(range(RAISED_OPEN_FILES))
+
+
+def path_of_descriptor(descriptor: int) -> str | None:
+    """Return the path of the file that is open as `descriptor`, or None if the system does not tell."""
+    with suppress(OSError):
+        return os.readlink(f"/proc/self/fd/{descriptor}")  # noqa: PTH115  # importing pathlib takes 3 ms
+    command: int | None = getattr(fcntl, "F_GETPATH", None)  # macOS and NetBSD
+    if command is not None:
+        with suppress(OSError):
+            return os.fsdecode(fcntl.fcntl(descriptor, command, bytes(_MAX_PATH_BYTES)).partition(b"\0")[0])
+    return None

@@ -1,0 +1,34 @@
+"""su's option `-s` chooses the shell on Linux. On FreeBSD it takes no argument, and macOS does not have it."""
+
+from __future__ import annotations
+
+import subprocess
+
+import pytest
+
+from pyplay.connection.base import BecomeOptions
+from pyplay.connection.become.su import Su
+
+# Parses its options as su(1) of the system does, then runs the command with the user's shell.
+SU = """#!/bin/sh
+shell=login-shell
+while getopts {options} option; do
+    case $option in s) shell=${{OPTARG:-$shell}};; m) ;; *) exit 1;; esac
+done
+shift $((OPTIND - 1))
+[ "$1" = app ] || {{ echo "su: unknown login: $1" >&2; exit 1; }}
+shift; echo "$shell"; exec /bin/sh "$@"
+"""
+
+
+@pytest.mark.parametrize(
+    ("system", "options", "shell"),
+    [("Linux", "lmps:", "/bin/sh"), ("FreeBSD", "c:flms", "login-shell"), ("Darwin", "flm", "login-shell")],
+)
+def test_su_gets_the_options_of_its_system(tmp_path, system, options, shell):
+    for name, text in (("su", SU.format(options=options)), ("uname", f"#!/bin/sh\necho {system}\n")):
+        (tmp_path / name).write_text(text)
+        (tmp_path / name).chmod(0o755)
+    argv = Su().command(BecomeOptions(method="su", user="app", flags="-m"), ["/bin/echo", "it's $HOME"], "KEY")
+    output = subprocess.check_output(argv, env={"PATH": str(tmp_path)}, text=True)
+    assert output.splitlines() == [shell, "it's $HOME"]
