@@ -1,7 +1,8 @@
 """`pyplay completion bash|zsh|fish`: shell completion for commands, options, hosts, groups and tags.
 
 The shell scripts contain no list of options, so an installed script never goes out of date. Instead, they pass the
-command line up to the cursor to `pyplay completion words`, which prints one candidate per line.
+command line up to the cursor to `pyplay completion line`, which prints one candidate per line. Zsh and fish quote
+what they insert. Bash does not, so it also passes the text that it will replace, and gets quoted candidates.
 
 In this module, `word` is the word at the cursor, and `before` holds the words that precede it.
 """
@@ -10,6 +11,7 @@ from __future__ import annotations
 
 import importlib
 import os
+import re
 from typing import TYPE_CHECKING, Any
 
 import click
@@ -17,6 +19,7 @@ import click
 from pyplay.cli.commands.help import TOPICS
 from pyplay.cli.names import COMMANDS
 from pyplay.cli.options import Command
+from pyplay.cli.tools.shell_words import for_bash, split_line
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -24,8 +27,13 @@ if TYPE_CHECKING:
 SCRIPTS = {
     "bash": """\
 _pyplay() {
-    local IFS=$'\\n'
-    COMPREPLY=($(pyplay completion words -- "${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null))
+    local line=${COMP_LINE-${COMP_WORDS[*]}} word
+    line=${line:0:${COMP_POINT-${#line}}}
+    COMPREPLY=()
+    while IFS= read -r word; do
+        COMPREPLY+=("$word")
+    done <<<"$(pyplay completion line -- "$line" "${2-${COMP_WORDS[COMP_CWORD]}}" 2>/dev/null)"
+    [[ ${COMPREPLY[0]} ]] || COMPREPLY=()
     [[ ${#COMPREPLY[@]} -eq 1 && ${COMPREPLY[0]} == */ ]] && compopt -o nospace
 }
 complete -o default -F _pyplay pyplay
@@ -34,7 +42,7 @@ complete -o default -F _pyplay pyplay
 #compdef pyplay
 _pyplay() {
     local -a candidates
-    candidates=("${(@f)$(pyplay completion words -- "${(@)words[2,CURRENT]}" 2>/dev/null)}")
+    candidates=("${(@f)$(pyplay completion line -- "${(j: :)words[1,CURRENT]}" 2>/dev/null)}")
     candidates=(${candidates:#})
     if (( ${#candidates} )); then
         compadd -U -- "${candidates[@]}"
@@ -48,15 +56,16 @@ fi
 """,
     "fish": """\
 function __pyplay_words
-    set -l typed (commandline -opc) (commandline -ct)
-    pyplay completion words -- $typed[2..-1] 2>/dev/null
+    pyplay completion line -- (commandline -cp | string collect) 2>/dev/null
 end
 complete -c pyplay -a '(__pyplay_words)'
 """,
 }
 """The completion script for each shell."""
 
-_WORDS_SUBCOMMAND = "words"  # the subcommand that the scripts call
+_LINE = "line"
+_HIDDEN = (_LINE, "words")  # `words` takes a line that is already split, for scripts that users saved
+_CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f-\x9f]")
 _INVENTORY_OPTIONS = ("-i", "--inventory", "--inventory-file")
 _HOST_OPTIONS = ("--limit", "-l")
 _TAG_OPTIONS = ("--tags", "--skip-tags")
@@ -64,7 +73,7 @@ _TASK_OPTIONS = ("--start-at-task",)
 
 
 @click.command(cls=Command, context_settings={"help_option_names": ["-h", "--help"], "ignore_unknown_options": True})
-@click.argument("shell", type=click.Choice([*SCRIPTS, _WORDS_SUBCOMMAND]), metavar="bash|zsh|fish")
+@click.argument("shell", type=click.Choice([*SCRIPTS, *_HIDDEN]), metavar="bash|zsh|fish")
 @click.argument("typed", nargs=-1, type=click.UNPROCESSED)
 def command(shell: str, typed: tuple[str, ...]) -> int:
     """Print a shell completion script.
@@ -72,12 +81,21 @@ def command(shell: str, typed: tuple[str, ...]) -> int:
     bash: `eval "$(pyplay completion bash)"` in ~/.bashrc; zsh: the same with zsh in ~/.zshrc, after compinit;
     fish: `pyplay completion fish | source` in ~/.config/fish/config.fish.
     """
-    if shell == _WORDS_SUBCOMMAND:
-        for word in candidates(typed or ("",)):
+    if shell in _HIDDEN:
+        for word in _complete_line(*typed[:2]) if shell == _LINE else candidates(typed or ("",)):
             click.echo(word)
     else:
         click.echo(SCRIPTS[shell], nl=False)
     return 0
+
+
+def _complete_line(line: str = "", replaced: str | None = None) -> list[str]:
+    """Return the completions at the end of `line`. If bash will replace its end `replaced`, they are quoted."""
+    words = candidates(split_line(line).words[1:] or [""])
+    if replaced is None:
+        return words
+    kept = split_line(line.removesuffix(replaced))
+    return [for_bash(word, kept) for word in words]
 
 
 def candidates(typed: Sequence[str]) -> list[str]:
@@ -90,6 +108,9 @@ def candidates(typed: Sequence[str]) -> list[str]:
     options = [parameter for parameter in subcommand.params if isinstance(parameter, click.Option)]
     if rest and (option := _option_expecting_value(rest[-1], options)) is not None:
         return _complete_value(option, before, word)
+    option_name, equals, value = word.partition("=")
+    if equals and (option := _option_expecting_value(option_name, options)) is not None:
+        return [f"{option_name}={candidate}" for candidate in _complete_value(option, before, value)]
     if word.startswith("-"):
         return _with_prefix(word, [*_long_option_names(options), "--help"])
     if isinstance(subcommand, click.Group):
@@ -101,7 +122,7 @@ def candidates(typed: Sequence[str]) -> list[str]:
         return _with_prefix(word, [*COMMANDS, *TOPICS])
     arguments = [parameter for parameter in subcommand.params if isinstance(parameter, click.Argument)]
     choices = next((argument.type.choices for argument in arguments if isinstance(argument.type, click.Choice)), ())
-    return [] if positionals else _with_prefix(word, (str(choice) for choice in choices if choice != _WORDS_SUBCOMMAND))
+    return [] if positionals else _with_prefix(word, (str(choice) for choice in choices if choice not in _HIDDEN))
 
 
 def _find_subcommand(command: click.Command, words: Sequence[str]) -> tuple[click.Command, Sequence[str]]:
@@ -148,7 +169,7 @@ def _complete_value(option: click.Option, before: Sequence[str], word: str) -> l
 
 
 def _with_prefix(word: str, all_names: Iterable[str]) -> list[str]:
-    return sorted({name for name in all_names if name.startswith(word)})
+    return sorted({name for name in all_names if name.startswith(word) and not _CONTROL_CHARACTER.search(name)})
 
 
 def _complete_in_list(word: str, all_names: Iterable[str]) -> list[str]:
