@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hmac
 import os
+import shlex
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -113,7 +114,9 @@ def _read(path: Path) -> Key:
     except OSError as error:
         raise _key_file_error(path, error) from error
     if mode & 0o077:
-        raise AuthorError.of("key", f"other users have access to the key file {path}", help=f"chmod 600 {path}")
+        raise AuthorError.of(
+            "key", f"other users have access to the key file {path}", help=f"chmod 600 {shlex.quote(str(path))}"
+        )
     return _parse_key(text, str(path))
 
 

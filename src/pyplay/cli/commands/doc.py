@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 import sys
 from typing import TYPE_CHECKING, Any, cast
 
@@ -199,7 +200,7 @@ def _hint(name: str, kind: str, entries: Mapping[str, Any]) -> str:
         return did_you_mean(name, entries) or f"run `pyplay doc -t {kind} -l` to list what is available"
     for other in BUILTIN_KINDS:
         if other != kind and name in _names(other):
-            return f"there is a {other} with this name: pyplay doc -t {other} {name}"
+            return f"there is a {other} with this name: pyplay doc -t {other} {shlex.quote(name)}"
     for other in ("test", "filter") if kind == "test" else ("filter", "test"):
         if name in _jinja_names(other):
             return f"Jinja has a {other} with this name: {_jinja_link(other, name)}"

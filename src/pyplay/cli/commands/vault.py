@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import sys
 from pathlib import Path
 from types import SimpleNamespace
@@ -152,7 +153,9 @@ def create(**params: Any) -> int:
     if name is None:
         raise OptionsError.of("one-file", "create takes exactly one file", help="specify the file name")
     if Path(name).expanduser().exists():
-        raise files.VaultFileError.of("file-exists", f"{name} already exists", help=f"pyplay vault edit {name}")
+        raise files.VaultFileError.of(
+            "file-exists", f"{name} already exists", help=f"pyplay vault edit {shlex.quote(name)}"
+        )
     secret = vault.encryption_secret()
     if not sys.stdout.isatty() and not params["skip_tty_check"]:
         raise OptionsError.of(

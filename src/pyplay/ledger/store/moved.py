@@ -6,6 +6,7 @@ A plan can thus show the effect of `moved` without writing anything. The moves a
 
 from __future__ import annotations
 
+import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.base import Batch
@@ -39,7 +40,8 @@ class MovedLedger(SqlLedger):
             known, other = (stored.document(MACHINE, name).body for name in (old, new))
             if known and other and not is_proven(renamed(known, old, new), other) and stored.entries(new):
                 message = f"cannot move host:{old} to host:{new}, because the ledger knows {new} as another machine"
-                hint = f"move host:{new} to another name first, or drop it with `pyplay ledger forget '{new}:*'`"
+                forget = shlex.join(["pyplay", "ledger", "forget", f"{new}:*"])
+                hint = f"move host:{new} to another name first, or drop it with `{forget}`"
                 raise LedgerError.of("bad-move", message, help=hint)
 
     def _stored_names(self, name: str, kind: str) -> list[str]:

@@ -7,6 +7,7 @@ Facts are therefore ignored here. A value that comes from a task result is refus
 from __future__ import annotations
 
 import re
+import shlex
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import OptionsError
@@ -47,7 +48,7 @@ def read_options(plugin: PluginCode, sources: OptionSources, keywords: Mapping[s
     except AnsibleError as error:
         file = plugin.file
         message = f"{sources.host}: the {file.kind} plugin '{file.name}': {error}"
-        hint = f"run `pyplay doc -t {file.kind} {file.name}` to list its options"
+        hint = f"run `pyplay doc -t {file.kind} {shlex.quote(file.name)}` to list its options"
         raise OptionsError.of("plugin-option", message, sources.task.origin, help=hint) from error
     values = {name: sources.host if value == "inventory_hostname" else value for name, value in values.items()}
     if _SHELL_SYNTAX.search(sources.host) and sources.host in values.values():  # add_host may take a name from a result
