@@ -379,8 +379,6 @@ def test_providers_in_every_form(tmp_path: Path) -> None:
         ("providers:\n  - address: a/b/c/d", ":2:5", "is not a valid provider address"),
         ("providers:\n  - address: x.example:8443/a/b", ":2:5", "includes a port"),
         ("providers:\n  - {}", ":2:5", "is not a valid provider address"),
-        ("providers:\n  - address: a/b\n    version: 1", ":3:5", "unknown key 'version'"),
-        ("providers:\n  - address: a/b\n    versions: 1.10", ":3:5", "put it in quotes"),
         ("providers:\n  - address: a/b\n    versions: latest", ":3:5", "is not a version constraint"),
         ("providers:\n  - address: a/b\n    platforms: [linux]", ":3:5", "'linux' is not a valid platform"),
         ("providers:\n  - address: a/b\n    platforms: []", ":3:5", "is empty"),

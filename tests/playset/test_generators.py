@@ -120,7 +120,7 @@ def test_a_file_cannot_blow_up_through_aliases(site):
     site.commit(
         {"c.yml": "a0: &a0 [1]\n" + "".join(f"a{n + 1}: &a{n + 1} [{f'*a{n},' * 3}{'1,' * 300}]\n" for n in range(30))}
     )
-    with pytest.raises(PlaysetError, match="too large"):
+    with pytest.raises(PlaysetError, match=r"aliases in c\.yml .* expand to more than"):
         site.generate({"git": {"repo": "repo", "files": "c.yml"}})
 
 

@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed, ActionRefused
 from pyplay.source import outside
+from pyplay.source.decoding import to_utf8
+from pyplay.source.vault import HEAD_SIZE
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.lookups.search import candidates, find_file
 
@@ -55,8 +57,8 @@ def read_content(call: ActionCall, path: str, *, decrypt: bool) -> Content:
     """
     try:
         with outside.open_bytes(path) as stream:
-            start = stream.read(len(VAULT_HEADER))
-            if decrypt and start == VAULT_HEADER:
+            start = stream.read(HEAD_SIZE)
+            if decrypt and to_utf8(start).startswith(VAULT_HEADER):
                 return Content.of(read_bytes(call, path))
             digest, size = hashlib.sha1(start, usedforsecurity=False), len(start)
             while data := stream.read(_CHUNK_SIZE):

@@ -11,6 +11,7 @@ from pyplay.actions.base import ActionFailed
 from pyplay.actions.files import read_bytes, search
 from pyplay.actions.options import Options, text
 from pyplay.source import outside
+from pyplay.source.decoding import shebang_problem
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
@@ -70,6 +71,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
         arguments=arguments,
     )
     result = {"changed": True, **await call.remote.raw(command, stdin=content)}
+    if not executable and (problem := shebang_problem(content)):
+        result["warnings"] = [f"the host cannot use the #! line of {path}: {problem}"]
     if result["rc"]:
         result.update(failed=True, msg="non-zero return code")
     return result

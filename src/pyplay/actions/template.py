@@ -11,6 +11,7 @@ from pyplay.actions.files import Content, read_bytes, search, with_mode
 from pyplay.actions.options import Options, boolean, text
 from pyplay.templating.file_variables import RUN_DATE, file_variables
 from pyplay.templating.marks import CLOCK
+from pyplay.templating.template_source import decode_template
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
@@ -94,12 +95,8 @@ def render_template(call: ActionCall, path: str) -> bytes:
     Raises ActionRefused.
     """
     args = call.args
-    source = read_bytes(call, path)
+    content = decode_template(read_bytes(call, path), path)
     encoding = text(args, "output_encoding") or "utf-8"
-    try:
-        content = source.decode("utf-8")
-    except UnicodeDecodeError as error:
-        raise ActionRefused(f"the template {path} is not UTF-8 text: {error}") from error
     src, dest = str(args["src"]), str(args["dest"])
     if RUN_DATE in content:
         call.templar.environment.on_external_read(CLOCK)

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import os
 import sys
+from dataclasses import replace
 
 import click
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.source.decoding import BOM, decode, explain_failed_start, stray_bytes
 from pyplay.source.paths import is_file
 
 _FILE_HINT = "the file must hold only the password, or be a program that prints only the password"
@@ -49,8 +51,11 @@ def _read_password_file(name: str) -> str:
 
 
 def _read(path: str) -> str:
-    with open(path) as file:  # noqa: PTH123  # str paths
-        return file.read()
+    with open(path, "rb") as file:  # noqa: PTH123  # str paths
+        text = decode(file.read(), path)
+    for diagnostic in stray_bytes(text, path):
+        raise AuthorError([replace(diagnostic, label="", source="")])  # the line is the password
+    return text
 
 
 def _run_password_program(path: str) -> str:
@@ -61,10 +66,10 @@ def _run_password_program(path: str) -> str:
     completed = subprocess.run([os.path.abspath(path)], stdout=subprocess.PIPE, text=True, check=False)  # noqa: PTH100
     if completed.returncode:
         raise AuthorError.of("password-file", f"the password script {path} exited with status {completed.returncode}")
-    return completed.stdout.strip("\r\n")
+    return completed.stdout.removeprefix(BOM).strip("\r\n")
 
 
 def _hint(path: str) -> str:
     if os.access(path, os.X_OK) and is_file(path):
-        return "if the file is not a program, remove its execute permission: chmod -x"
+        return explain_failed_start(path) or "if the file is not a program, remove its execute permission: chmod -x"
     return _FILE_HINT

@@ -11,6 +11,7 @@ from pyplay.content.metadata import FILES, MANIFEST, check_files, list_files, re
 from pyplay.content.names import ContentKind, is_collection_name
 from pyplay.content.place import publish, stage
 from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.source.as_typed import in_requirements
 from pyplay.source.shapes import is_map
 from pyplay.source.yaml import load_file
 from pyplay.startup.dataclass import dataclass
@@ -47,7 +48,8 @@ def roles(roots: Sequence[Path]) -> Iterator[InstalledContent]:
     for root in roots:
         for path in sorted(root.glob("*")):
             if not path.name.startswith(".") and any((path / part).is_dir() for part in ("tasks", "meta")):
-                data = load_file(path / ROLE_INFO_FILE) if (path / ROLE_INFO_FILE).is_file() else None
+                info_file = path / ROLE_INFO_FILE
+                data = load_file(info_file, as_text=in_requirements) if info_file.is_file() else None
                 version = str(data.get("version") or "") if is_map(data) else ""
                 yield InstalledContent(ContentKind.ROLE, path.name, version, path, root)
 

@@ -19,7 +19,9 @@ from urllib.parse import quote, unquote
 from pyplay.content.errors import ContentError
 from pyplay.content.names import ContentKind, is_collection_name, is_role_name
 from pyplay.content.versions import is_version
+from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.source.decoding import decode_utf8, to_utf8
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -36,6 +38,8 @@ _PROVIDER = "provider"
 _HEADER = "# Written by pyplay; commit it with requirements.yml. kind name version [platform] source hashes\n"
 _SCHEMES = ("h1:", "zh:")
 _CONFLICT_MARKERS = ("<<<<<<<", "|||||||", "=======", ">>>>>>>")
+_KIND = re.compile(r"[A-Za-z][\w-]*(:|=\S+)?")
+_KEY = re.compile(r"[A-Za-z][\w-]*[:=]")
 _NEEDS_QUOTING = re.compile(r"[%\s\x00-\x1f]")
 
 
@@ -124,7 +128,7 @@ class Lock:
 def write_lock(path: Path, entries: Iterable[LockEntry | LockedProvider]) -> bool:
     """Write the lock at `path` atomically; return whether it changed."""
     text = _HEADER + "".join(f"\n{line}\n" for line in sorted(entry.line for entry in entries))
-    if path.is_file() and path.read_text(encoding="utf-8") == text:
+    if path.is_file() and to_utf8(path.read_bytes()).splitlines() == text.encode().splitlines():
         return False
     temporary = path.with_name(f".{path.name}.{os.getpid()}")
     try:
@@ -144,18 +148,20 @@ def read_lock(path: Path, *, required: bool = False) -> Lock:
     Raises ContentError with one diagnostic for each invalid line.
     """
     try:
-        lines = path.read_text(encoding="utf-8").splitlines()
+        lines = decode_utf8(path.read_bytes(), str(path), comment=r"^\s*#").split("\n")
     except FileNotFoundError as error:
         if not required:
             return Lock({})
         help_ = "create it with `pyplay install -r` or `pyplay mirror lock`"
         raise ContentError.of("no-lock", f"{path} not found", help=help_) from error
-    except (OSError, UnicodeError) as error:
+    except PlaybookError as error:
+        raise ContentError(error.diagnostics) from error
+    except OSError as error:
         raise ContentError.of("bad-lock", f"{path} cannot be read: {error}") from error
     entries: dict[str, LockEntry | LockedProvider] = {}
     errors: list[Diagnostic] = []
     for number, line in enumerate(lines, 1):
-        if not line.strip() or line.startswith("#"):
+        if not line.strip() or line.lstrip().startswith("#"):
             continue
         entry, origin = _parse_line(line), Origin(str(path), number, 1)
         if entry is None:
@@ -186,9 +192,23 @@ def _parse_line(line: str) -> LockEntry | LockedProvider | None:
     return None
 
 
+def _unknown_part(line: str) -> str:
+    """Describe the part of an invalid `line` that a later format may have added. Return "" if it is only damaged."""
+    kind, *fields = line.split()
+    if kind not in (*ContentKind, _PROVIDER):
+        return f"the entry '{kind}'" if _KIND.fullmatch(kind) and (fields or "=" in kind) else ""
+    for field in fields[4 if kind == _PROVIDER else 3 :]:
+        if not field.startswith(_SCHEMES) and (key := _KEY.match(field)):
+            return f"the key '{key[0]}'"
+    return ""
+
+
 def _bad_line_error(line: str, origin: Origin) -> Diagnostic:
     if line.startswith(_CONFLICT_MARKERS):
         help_ = "keep the lines that you want, and remove the conflict markers"
         return Diagnostic("bad-lock", "the lock has a merge conflict", origin, help=help_)
+    if unknown := _unknown_part(line):
+        message = f"this pyplay does not know {unknown}; a newer release has probably written the lock"
+        return Diagnostic("bad-lock", message, origin, help="upgrade pyplay")
     message = "each line of the lock must have the form `KIND NAME VERSION [PLATFORM] SOURCE HASH…`"
     return Diagnostic("bad-lock", message, origin, help="remove the line and run `pyplay install -r` again")

@@ -17,6 +17,7 @@ from pyplay.content.errors import ContentError
 from pyplay.content.names import Requirement, SourceType, is_collection_name
 from pyplay.content.requirements import parse_role
 from pyplay.content.versions import Version
+from pyplay.source.as_typed import in_requirements
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.yaml import load_file
 from pyplay.startup.dataclass import dataclass
@@ -39,7 +40,7 @@ def read_collection(directory: Path) -> CollectionInfo:
     if (directory / MANIFEST).is_file():
         info = _read_json(directory / MANIFEST).get("collection_info")
     elif (directory / GALAXY).is_file():
-        info = load_file(directory / GALAXY)
+        info = load_file(directory / GALAXY, as_text=in_requirements)
     else:
         raise ContentError.of(
             "no-collection", f"{directory} is not a collection: it has neither {MANIFEST} nor {GALAXY}",
@@ -67,7 +68,7 @@ def _parse_info(info: Any, directory: Path) -> CollectionInfo:
 def requires_ansible(directory: Path) -> str | None:
     """Return the range of ansible-core versions that the collection in `directory` declares, or None."""
     path = directory / "meta" / "runtime.yml"
-    data = load_file(path) if path.is_file() else None
+    data = load_file(path, as_text=in_requirements) if path.is_file() else None
     return str(data["requires_ansible"]) if is_map(data) and data.get("requires_ansible") else None
 
 
@@ -176,7 +177,7 @@ def role_dependencies(directory: Path) -> list[Requirement]:
     requirements: list[Requirement] = []
     for name in (*_META_FILES, "requirements.yml", "requirements.yaml"):
         path = directory / "meta" / name
-        data = load_file(path) if path.is_file() else None
+        data = load_file(path, as_text=in_requirements) if path.is_file() else None
         entries: Any = data.get("dependencies") if is_map(data) else data
         for entry in entries if is_list(entries) else ():
             requirements += _parse_dependency(entry, directory)

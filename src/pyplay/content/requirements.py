@@ -12,16 +12,19 @@ from typing import TYPE_CHECKING, Any
 from pyplay.content.errors import ContentError
 from pyplay.content.names import ContentKind, Requirement, SourceType, is_collection_name, is_role_name
 from pyplay.content.versions import Range
-from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import outside
+from pyplay.source.as_typed import in_requirements
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
 from pyplay.source.yaml import load_file
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Callable, Iterable, Iterator
+
+    from pyplay.source.yaml import OnWarning
 
 TOP_LEVEL_KEYS = ("collections", "roles", "providers")
 COLLECTION_KEYS = ("name", "version", "source", "type", "signatures")
@@ -31,12 +34,12 @@ _ARCHIVE_SUFFIXES = (".tar.gz", ".tgz", ".tar", ".tar.bz2", ".tar.xz")
 _MAX_INCLUDES = 20
 
 
-def read_requirements(path: Path) -> list[Requirement]:
-    """Return the requirements in the file at `path`, in order.
+def read_requirements(path: Path, on_warning: OnWarning | None = None) -> list[Requirement]:
+    """Return the requirements in the file at `path`, in order. Unknown keys are reported to `on_warning`.
 
     Raises ContentError with every error and its location.
     """
-    reader = _RequirementsReader()
+    reader = _RequirementsReader(on_warning)
     requirements = list(reader.read_file(path, 0))
     if reader.errors:
         raise ContentError(reader.errors)
@@ -140,11 +143,14 @@ def _resolve_repository(url: str, base: Path) -> str:
 class _RequirementsReader:
     """Reads requirements files, and collects all their errors in `errors`."""
 
-    def __init__(self) -> None:
+    def __init__(self, on_warning: OnWarning | None) -> None:
+        self.on_warning = on_warning
         self.errors: list[Diagnostic] = []
 
     def read_file(self, path: Path, depth: int) -> Iterable[Requirement]:
-        data = load_file(outside.named_by_user(str(path)))
+        data = load_file(
+            outside.named_by_user(str(path)), on_warning=self.on_warning, duplicates="ignore", as_text=in_requirements
+        )
         origin = origin_of(data) or Origin(str(path))
         if depth > _MAX_INCLUDES:
             self.add_error("the requirements files include each other", origin, "remove one `include`")
@@ -235,13 +241,25 @@ class _RequirementsReader:
             )
 
     def check_keys(self, entry: dict[Any, Any], valid_keys: tuple[str, ...], path: Path) -> None:
-        for key in entry:
-            if key not in valid_keys:
-                help_ = did_you_mean(str(key), valid_keys) or f"choose from {', '.join(valid_keys)}"
-                self.add_error(f"unknown key '{key}'", _key_origin(entry, key, path), help_, length=len(str(key)))
+        for warning in unknown_keys(entry, valid_keys, path):
+            if not any(key in entry for key in valid_keys):  # nothing is left to install
+                self.errors.append(replace(warning, severity=Severity.ERROR))
+            elif self.on_warning:
+                self.on_warning(warning)
 
-    def add_error(self, message: str, origin: Origin, help_: str, *, length: int = 0) -> None:
-        self.errors.append(Diagnostic("requirements", message, origin, help=help_, length=length))
+    def add_error(self, message: str, origin: Origin, help_: str) -> None:
+        self.errors.append(Diagnostic("requirements", message, origin, help=help_))
+
+
+def unknown_keys(entry: dict[Any, Any], valid_keys: tuple[str, ...], path: Path) -> Iterator[Diagnostic]:
+    """Yield a warning for each key of `entry` that is not in `valid_keys`. Other tools keep their own keys there."""
+    for key in entry:
+        if key not in valid_keys:
+            help_ = did_you_mean(str(key), valid_keys) or f"choose from {', '.join(valid_keys)}"
+            origin, length = _key_origin(entry, key, path), len(str(key))
+            yield Diagnostic(
+                "requirements", f"unknown key '{key}'", origin, length, help=help_, severity=Severity.WARNING
+            )
 
 
 def validate_requirement(requirement: Requirement, version_origin: Origin | None = None) -> Requirement:

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import errno
 
+from pyplay.diagnostics.memory import free_memory, largest_input
+
 BUG_STATUS = 70
 OUT_OF_RESOURCES_STATUS = 71
 """The exit codes of a pyplay child process that hit a bug, or that ran out of resources.
@@ -29,12 +31,15 @@ def describe_crash(error: BaseException, directory: str | None = None) -> tuple[
     If `error` is a bug, its traceback is saved to a new file in `directory`, which defaults to the temporary directory.
     """
     if is_out_of_resources(error):
+        free_memory(error)
         return describe_out_of_resources((isinstance(error, OSError) and error.strerror) or "out of memory")
     return f"internal error in pyplay: {type(error).__name__}: {error}", _save_traceback(error, directory)
 
 
 def describe_out_of_resources(reason: str) -> tuple[str, str]:
     """Return the message and the advice for running out of a resource. `reason` is the system's error text."""
+    if "memory" in reason and (path := largest_input()):
+        reason += f"; the largest input is {path}"
     return f"out of system resources: {reason}", "raise the limits (see ulimit -a), or run on fewer hosts at once"
 
 

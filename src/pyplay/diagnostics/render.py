@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import io
 import unicodedata
 from itertools import islice
 from typing import TYPE_CHECKING
 
+from pyplay.diagnostics.encodings import HEAD_SIZE, encoding_of
 from pyplay.diagnostics.model import Severity
-from pyplay.source.outside import is_file, open_text
+from pyplay.source.outside import is_file, open_bytes
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic, Origin
@@ -77,11 +79,15 @@ def source_line(origin: Origin) -> str | None:
     if not origin.line or origin.path.startswith("<") or not is_file(origin.path):
         return None
     try:
-        with open_text(origin.path, encoding="utf-8-sig", errors="replace") as file:
+        with open_bytes(origin.path) as stream:
+            encoding = encoding_of(stream.read(HEAD_SIZE))
+            stream.seek(0)
+            file = io.TextIOWrapper(stream, encoding, "replace")
             line = first = next(file, "")
             if origin.line > 1:
                 line = next(islice(file, origin.line - 2, None), None)
-    except OSError:
+            file.detach()
+    except (OSError, MemoryError):
         return None
     if line is None or first.startswith("$ANSIBLE_VAULT"):  # the line number refers to the decrypted text
         return None

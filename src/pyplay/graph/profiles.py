@@ -22,6 +22,7 @@ from pyplay.playbook.arguments import RAW, VARIABLE
 from pyplay.playbook.keywords import LOOP_CONTROL, TASK_FIELDS, Takes, When
 from pyplay.playbook.model import Task, TaskKind
 from pyplay.source import outside
+from pyplay.source.decoding import to_utf8
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.templating.syntax import has_template
@@ -263,7 +264,7 @@ def _template_text(path: str) -> str | None:
     try:
         if not outside.is_file(path) or outside.stat(path).st_size > _MAX_TEMPLATE_BYTES:
             return None
-        text = outside.read_bytes(path).decode("utf-8", "replace")
+        text = to_utf8(outside.read_bytes(path)).decode("utf-8", "replace")
     except OSError:
         return None
     first = text.partition("\n")[0]

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.inventory.members import NO_VARS
 from pyplay.inventory.model import merge_vars
+from pyplay.source import limits
 from pyplay.source.reads import restricts_data, who_may_set
 from pyplay.source.reserved import RESERVED
 from pyplay.source.text import SourceMap, mark_trusted, origin_of
@@ -22,6 +23,12 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Origin
     from pyplay.inventory.model import Inventory
+
+
+def check_host_count(count: int) -> None:
+    """Raise PlaybookError if an inventory may not have `count` hosts."""
+    if count > limits.current.max_hosts:
+        raise limits.exceeded("max_hosts", "the inventory has more than {limit} hosts", None)
 
 
 @dataclass(slots=True)
@@ -66,6 +73,7 @@ class Fragment:
         """
         if name not in self.hosts:
             self.hosts[name] = variables or NO_VARS
+            check_host_count(len(self.hosts))
             if port is not None:
                 self.ports[name] = port
         elif variables:
@@ -80,6 +88,7 @@ class Fragment:
             if name not in hosts_by_name:
                 hosts_by_name[name] = NO_VARS
             members[name] = None
+        check_host_count(len(hosts_by_name))
 
     def own_vars(self, name: str) -> SourceMap:
         """Return the mutable variables of the existing host `name`."""
@@ -113,6 +122,8 @@ class Fragment:
 
     def merge_into(self, inventory: Inventory, source: str | None) -> None:
         """Add this fragment to `inventory`. Raises InventoryError for group cycles and invalid priorities."""
+        if len(inventory.hosts) + len(self.hosts) > limits.current.max_hosts:
+            check_host_count(len(inventory.hosts) + sum(name not in inventory.hosts for name in self.hosts))
         names = {name: inventory.group_name(name) for name in self.groups}
         self._merge_groups(inventory, names)
         inventory.ensure_hosts(self.hosts, self.ports, source)

@@ -16,6 +16,7 @@ from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.inventory.ranges import MAX_NAMES
 from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.inventory.tree import key_origin
+from pyplay.source import limits
 from pyplay.source.text import SourceMap, origin_of
 
 if TYPE_CHECKING:
@@ -37,6 +38,7 @@ def parse_generator(config: SourceMap, path: str, context: ParseContext) -> Frag
         raise _error(
             f"the layers produce {prod(map(len, layers.values())):,} hosts; the limit is {MAX_NAMES:,}",
             key_origin(config, "layers", path),
+            limits.EXCEEDED,
         )
     extra: Mapping[str, Any] = context.extra_vars if uses_extra_vars(config, context) else {}
     generator = _Generator(path, require_render(context, path, config))
@@ -93,5 +95,5 @@ class _Generator:
         return name, part
 
 
-def _error(message: str, origin: Origin) -> InventoryError:
-    return InventoryError([Diagnostic("generator", message, origin)])
+def _error(message: str, origin: Origin, code: str = "generator") -> InventoryError:
+    return InventoryError([Diagnostic(code, message, origin)])

@@ -150,6 +150,9 @@ class _IniReader:
             add(first, group, None, variables)
             return
         names, port = self.names(first, Origin(self.path, number, indent + column))
+        if not variables and port is None:
+            self.result.add_hosts(names, group)
+            return
         for name in names:
             add(name, group, port, variables)
             if variables and len(names) > 1:
@@ -169,7 +172,7 @@ class _IniReader:
             return expand_host(text)
         except HostRangeError as error:
             place = Origin(origin.path, origin.line, origin.column + max(text.find(error.text), 0))
-            raise self.error("host-range", str(error), place, length=len(error.text)) from error
+            raise self.error(error.code, str(error), place, length=len(error.text)) from error
 
     def host_vars(self, words: list[tuple[str, int]], number: int, indent: int) -> SourceMap:
         """Parse the `key=value` words after the host name.

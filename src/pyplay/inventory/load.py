@@ -16,7 +16,8 @@ from pyplay.inventory.context import ParseContext
 from pyplay.inventory.model import INVALID_IN_GROUP_NAMES, LOCALHOST_NAMES, Inventory
 from pyplay.inventory.parsers import NO_PLUGIN_KEY, SELF_MARKING_PARSERS, find_parser, is_program
 from pyplay.inventory.varfiles import VarsFiles
-from pyplay.source import outside
+from pyplay.source import limits, outside
+from pyplay.source.decoding import NOT_UTF8
 from pyplay.source.paths import suffix
 from pyplay.source.reserved import RESERVED, reserved_variable
 from pyplay.startup.dataclass import replace
@@ -29,6 +30,7 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
 
 _VARS_DIRS = ("group_vars", "host_vars", "vars_plugins")
+_MISREAD = (NOT_UTF8, "no-break-space")
 _YAML_STARTS = ("{", "---", "all:")
 """If a file without an extension starts with one of these, it is more likely YAML (or JSON) than INI."""
 
@@ -172,11 +174,16 @@ class _InventoryLoader:
         """
         warnings: list[Diagnostic] = []
         try:
-            fragment = parser.parse(source, replace(self.context, on_warning=warnings.append))
-            if name not in SELF_MARKING_PARSERS:
-                fragment.trust_option_values()
-            fragment.merge_into(self.inventory, where)
+            with limits.naming_file(source):
+                fragment = parser.parse(source, replace(self.context, on_warning=warnings.append))
+                if name not in SELF_MARKING_PARSERS:
+                    fragment.trust_option_values()
+                fragment.merge_into(self.inventory, where)
+        except RecursionError as error:
+            raise InventoryError(limits.too_deep(Origin(source)).diagnostics) from error
         except AuthorError as error:
+            if error.diagnostics[0].code in limits.CODES:  # the source may be valid, so the run must not go without it
+                raise InventoryError(error.with_origin(Origin(source)).diagnostics) from error
             reasons.extend((name, diagnostic) for diagnostic in error.diagnostics)
             return False
         for warning in warnings:
@@ -191,10 +198,14 @@ class _InventoryLoader:
         return True
 
     def report_unparsed(self, source: str, reasons: list[tuple[str, Diagnostic]]) -> None:
-        """Warn that no parser could read `source`, or raise InventoryError if the settings demand that."""
+        """Warn that no parser could read `source`, or raise InventoryError if the settings demand that.
+
+        It is also an error if the user named the file, and only the way it was saved keeps it from being read.
+        """
         text, _secret = self.context.texts.get(source, ("", False))
         diagnostic = _unparsed_warning(source, reasons, text)
-        if self.context.settings.inventory_any_unparsed_is_failed:
+        is_misread = any(reason.code in _MISREAD and reason.origin == diagnostic.origin for _, reason in reasons)
+        if self.context.settings.inventory_any_unparsed_is_failed or (is_misread and source in self.inventory.sources):
             raise InventoryError([replace(diagnostic, severity=Severity.ERROR)])
         self.context.on_warning(diagnostic)
 

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import os
+from dataclasses import replace
+from itertools import islice
 from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.encodings import HEAD_SIZE
 from pyplay.diagnostics.errors import InventoryError
-from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.inventory.fragment import Fragment
 from pyplay.inventory.ranges import HostRangeError, expand_host, is_ipv6, split_port
 from pyplay.source import outside
+from pyplay.source.decoding import HASH_COMMENT, require_utf8, stray_bytes, to_utf8
 from pyplay.source.paths import suffix
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.source.text import SourceMap
@@ -91,7 +95,7 @@ def _parse_advanced_host_list(source: str, _context: ParseContext) -> Fragment:
         try:
             names, port = ([text], None) if is_ipv6(text) else expand_host(text)
         except HostRangeError as error:
-            raise InventoryError([Diagnostic("host-range", str(error), Origin("<host list>"))]) from error
+            raise InventoryError([Diagnostic(error.code, str(error), Origin("<host list>"))]) from error
         for name in names:
             result.add_host(name, group, port)
     return result
@@ -103,7 +107,7 @@ def _is_script(source: str, _context: ParseContext) -> bool:
 
 def _has_interpreter(source: str) -> bool:
     with outside.open_bytes(source) as stream:
-        return stream.read(2) == b"#!"
+        return to_utf8(stream.read(HEAD_SIZE)).startswith(b"#!")
 
 
 def is_program(source: str) -> bool:
@@ -144,6 +148,11 @@ def _is_file(source: str, _context: ParseContext) -> bool:
 
 def _parse_ini(source: str, context: ParseContext) -> Fragment:
     text, _secret = _text(source, context)
+    if "\0" in text:  # a binary file
+        require_utf8(text, source)
+    for stray in islice(stray_bytes(text, source, comment=r"^\s*;|#"), 1):
+        message = "this line is not UTF-8 text; its bytes are used as they are"
+        context.on_warning(replace(stray, message=message, severity=Severity.WARNING))
     return ini.parse_ini(text, source, earlier=context.inventory.groups, merging=context.inventory.merging)
 
 
@@ -155,6 +164,7 @@ def _parse_toml(source: str, context: ParseContext) -> Fragment:
     import tomllib  # noqa: PLC0415  # few inventories are TOML
 
     text, _secret = _text(source, context)
+    require_utf8(text, source, comment=HASH_COMMENT)
     try:
         data = tomllib.loads(text)
     except tomllib.TOMLDecodeError as error:

@@ -8,11 +8,12 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import InventoryError
+from pyplay.diagnostics.errors import InventoryError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.ranges import is_ipv6, split_port
 from pyplay.source import outside
+from pyplay.source.decoding import decode_utf8
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.patterns import late_pattern
@@ -279,9 +280,10 @@ def _limit_file(path: str) -> list[str]:
     The file may be read more than once, so a pipe is refused.
     """
     try:
-        with outside.open_text(outside.expanduser(path), encoding="utf-8") as file:
-            lines = file.read().splitlines()
-    except (OSError, UnicodeDecodeError) as error:
-        reason = getattr(error, "strerror", None) or str(error)
+        lines = decode_utf8(outside.read_bytes(outside.expanduser(path)), path, comment="#").splitlines()
+    except PlaybookError as error:
+        raise InventoryError(error.diagnostics) from error
+    except OSError as error:
+        reason = error.strerror or str(error)
         raise InventoryError([Diagnostic("limit-file", f"cannot read the limit file {path}: {reason}")]) from error
     return [part for line in lines for part in split_pattern(line.partition("#")[0])]

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, overload
 
+from pyplay.source import limits
 from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
@@ -24,10 +25,10 @@ _WITH_PORT = late_pattern(r"((?:[^:\[\]]|\[[^\[\]]*\])+):(\d+)\Z")
 
 
 class HostRangeError(ValueError):
-    """A malformed host range. `text` is the offending part of the host name."""
+    """A malformed host range. `text` is the offending part of the host name, and `code` the diagnostic code."""
 
-    def __init__(self, message: str, text: str) -> None:
-        self.text = text
+    def __init__(self, message: str, text: str, code: str = "host-range") -> None:
+        self.text, self.code = text, code
         super().__init__(message)
 
 
@@ -80,6 +81,7 @@ def expand_range(text: str) -> list[str]:
                 f"a host range expands to at least {len(names) * len(values):,} names, but the limit is "
                 f"{MAX_NAMES:,}; correct its end, or split it into several ranges",
                 text,
+                limits.EXCEEDED,
             )
         endings = [before + step for step in values]
         names = [name + ending for name in names for ending in endings]

@@ -17,6 +17,7 @@ from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.inventory.trust import plain, trusted
 from pyplay.source import outside
+from pyplay.source.decoding import explain_failed_start
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -84,10 +85,12 @@ class _Script:
         try:
             process = subprocess.CompletedProcess(argv, *outside.answer(("inventory", argv), lambda: _run(argv)))
         except OSError as error:
-            raise self.error(f"Failed to execute inventory script: {error.strerror}") from error
+            message = f"Failed to execute inventory script: {error.strerror}"
+            raise self.error(message, notes=tuple(filter(None, [explain_failed_start(self.path)]))) from error
         stderr = process.stderr.decode(errors="replace").strip()
         notes = (stderr,) if stderr else ()
         if process.returncode:
+            notes += tuple(filter(None, [explain_failed_start(self.path)]))
             raise self.error(f"the inventory script returned non-zero exit code {process.returncode}", notes=notes)
         if stderr:
             message = f"the inventory script wrote to standard error: {stderr}"

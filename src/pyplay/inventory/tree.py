@@ -107,7 +107,7 @@ class _TreeReader:
         try:
             return expand_host(text)
         except HostRangeError as error:
-            raise InventoryError([Diagnostic("host-range", str(error), origin, length=len(text))]) from error
+            raise InventoryError([Diagnostic(error.code, str(error), origin, length=len(text))]) from error
 
     def host_vars(self, host: str, values: object, origin: Origin) -> Mapping[str, Any]:
         """Return the variables of a host."""

@@ -9,6 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.inventory.shapes import as_list, as_mapping
+from pyplay.source import limits
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.source.vault import VaultText
 
@@ -22,7 +23,7 @@ _UNSAFE = "__ansible_unsafe"
 _VAULT = "__ansible_vault"
 
 
-def trusted(value: Any, origin: Origin | None, vault: VaultSecrets | None = None) -> Any:
+def trusted(value: Any, origin: Origin | None, vault: VaultSecrets | None = None, depth: int = 0) -> Any:
     """Return a copy of `value` in which each string is `Trusted` and has the location `origin`.
 
     `{"__ansible_unsafe": text}` becomes a plain string, and `{"__ansible_vault": text}` becomes an encrypted value.
@@ -30,14 +31,16 @@ def trusted(value: Any, origin: Origin | None, vault: VaultSecrets | None = None
     """
     if isinstance(value, str):
         return Trusted(value, origin)
+    if depth > limits.current.max_nesting:
+        raise RecursionError  # the inventory's loader knows the source, and reports it
     mapping = as_mapping(value)
     if mapping is not None:
         decoded = _decode_marker(mapping, origin, vault)
         if decoded is not None:
             return decoded
-        return SourceMap(((key, trusted(item, origin, vault)) for key, item in mapping.items()), origin)
+        return SourceMap(((key, trusted(item, origin, vault, depth + 1)) for key, item in mapping.items()), origin)
     items = as_list(value)
-    return value if items is None else SourceList((trusted(item, origin, vault) for item in items), origin)
+    return value if items is None else SourceList((trusted(item, origin, vault, depth + 1) for item in items), origin)
 
 
 def plain(value: Any) -> Any:

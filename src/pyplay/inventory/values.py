@@ -13,6 +13,7 @@ import warnings
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.inventory.shapes import as_mapping
+from pyplay.source.decoding import NO_BREAK_SPACES
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.startup.patterns import late_pattern
 
@@ -21,7 +22,11 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Origin
 
-_WORD = late_pattern(r"""\s*+(?:((?:[^\s"'\\\#]++|"(?:[^"\\]|\\.)*+"|'[^']*+'|\\.)++)|(\#)|(\S))""", re.DOTALL)
+# A no-break space separates words before `key=`. Elsewhere inside a word it is text, as it is for ansible-core.
+_INNER_SPACE = rf"(?<=\S)[{NO_BREAK_SPACES}]++(?![\s\#]|\Z|\w+=)"
+_WORD = late_pattern(
+    rf"""\s*+(?:((?:[^\s"'\\\#]++|"(?:[^"\\]|\\.)*+"|'[^']*+'|\\.|{_INNER_SPACE})++)|(\#)|(\S))""", re.DOTALL
+)
 _QUOTING = late_pattern(r"""["'\\\#]""")
 _QUOTED = late_pattern(r""""((?:[^"\\]|\\.)*+)"|'([^']*+)'|\\(.)""", re.DOTALL)
 _ESCAPED = late_pattern(r'\\(["\\])')
@@ -48,7 +53,7 @@ def split_words(line: str) -> list[tuple[str, int]]:
     Raises WordSplitError for an unclosed quote or a trailing backslash.
     """
     words: list[tuple[str, int]] = []
-    if not _QUOTING.search(line):
+    if line.isascii() and not _QUOTING.search(line):
         position = 0
         for text in line.split():
             position = line.index(text, position)

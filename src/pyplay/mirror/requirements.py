@@ -7,13 +7,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.content.errors import ContentError
-from pyplay.content.requirements import read_requirements
+from pyplay.content.requirements import read_requirements, unknown_keys
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.mirror.address import ProviderAddress, is_platform, read_address
 from pyplay.mirror.constraints import Constraint
 from pyplay.mirror.network import base_url
 from pyplay.source import outside
+from pyplay.source.as_typed import in_requirements
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
 from pyplay.source.yaml import load_file
@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from pyplay.content.names import Requirement
+    from pyplay.source.yaml import OnWarning
 
 _T = TypeVar("_T")
 KEY, ALL = "providers", "all"
@@ -60,13 +61,13 @@ class ProviderRequirement:
     origin: Origin | None
 
 
-def read_providers(path: Path) -> list[ProviderRequirement]:
+def read_providers(path: Path, on_warning: OnWarning | None = None) -> list[ProviderRequirement]:
     """Return the provider requirements in the file at `path`. Raises ContentError with every error and its location."""
-    data = load_file(outside.named_by_user(str(path)))
+    data = load_file(outside.named_by_user(str(path)), as_text=in_requirements)
     entries: Any = data.get(KEY) if is_map(data) else None
     if entries is None:
         return []
-    reader = _ProvidersReader(path)
+    reader = _ProvidersReader(path, on_warning)
     if not is_list(entries):
         reader.add_error(f"`{KEY}` is not a list", reader.key_origin(data, KEY), "start each entry with `- `")
         entries = []
@@ -77,16 +78,16 @@ def read_providers(path: Path) -> list[ProviderRequirement]:
     return requirements
 
 
-def read_all(path: Path) -> tuple[list[Requirement], list[ProviderRequirement]]:
+def read_all(path: Path, on_warning: OnWarning | None = None) -> tuple[list[Requirement], list[ProviderRequirement]]:
     """Return two lists from a requirements file: the roles and collections, and the providers.
 
     Raises ContentError with the errors of both parts.
     """
     errors: list[Diagnostic] = []
 
-    def read(reader: Callable[[Path], list[_T]]) -> list[_T]:
+    def read(reader: Callable[[Path, OnWarning | None], list[_T]]) -> list[_T]:
         try:
-            return reader(path)
+            return reader(path, on_warning)
         except ContentError as error:
             errors.extend(error.diagnostics)
             return []
@@ -104,9 +105,9 @@ def own_platform() -> str:
 
 
 class _ProvidersReader:
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, on_warning: OnWarning | None) -> None:
         self.errors: list[Diagnostic] = []
-        self._path = path
+        self._path, self._on_warning = path, on_warning
 
     def entry(self, entry: Any, at: Origin) -> ProviderRequirement | None:
         origin = origin_of(entry) or at
@@ -115,10 +116,9 @@ class _ProvidersReader:
             self.add_error("a provider must be an address or a mapping", origin, "write `- address: hashicorp/random`")
             return None
         errors_before = len(self.errors)
-        for key in table:
-            if key not in _KEYS:
-                help_ = did_you_mean(str(key), _KEYS) or f"choose from {', '.join(_KEYS)}"
-                self.add_error(f"unknown key '{key}'", self.key_origin(table, key), help_)
+        if self._on_warning:
+            for warning in unknown_keys(table, _KEYS, self._path):
+                self._on_warning(warning)
         address = self._read(table, "address", lambda value: read_address(str(value or "")))
         versions = self._read(table, "versions", _parse_constraints)
         platforms = self._read(table, "platforms", _parse_platforms)
@@ -161,8 +161,6 @@ def _parse_constraints(value: Any) -> tuple[Constraint, ...]:
     texts: list[Any] = value if is_list(value) else [value]
     if not texts:
         raise ValueError("`versions` is empty: add a version, or remove the key to get the newest")
-    if any(isinstance(text, float) for text in texts):
-        raise ValueError("YAML reads this version as a number: put it in quotes")
     return tuple(Constraint(str(text)) for text in texts)
 
 

@@ -16,6 +16,7 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.resources.entries import is_name
 from pyplay.resources.undo import SHAPE, is_undo_table
 from pyplay.source import outside
+from pyplay.source.decoding import to_utf8
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap
 from pyplay.source.yaml import load_file, load_text
@@ -136,7 +137,7 @@ def own_declarations(directories: Iterable[str]) -> dict[str, Declaration]:
     config = outside.environ().get("XDG_CONFIG_HOME") or outside.expanduser("~/.config")
     by_module: dict[str, Declaration] = {}
     for path in (f"{directory}/{FILE}" for directory in (*directories, f"{config}/pyplay")):
-        if outside.is_file(path) and f"\n{TOP_KEY}:".encode() in b"\n" + outside.read_bytes(path):
+        if outside.is_file(path) and f"\n{TOP_KEY}:".encode() in b"\n" + to_utf8(outside.read_bytes(path)):
             by_module = _declarations(load_file(path)) | by_module
     return by_module
 

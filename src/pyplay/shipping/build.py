@@ -18,7 +18,14 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.shipping.archive import make_zip
 from pyplay.shipping.imports import Import, find_imports
-from pyplay.shipping.module_text import ANSIBLE_UTILS, PYPLAY_UTILS, find_options, find_style, named_interpreter
+from pyplay.shipping.module_text import (
+    ANSIBLE_UTILS,
+    PYPLAY_UTILS,
+    find_options,
+    find_style,
+    named_interpreter,
+    runnable,
+)
 from pyplay.shipping.parts import Part, PartLibrary
 from pyplay.shipping.search import ModuleFile
 from pyplay.source import outside
@@ -209,7 +216,7 @@ class ModuleBuilder:
         return replace(self._make_module(file), action_plugin=file.action.name if file.action else "")
 
     def _make_module(self, file: ModuleFile) -> BuiltModule:
-        source = outside.read_bytes(file.place)
+        source = runnable(outside.read_bytes(file.place))
         style = find_style(file.path, source)
         if style not in ("pyplay", "python"):
             main = Part.of("__main__", file.path.name, source)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Literal, cast
 
+from pyplay.source.decoding import to_utf8
 from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
@@ -18,6 +19,15 @@ ANSIBLE_UTILS = "ansible.module_utils"
 JSON_ARGS = b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"
 LITERAL = re.compile(r"^OPTIONS = \{(?:.*?^\}|\}$)", re.MULTILINE | re.DOTALL)
 PYTHON = late_pattern(r"(?:platform-)?python[0-9.]*")
+
+
+def runnable(source: bytes) -> bytes:
+    """Return a module's `source` without the BOM, UTF-16 and CRLF that would keep a host from running it."""
+    text = to_utf8(source)
+    if b"\0" in text[:8192]:
+        return source
+    has_crlf_shebang = text.startswith(b"#!") and text.partition(b"\n")[0].endswith(b"\r")
+    return text.replace(b"\r\n", b"\n") if has_crlf_shebang else text
 
 
 def find_style(path: str | Path, source: bytes) -> Style:

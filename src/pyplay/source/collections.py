@@ -17,6 +17,7 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.remote.module_utils.core_version import COMPATIBLE
 from pyplay.source import outside
+from pyplay.source.decoding import decode, to_utf8
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.late_modules import late_modules
@@ -112,13 +113,13 @@ class Collection:
             return {}
         from pyplay.startup.yaml_library import yaml  # noqa: PLC0415  # workers rarely need it
 
-        with outside.open_bytes(path) as stream:
-            try:
-                data: Any = yaml.load(stream, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # safe
-            except yaml.YAMLError as error:
-                raise PlaybookError.of(
-                    "bad-collection", f"the collection {self.name} cannot be used: {error}", Origin(path)
-                ) from error
+        text = to_utf8(outside.read_bytes(path)).decode(errors="replace")
+        try:
+            data: Any = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # safe
+        except yaml.YAMLError as error:
+            raise PlaybookError.of(
+                "bad-collection", f"the collection {self.name} cannot be used: {error}", Origin(path)
+            ) from error
         return data if is_map(data) else {}
 
     def check_version(self, version: str) -> Diagnostic | None:
@@ -126,8 +127,7 @@ class Collection:
         path = os.path.join(self.path, "meta", "runtime.yml")
         if not outside.is_file(path):
             return None
-        with outside.open_text(path, encoding="utf-8", errors="replace") as stream:
-            requirement = requires.read_requirement(stream.read())
+        requirement = requires.read_requirement(decode(outside.read_bytes(path), path))
         try:
             if requires.is_satisfied(requirement, version):
                 return None

@@ -21,7 +21,9 @@ import io
 import os
 from contextlib import AbstractContextManager, nullcontext
 from stat import S_ISCHR, S_ISDIR, S_ISFIFO, S_ISREG
-from typing import TYPE_CHECKING, Any, BinaryIO, TextIO, TypeVar
+from typing import TYPE_CHECKING, Any, BinaryIO, TypeVar
+
+from pyplay.source import limits
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -39,7 +41,7 @@ An example is `("access", path, mode)`.
 PASSWORD = "password"  # noqa: S105  # a label, not a password
 """The label of questions whose answers are never written to a plan file."""
 MAX_READ = 256 << 20
-"""The size in bytes of the largest file that is read into memory. A host may have chosen the file."""
+"""The size in bytes of the largest download, or file in /proc, that is read into memory. A host may have chosen it."""
 MANY_DIRECTORIES = 200
 """If a tree has this many directories, a worker walks it in a thread rather than on its event loop."""
 MAX_DIRECTORIES = 50_000
@@ -252,7 +254,7 @@ def open_on_disk(path: str) -> BinaryIO:
     """Open the real file at `path`, ignoring anything that a plan has recorded. Raises OSError.
 
     Files in /proc look like regular files, but some block and some are almost endless. So they are read immediately,
-    without blocking, and only up to `MAX_READ` bytes. The same limit applies to devices.
+    without blocking, and only up to `max_file_size` bytes. The same limit applies to devices.
     """
     stat_result = os.stat(path)  # noqa: PTH116
     if stat_result.st_size > _LARGE_FILE_SIZE:
@@ -269,24 +271,20 @@ def open_on_disk(path: str) -> BinaryIO:
 
 
 def read_rest(file: BinaryIO) -> bytes:
-    """Return the rest of an open file. Raises OSError if that is more than `MAX_READ` bytes."""
+    """Return the rest of an open file. Raises OSError if that is more than the limit `max_file_size`."""
     chunks: list[bytes] = []
-    size = 0
+    size, limit = 0, limits.current.max_file_size
     while chunk := file.read(_CHUNK_SIZE):
         chunks.append(chunk)
         size += len(chunk)
-        if size > MAX_READ:
-            raise OSError(errno.EFBIG, f"it is larger than {MAX_READ >> 20} MiB")
+        if size > limit:
+            shown = f"{limit:,} bytes" if limit % (1 << 20) else f"{limit >> 20} MiB"
+            raise OSError(errno.EFBIG, f"it is larger than {shown}; {limits.how_to_raise('max_file_size')}")
     return b"".join(chunks)
 
 
-def open_text(path: StrPath, *, encoding: str, errors: str | None = None, newline: str | None = None) -> TextIO:
-    """Open a text file for reading. Raises OSError."""
-    return io.TextIOWrapper(open_bytes(path), encoding, errors, newline)
-
-
 def read_bytes(path: StrPath) -> bytes:
-    """Return the content of a file. Raises OSError if it cannot be read or is larger than `MAX_READ` bytes."""
+    """Return the content of a file. Raises OSError if it cannot be read or is larger than `max_file_size`."""
     with open_bytes(path) as file:
         return read_rest(file)
 

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.remote.module_utils.core_version import COMPATIBLE
 from pyplay.source.config.setting import SettingKind, setting, table_of
 from pyplay.source.config.settings_load import read_settings
+from pyplay.source.limits import DEFAULTS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -248,6 +249,22 @@ class Settings:
     stack: str | None = setting(None, "The stack name in the ledger; the playbook's path if not set.")
     max_prune: int = setting(20, "Maximum resources per host that --prune may remove or restore; 0 for no limit.")
     workspace: str = setting("default", "The workspace of the ledger.")
+    # limits on input
+    max_file_size: int = setting(
+        DEFAULTS.max_file_size, "Maximum size in bytes of a file that is parsed or looked up; 0 for no limit."
+    )
+    max_yaml_values: int = setting(
+        DEFAULTS.max_yaml_values, "Maximum keys and values in one YAML or JSON file; 0 for no limit."
+    )
+    max_alias_values: int = setting(
+        DEFAULTS.max_alias_values, "Maximum values that the aliases of one YAML file expand to; 0 for no limit."
+    )
+    max_nesting: int = setting(DEFAULTS.max_nesting, "Maximum levels of lists and mappings in a file; 0 for no limit.")
+    max_hosts: int = setting(DEFAULTS.max_hosts, "Maximum hosts in the inventory; 0 for no limit.")
+    max_template_output: int = setting(
+        DEFAULTS.max_template_output, "Maximum characters that one template produces; 0 for no limit."
+    )
+    max_loop_items: int = setting(DEFAULTS.max_loop_items, "Maximum items of one loop; 0 for no limit.")
     # how a playbook runs
     forks: int = setting(50, "Maximum number of hosts at a time.", env="ANSIBLE_FORKS", ini="defaults.forks")
     send_ahead: bool = setting(

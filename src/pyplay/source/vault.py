@@ -12,6 +12,7 @@ import os
 from typing import TYPE_CHECKING, Any, Self
 
 from pyplay.diagnostics.errors import OptionsError, PlaybookError
+from pyplay.source.decoding import BOM, to_utf8
 from pyplay.source.text import Trusted
 from pyplay.startup.dataclass import dataclass
 
@@ -21,6 +22,8 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
 
 HEADER = "$ANSIBLE_VAULT"
+HEAD_SIZE = 64
+"""The number of bytes that suffice to recognize a vault file."""
 WIDTH = 80
 DEFAULT_LABEL = "default"
 VAULT_ERROR_CODES = frozenset({"no-vault-password", "wrong-vault-password", "bad-vault"})
@@ -183,10 +186,12 @@ def unlock(text: str, secrets: VaultSecrets, origin: Origin | None) -> Unlocked:
     try:
         label = parse_header(text)
         candidates = secrets.candidates(label)
-        for secret in candidates:
-            plain = decrypt(text, secret.password)
+        # Each password is tried as it is first: Ansible encrypts with every byte of a password file, even a BOM.
+        passwords = [secret.password for secret in candidates]
+        for password in dict.fromkeys([*passwords, *map(password_as_text, passwords)]):
+            plain = decrypt(text, password)
             if plain is not None:
-                return Unlocked(plain, VaultSecret(label or DEFAULT_LABEL, secret.password))
+                return Unlocked(plain, VaultSecret(label or DEFAULT_LABEL, password))
     except ValueError as error:
         raise PlaybookError.of("bad-vault", f"invalid vault data: {error}", origin) from error
     hint = f"correct the password, or {_UNLOCK_HINT}" if candidates else _UNLOCK_HINT
@@ -210,13 +215,25 @@ def _describe_failure(origin: Origin | None, label: str, tried: Sequence[VaultSe
 
 
 def is_vault_text(data: bytes | str) -> bool:
-    """Whether `data` starts with the vault header."""
-    return data.startswith(HEADER.encode()) if isinstance(data, bytes) else data.startswith(HEADER)
+    """Whether `data` starts with the vault header, in any encoding that `decoding` reads."""
+    if isinstance(data, str):
+        return data.startswith((HEADER, BOM + HEADER))
+    return to_utf8(data[:HEAD_SIZE]).startswith(HEADER.encode())
+
+
+def vault_text_of(data: bytes) -> str:
+    """Return the vault text in a file whose content is `data`."""
+    return to_utf8(data).decode("ascii", "replace").replace("\r", "\n")
+
+
+def password_as_text(password: bytes) -> bytes:
+    """Return the password as an editor shows it: in UTF-8, without a BOM or no-break spaces around it."""
+    return to_utf8(password).decode("utf-8", "surrogateescape").strip().encode("utf-8", "surrogateescape")
 
 
 def parse_header(text: str) -> str:
     """Return the label in the header of `text`, or "" if it has none. Raises ValueError if it is not vault text."""
-    fields = text.lstrip().split("\n", 1)[0].strip().split(";")
+    fields = text.removeprefix(BOM).lstrip().split("\n", 1)[0].strip().split(";")
     if fields[0] != HEADER or len(fields) < 3:
         raise ValueError(f"it does not start with {HEADER};1.1;AES256")
     if fields[1] not in ("1.0", "1.1", "1.2") or fields[2] not in ("AES256", "AES"):

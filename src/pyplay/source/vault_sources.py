@@ -5,16 +5,24 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING
 
+from pyplay.diagnostics.encodings import encoding_of
 from pyplay.diagnostics.errors import AuthorError, OptionsError
-from pyplay.diagnostics.model import Origin, Severity
+from pyplay.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.source.decoding import explain_failed_start
 from pyplay.source.paths import can_be_read
-from pyplay.source.vault import DEFAULT_LABEL, VaultSecret, VaultSecrets, is_vault_text, unlock
+from pyplay.source.vault import (
+    DEFAULT_LABEL,
+    VaultSecret,
+    VaultSecrets,
+    is_vault_text,
+    password_as_text,
+    unlock,
+    vault_text_of,
+)
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
-
-    from pyplay.diagnostics.model import Diagnostic
 
     Ask = Callable[[str], str]
 
@@ -60,6 +68,8 @@ def load_vault_secrets(
     for label, source in sources:
         try:
             secrets.append(_load(label, source, prompt, secrets))
+            if to_encrypt and on_warning and encoding_of(secrets[-1].password) != "utf-8":
+                on_warning(_encoding_warning(source))
         except AuthorError as error:
             if to_encrypt and (source in PROMPTS or (label, source) not in optional_sources):
                 raise
@@ -70,6 +80,15 @@ def load_vault_secrets(
         if on_warning:
             on_warning(replace(diagnostic, severity=Severity.WARNING))
     return VaultSecrets(tuple(dict.fromkeys(secrets)), match)
+
+
+def _encoding_warning(source: str) -> Diagnostic:
+    return Diagnostic(
+        "password-encoding",
+        f"{source} has a byte order mark (BOM) or is UTF-16; what is encrypted with it opens only with the same bytes",
+        help="save the password as UTF-8 without a BOM; keep the old file to rekey what it has encrypted",
+        severity=Severity.WARNING,
+    )
 
 
 def split_id(text: str, default_label: str = DEFAULT_LABEL) -> tuple[str, str]:
@@ -91,12 +110,14 @@ def read_password(source: str, label: str) -> bytes:
         data = _run(path, label) if os.access(path, os.X_OK) else _read(path)
     except OSError as error:
         reason = error.strerror or str(error)
-        hint = (
-            "if the file is not a program, remove its execute permission (chmod -x)" if os.access(path, os.X_OK) else ""
-        )
+        hint = ""
+        if os.access(path, os.X_OK):
+            hint = (
+                explain_failed_start(path) or "if the file is not a program, remove its execute permission (chmod -x)"
+            )
         raise OptionsError.of("no-vault-password", f"cannot use {path}: {reason}", origin, help=hint) from error
     password = data.strip(b"\r\n") if os.access(path, os.X_OK) else data.strip()
-    if not password:
+    if not password_as_text(password):
         raise OptionsError.of("no-vault-password", f"the vault password from {path} is empty", origin)
     return password
 
@@ -116,7 +137,7 @@ def _run(path: str, label: str) -> bytes:
     if process.returncode:
         stderr = process.stderr.decode(errors="replace").strip()
         message = f"the vault password program {path} exited with status {process.returncode}"
-        raise OptionsError.of("no-vault-password", message, Origin(path), label=stderr)
+        raise OptionsError.of("no-vault-password", message, Origin(path), label=stderr, help=explain_failed_start(path))
     return process.stdout
 
 
@@ -124,7 +145,9 @@ def _load(label: str, source: str, prompt: Ask | None, earlier_secrets: Sequence
     if source not in PROMPTS:
         password = read_password(source, label)
         if is_vault_text(password):
-            password = unlock(password.decode(), VaultSecrets(tuple(earlier_secrets)), Origin(source)).plain.strip()
+            password = unlock(
+                vault_text_of(password), VaultSecrets(tuple(earlier_secrets)), Origin(source)
+            ).plain.strip()
         return VaultSecret(label, password)
     if prompt is None:
         raise OptionsError.of("no-vault-password", "cannot prompt for the vault password: no terminal")

@@ -13,12 +13,15 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.deprecated import YAML_TAGS, deprecated
 from pyplay.diagnostics.errors import PlaybookError
+from pyplay.diagnostics.memory import note_input
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.source import outside, scalars
+from pyplay.source import decoding, limits, scalars
+from pyplay.source.as_typed import restore_text
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceList, SourceMap, TemplateKey, Trusted, VaultPath
-from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain, as_secret, is_vault_text
+from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain, as_secret, is_vault_text, vault_text_of
+from pyplay.source.yaml_size import AliasMeter, check_value_count
 from pyplay.startup.late_modules import late_modules
 from pyplay.startup.yaml_library import yaml
 
@@ -30,10 +33,11 @@ if TYPE_CHECKING:
     from pathlib import Path
     from typing import Literal
 
+    from pyplay.source.as_typed import TextRule
     from pyplay.source.vault import VaultSecrets
     from pyplay.source.yaml_fixes import NodeScorer
 
-    OnWarning = Callable[[Diagnostic], None]
+    OnWarning = Callable[[Diagnostic], object]
     Duplicates = Literal["warn", "error", "ignore"]
 
 PARSER: Any = getattr(getattr(yaml, "cyaml", None), "CParser", yaml.SafeLoader)
@@ -55,42 +59,46 @@ def load_file(
     on_warning: OnWarning | None = None,
     duplicates: Duplicates = "warn",
     scorer: NodeScorer | None = None,
+    as_text: TextRule | None = None,
 ) -> Any:
     """Return the single document in the YAML or JSON file at `path`, or None if the file is empty.
 
     An encrypted file is decrypted with `vault`, and all its strings become `Secret`. After a syntax error, `scorer`
-    helps to choose the fix to suggest (see `yaml_fixes`).
+    helps to choose the fix to suggest (see `yaml_fixes`). For `as_text`, see `load_text`.
     Raises PlaybookError if the file cannot be read, decrypted or parsed.
     """
     name = str(path)
     text, secret = read_text(path if isinstance(path, str) else name, vault=vault)
     return load_text(
-        text, name, vault=vault, on_warning=on_warning, duplicates=duplicates, secret=secret, scorer=scorer
+        text,
+        name,
+        vault=vault,
+        on_warning=on_warning,
+        duplicates=duplicates,
+        secret=secret,
+        scorer=scorer,
+        as_text=as_text,
     )
 
 
 def read_text(path: str, *, vault: VaultSecrets | None = None) -> tuple[str, bool]:
-    """Return the text of the file at `path` and whether it was encrypted. Raises PlaybookError."""
-    try:
-        data = outside.read_bytes(path)
-    except OSError as error:
-        reason = error.strerror or str(error)
-        raise PlaybookError.of("unreadable-file", f"cannot read {path}: {reason}", Origin(path)) from error
-    secret = is_vault_text(data)
-    if secret:
-        data = VaultText(data.decode("ascii", "replace"), Origin(path, 1, 1), vault).reveal_bytes()
-    try:
-        return data.decode("utf-8-sig"), secret
-    except UnicodeDecodeError as error:
-        before = data[: error.start].decode("utf-8-sig", "replace")
-        line, column = before.count("\n") + 1, len(before) - before.rfind("\n")
-        raise PlaybookError.of(
-            "not-utf8",
-            "the file is not UTF-8 text",
-            Origin(path, line, column),
-            label=f"byte 0x{data[error.start]:02x}",
-            help="save the file as UTF-8",
-        ) from error
+    """Return the text of the file at `path` (see `decoding`) and whether it was encrypted. Raises PlaybookError."""
+    with limits.naming_file(path):
+        data = decoding.read_bytes(path)
+        secret = is_vault_text(data)
+        if secret:
+            data = VaultText(vault_text_of(data), Origin(path, 1, 1), vault).reveal_bytes()
+        note_input(path, len(data))
+        return decoding.decode(data, path), secret
+
+
+def check_characters(text: str, start: Origin, on_warning: OnWarning | None = None) -> str:
+    """Return the YAML `text`, which begins at `start`, ready for the parser. See `yaml_characters.checked`."""
+    if text.isascii():
+        return text
+    from pyplay.source.yaml_characters import checked  # noqa: PLC0415  # most files are ASCII
+
+    return checked(text, start, on_warning)
 
 
 def load_text(
@@ -104,18 +112,22 @@ def load_text(
     secret: bool = False,
     trusted: bool = True,
     scorer: NodeScorer | None = None,
+    as_text: TextRule | None = None,
     parser: Any = PARSER,
 ) -> Any:
     """Return the single document in `text`, or None if it is empty.
 
     Origins refer to the file `name`, in which `text` starts at line `line`. Pass `trusted=False` for text that the user
-    did not write; its strings then stay plain `str`.
-    Raises PlaybookError if `text` is not valid YAML, or holds several documents.
+    did not write; its strings then stay plain `str`. `as_text` selects numbers and dates that stay as they were typed.
+    Raises PlaybookError if `text` is not valid YAML, holds several documents, or exceeds a limit.
     """
+    check_value_count(text, name)
+    text = check_characters(text, Origin(name, line), on_warning)
     builder = _Builder(
         text, name, line, vault, on_warning, duplicates, secret=secret, trusted=trusted, scorer=scorer, parser=parser
     )
-    documents = builder.documents()
+    with limits.naming_file(name):
+        documents = builder.documents()
     if len(documents) > 1:
         raise PlaybookError.of(
             "several-documents",
@@ -124,6 +136,9 @@ def load_text(
             label="the second one starts here",
             help="remove the '---' between them, or put each in its own file",
         )
+    if documents and as_text:
+        typed = _TextBuilder(text, name, line, vault, None, "ignore", secret=secret, trusted=trusted, parser=parser)
+        return restore_text(documents[0], typed.documents()[0], as_text)
     return documents[0] if documents else None
 
 
@@ -159,6 +174,8 @@ class _Builder:
         self.anchors: dict[str, Any] = {}
         self.open_anchors: set[str] = set()
         self.starts: list[Origin] = []
+        self.aliases = AliasMeter()
+        self.depth, self.max_depth = 0, limits.current.max_nesting
 
     def documents(self) -> list[Any]:
         """Return the values of all documents, and record the origin of each in `starts`."""
@@ -169,7 +186,7 @@ class _Builder:
                 import json  # noqa: PLC0415  # only if YAML parsing fails
 
                 try:
-                    return [self._from_json(json.loads(self.text))]
+                    return [self._from_json(json.loads(self.text), 1)]
                 except (ValueError, RecursionError):
                     pass  # not JSON either, so report the YAML error
             diagnostic = yaml_errors.explain(
@@ -178,7 +195,7 @@ class _Builder:
             raise PlaybookError([diagnostic]) from error
         except RecursionError as error:
             message, hint = "the YAML is nested too deeply", yaml_errors.DEPTH_HINT
-            raise PlaybookError.of("nested-too-deep", message, self._current_origin(), help=hint) from error
+            raise PlaybookError.of(limits.TOO_DEEP, message, self._current_origin(), help=hint) from error
 
     def _current_origin(self) -> Origin:
         """Return the origin of the next event, or just the file if the parser cannot continue."""
@@ -203,15 +220,17 @@ class _Builder:
                 values.append(self._value(event, plain=self.plain))
                 self.next()  # the end of the document
 
-    def _from_json(self, value: Any) -> Any:
+    def _from_json(self, value: Any, depth: int) -> Any:
         """Convert the data of a JSON document that YAML could not parse. Its origins have no line numbers."""
         origin = Origin(self.name)
         if isinstance(value, str):
             return value if self.plain else self.make_text(value, origin)
+        if depth > self.max_depth + 1:
+            raise limits.too_deep(origin)
         if is_list(value):
-            return SourceList(map(self._from_json, value), origin)
+            return SourceList([self._from_json(item, depth + 1) for item in value], origin)
         if is_map(value):
-            return SourceMap({key: self._from_json(item) for key, item in value.items()}, origin)
+            return SourceMap({key: self._from_json(item, depth + 1) for key, item in value.items()}, origin)
         return value
 
     def _origin(self, event: Any) -> Origin:
@@ -233,10 +252,18 @@ class _Builder:
             return value
         if kind is yaml.AliasEvent:
             return self._alias(event)
+        self.depth += 1
+        if self.depth > self.max_depth:
+            raise limits.too_deep(self._origin(event))
         tag = event.tag
         if tag is not None and tag != "!":
-            return self._tagged_container(event, tag, plain=plain)
-        return self._mapping(event, plain=plain) if kind is yaml.MappingStartEvent else self._list(event, plain=plain)
+            value = self._tagged_container(event, tag, plain=plain)
+        else:
+            value = (
+                self._mapping(event, plain=plain) if kind is yaml.MappingStartEvent else self._list(event, plain=plain)
+            )
+        self.depth -= 1
+        return value
 
     def _scalar(self, event: Any, *, plain: bool) -> Any:
         text: str = event.value
@@ -281,7 +308,7 @@ class _Builder:
         if event.anchor in self.open_anchors:
             raise self._error("recursive-anchor", f"anchor '{event.anchor}' refers to itself", event)
         try:
-            return self.anchors[event.anchor]
+            value = self.anchors[event.anchor]
         except KeyError:
             raise self._error(
                 "unknown-anchor",
@@ -290,6 +317,8 @@ class _Builder:
                 length=len(event.anchor) + 1,
                 help=did_you_mean(event.anchor, self.anchors) or "quote the value if you meant a literal '*'",
             ) from None
+        self.aliases.add(value, self.depth, self._origin(event))
+        return value
 
     def _tagged_container(self, event: Any, tag: str, *, plain: bool) -> Any:
         if tag == "!unsafe":
@@ -477,3 +506,12 @@ class _Builder:
             result.key_origins.update(merged.key_origins)
         result.update(own)
         result.key_origins.update(own_origins)
+
+
+class _TextBuilder(_Builder):
+    """Builds the same values as `_Builder`, except that unquoted numbers, dates and booleans stay text."""
+
+    def _convert_scalar(self, event: Any, tag: str) -> Any:
+        if event.tag or tag == _YAML + "null":
+            return super()._convert_scalar(event, tag)
+        return event.value if self.plain else self.make_text(event.value, self._origin(event))

@@ -19,7 +19,9 @@ from jinja2.sandbox import SandboxedEnvironment
 from jinja2.utils import Namespace, missing
 
 from pyplay.diagnostics.deprecated import deprecated
-from pyplay.source.outside import open_text, stat
+from pyplay.source import outside
+from pyplay.source.decoding import BOM
+from pyplay.source.outside import stat
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating import functions
@@ -32,7 +34,9 @@ from pyplay.templating.lazy import LazyMap
 from pyplay.templating.marks import DISK, is_lazy
 from pyplay.templating.omit import OMIT
 from pyplay.templating.rendering import RenderState
+from pyplay.templating.result_size import check_repetition
 from pyplay.templating.secrets import SecretTexts
+from pyplay.templating.template_source import decode_template, warn_of_bom
 from pyplay.templating.undefined import MissingElse, Undefined
 from pyplay.templating.values import concat, finish
 
@@ -170,9 +174,9 @@ class JinjaEnvironment(SandboxedEnvironment):
 
     @property
     def intercepted_binops(self) -> frozenset[str]:  # pyright: ignore[reportIncompatibleVariableOverride]
-        """The operators that are compiled to `call_binop`. The common ones stay inline in runs without secrets."""
+        """The operators that are compiled to `call_binop`. `+` is common, and stays inline in runs without secrets."""
         secrets = self.owner.secrets
-        return frozenset("%+*" if secrets or secrets.expects_short else "%")
+        return frozenset("%+*" if secrets or secrets.expects_short else "%*")
 
     def call_binop(self, context: Any, operator: str, left: Any, right: Any) -> Any:
         """Apply an operator. If that disguises a secret, the result is recorded as secret, too.
@@ -180,6 +184,8 @@ class JinjaEnvironment(SandboxedEnvironment):
         `%` may cut or escape a secret. `+` and `*` leave a secret string whole, but may extend a list of its letters.
         """
         del context
+        if operator == "*":
+            check_repetition(left, right)
         result, secrets = self.binop_table[operator](left, right), self.owner.secrets
         if secrets and (isinstance(left, str) if operator == "%" else secrets.has_split_secret((left, right))):
             secrets.derive((left, right), result)
@@ -406,8 +412,9 @@ class TemplateEnvironment:
         key = (path, stat_result.st_mtime_ns, stat_result.st_size, id(environment))
         compiled = self._files.get(key)
         if compiled is None:
-            with open_text(path, encoding="utf-8", newline="") as stream:
-                text = stream.read()
+            text = decode_template(outside.read_bytes(path), path)
+            if text.startswith(BOM) and self.state.sink is not None:
+                warn_of_bom(self.state.sink, path)
             tree = embed(environment.parse(text, path, path), text, everywhere=False)
             compiled = self._files[key] = self._link(environment, tree, path).template
         return compiled

@@ -105,12 +105,12 @@ def template_error(error: Exception, text: str, origin: Origin | None, templar: 
         return TemplateError.of("template-not-found", message, origin, help=f"searched: {searched}")
     if isinstance(error, jinja2.exceptions.SecurityError):
         return TemplateError.of("unsafe-template", f"not allowed in templates: {error}", origin)
-    message = str(error) or type(error).__name__
+    message = str(error) or ("not enough memory" if isinstance(error, MemoryError) else type(error).__name__)
     if isinstance(error.__cause__, jinja2.TemplateRuntimeError) and (
         match := _UNKNOWN_FUNCTION.search(str(error.__cause__))
     ):
         return TemplateError([unknown_call(match[1], match[2], text, origin, templar)])  # as in `map('nope')`
-    if not isinstance(error, jinja2.TemplateError):
+    if not isinstance(error, jinja2.TemplateError | MemoryError):
         message = f"{message} ({type(error).__name__})"
     hint = str(getattr(error, "help", "") or "")
     return TemplateError.of("template-failed", f"in template {_quote_template(text)}: {message}", origin, help=hint)

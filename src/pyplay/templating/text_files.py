@@ -16,9 +16,11 @@ from pyplay.diagnostics.errors import AuthorError, TemplateError
 from pyplay.diagnostics.model import Origin
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import outside
+from pyplay.source.decoding import BOM
 from pyplay.source.text import Trusted
 from pyplay.startup.patterns import late_pattern
 from pyplay.templating import errors
+from pyplay.templating.template_source import warn_of_bom
 from pyplay.templating.undefined import UndefinedUse
 from pyplay.templating.values import concat, finish, text_of
 
@@ -64,6 +66,8 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
     with at least as many newlines as `content`, even if a block tag has consumed the last one (observed in ansible-core
     2.21).
     """
+    if content.startswith(BOM):
+        warn_of_bom(templar.notices, path)
     set_options = {name: value for name, value in options.items() if value is not None}
     body, header = split_header(content, path)
     set_options.update(header)
@@ -114,13 +118,14 @@ def _to_text(value: Any, templar: Renderer, path: str | None) -> str:
 
 
 def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, Any]]:
-    """Return the template without its `#jinja2:` line, and the options set in that line.
+    """Return the template without its `#jinja2:` line, and the options set in that line. A BOM is kept.
 
     Raises TemplateError for an unknown or invalid option.
     """
-    if not content.startswith(HEADER):
+    if not content.startswith((HEADER, BOM + HEADER)):
         return content, {}
-    line, _, body = content.partition("\n")
+    bom = BOM if content.startswith(BOM) else ""
+    line, _, body = content.removeprefix(BOM).partition("\n")
     origin = Origin(path, 1) if path else None
     options: dict[str, Any] = {}
     position, text = 0, line[len(HEADER) :].rstrip("\r")
@@ -133,7 +138,7 @@ def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, 
         name, value = match[1].strip(), match[2]
         options[name] = _parse_option(name, value, origin)
         position = match.end()
-    return body, options
+    return bom + body, options
 
 
 def _parse_option(name: str, value: str, origin: Origin | None) -> Any:

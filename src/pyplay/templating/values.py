@@ -19,10 +19,12 @@ from typing import TYPE_CHECKING, Any, cast
 import jinja2
 from markupsafe import Markup
 
+from pyplay.source import limits
 from pyplay.source.text import Computed, TemplateKey, Trusted
 from pyplay.templating.atoms import ATOMS, AtomList, Placeholder
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
+from pyplay.templating.result_size import PIECE_SIZE, output_too_large
 from pyplay.templating.sealed import DecryptedText, Sealed
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import MissingElse, Undefined
@@ -40,6 +42,7 @@ MET_UNDEFINED = -1
 """A key that `plain` adds to the cache when it meets an undefined member."""
 _FOR_TEXT = -2
 """A cache key that makes `finish` keep the pairs of `groupby` as tuples, which is how ansible-core prints them."""
+_FEW_PIECES = 1 << 20  # allowed however low the limit on characters is
 _VIEWS = (Iterator, range, KeysView, ValuesView, AbstractSet)
 
 
@@ -209,10 +212,17 @@ def concat(parts: Iterable[Any]) -> Any:
     """Join the output parts of a template.
 
     A single part is returned with its type. Several parts are joined into a string. If there are no parts, return None.
-    Parts that are None are ignored, and `omit` becomes "".
+    Parts that are None are ignored, and `omit` becomes "". Raises TooLargeError.
     Source: observed in ansible-core 2.21.
     """
-    outputs = list(parts)
+    outputs: list[Any] = []
+    room = limits.current.max_template_output
+    pieces_left = max(room // PIECE_SIZE, _FEW_PIECES)
+    for part in parts:
+        outputs.append(part)
+        pieces_left -= 1
+        if pieces_left < 0 or (isinstance(part, str) and (room := room - len(part)) < 0):
+            raise output_too_large()
     if len(outputs) > 1:
         outputs = [part for part in outputs if part is not None] or outputs[:1]
     if not outputs:

@@ -14,13 +14,14 @@ from pyplay.actions.options import Options, boolean, integer, strings, text
 from pyplay.actions.spec import names_in, options_in
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.model import Origin
 from pyplay.diagnostics.suggest import nearest
 from pyplay.source import outside
 from pyplay.source.blocking import require_thread
 from pyplay.source.combining import add_vars
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.text import SourceMap, may_be_evaluated, origin_of
-from pyplay.source.yaml import load_text, read_text
+from pyplay.source.yaml import check_characters, load_text, read_text
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.plain import type_name
 from pyplay.templating.scope import MISSING
@@ -226,6 +227,7 @@ def _load(call: ActionCall, path: str, files_read: _FilesRead) -> Mapping[str, A
     is_users_choice = may_be_evaluated(call.args.get("file") or call.args.get("_raw_params"))
     content, encrypted = read_text(outside.named_by_user(path) if is_users_choice else path, vault=call.vault)
     files_read.encrypted = files_read.encrypted or encrypted
+    content = check_characters(content, Origin(path, 1), call.templar.notices.append)
     values = load_text(content, path, vault=call.vault, duplicates=policy, secret=encrypted)
     if values is None:
         return {}

@@ -14,6 +14,7 @@ from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.diagnostics.render import render_text
+from pyplay.source.decoding import to_utf8
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -111,7 +112,7 @@ def view(**params: Any) -> int:
     path = _settings(params).config_file
     if path is None:
         raise AuthorError.of("no-config", "no configuration file found", help="run `pyplay config init` to create one")
-    sys.stdout.write(Path(path).read_text(encoding="utf-8-sig"))
+    sys.stdout.write(to_utf8(Path(path).read_bytes()).decode(errors="replace").replace("\r\n", "\n"))
     return 0
 
 

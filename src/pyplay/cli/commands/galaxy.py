@@ -17,7 +17,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_environment import InstallEnvironment, current_environment
+from pyplay.cli.tools.install_environment import InstallEnvironment, current_environment, print_warning
 from pyplay.content import installed
 from pyplay.content.collections import CollectionSelector
 from pyplay.content.context import FetchContext, InstallOptions
@@ -194,7 +194,7 @@ def _read_requirements(names: tuple[str, ...], file: str | None, kind: ContentKi
     if bool(names) == bool(file):
         raise click.UsageError("give either names or -r FILE, not both")
     if file:
-        return read_requirements(Path(file))
+        return read_requirements(Path(file), print_warning)
     parse = parse_role if kind is ContentKind.ROLE else parse_collection
     return [validate_requirement(parse(name, Path())) for name in names]
 

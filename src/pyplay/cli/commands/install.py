@@ -11,7 +11,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_environment import current_environment
+from pyplay.cli.tools.install_environment import current_environment, print_warning
 from pyplay.cli.tools.install_lock import LOCK_OPTIONS, open_lock
 from pyplay.content import installed
 from pyplay.content.context import FetchContext, InstallOptions
@@ -113,7 +113,7 @@ def _read_requirements(
     if bool(names) == bool(file):
         raise click.UsageError("give either names or -r FILE, not both")
     if file:
-        return read_all(Path(file))
+        return read_all(Path(file), print_warning)
     parse = parse_role if role else parse_collection
     return [validate_requirement(parse(name, Path())) for name in names], []
 

@@ -13,7 +13,7 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_environment import current_environment
+from pyplay.cli.tools.install_environment import current_environment, print_warning
 from pyplay.cli.tools.install_lock import LOCK_OPTIONS, UPGRADE, lock_path, open_lock
 from pyplay.content.choice import select_content
 from pyplay.content.context import FetchContext, InstallOptions
@@ -99,7 +99,7 @@ def build(directory: str, **flags: Any) -> int:
 
 
 def _publish(content: ContentMirror, lock_file: Path | None, lock: Lock, flags: Mapping[str, Any]) -> None:
-    environment, (requirements, providers) = current_environment(), read_all(Path(flags["requirements"]))
+    environment, (requirements, providers) = current_environment(), read_all(Path(flags["requirements"]), print_warning)
     options = InstallOptions(
         upgrade=flags["upgrade"],
         dependencies=not flags["no_deps"],
@@ -140,7 +140,7 @@ def _publish(content: ContentMirror, lock_file: Path | None, lock: Lock, flags: 
 def lock_(mirror: str, *, requirements: str, upgrade: bool, **_flags: Any) -> int:
     """Write pyplay.lock for all platforms, and install nothing. MIRROR is a directory or URL."""
     environment, path = current_environment(), lock_path(requirements)
-    content_requirements, providers = read_all(Path(requirements))
+    content_requirements, providers = read_all(Path(requirements), print_warning)
     server, lock = environment.mirror(mirror), read_lock(path)
     provider_lock = ProviderLock(lock.providers, upgrade=upgrade)
     locked_providers = provider_lock.updated(providers, lambda _: server.providers, refresh=True)

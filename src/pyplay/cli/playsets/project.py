@@ -24,6 +24,7 @@ from pyplay.inventory.load import load_inventory
 from pyplay.ledger.locks import is_dead
 from pyplay.ledger.projects import project_name, project_root
 from pyplay.playset.definition.parse import parse_playsets
+from pyplay.playset.definition.text_rules import in_playset_file
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context
 from pyplay.playset.git import Repositories
@@ -41,6 +42,7 @@ from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.source.yaml import load_file
+from pyplay.startup.portable import path_of_descriptor
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -110,7 +112,11 @@ class Project:
         """Parse and check the playset file, and return the selected playsets."""
         try:
             document = load_file(
-                outside.named_by_user(str(self.params["file"])), vault=self.session.vault, duplicates="error"
+                outside.named_by_user(str(self.params["file"])),
+                vault=self.session.vault,
+                duplicates="error",
+                on_warning=self.session.warn,
+                as_text=in_playset_file,
             )
         except PlaybookError as error:
             raise PlaysetError(error.diagnostics) from error
@@ -236,7 +242,7 @@ class Project:
         settings = self.session.settings
         secrets = [value for _, value in values_of(self.params, *SECRET_FILES)] + list(settings.vault_identity_list)
         files = [
-            *(self.path, *self._inventory_sources(()), "/proc/self/fd/1", "/proc/self/fd/2", settings.log_path),
+            *(self.path, *self._inventory_sources(()), *map(path_of_descriptor, (1, 2)), settings.log_path),
             *(*secrets, *(secret.partition("@")[2] for secret in secrets), os.environ.get("PYPLAY_KEY_FILE")),
             *(settings.vault_password_file, settings.become_password_file, settings.connection_password_file),
             *(settings.private_key_file, *(f"{settings.ledger_url}{end}" for end in ("", "-wal", "-shm"))),

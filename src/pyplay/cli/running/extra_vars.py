@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, OptionsError
@@ -73,7 +74,9 @@ def _parse(text: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
     if not text.strip():  # `-e "$NOTHING"`
         return {}
     if text.startswith("@"):
-        value = load_file(outside.named_by_user(_require_file(text[1:])), vault=vault)
+        value = load_file(
+            outside.named_by_user(_require_file(text[1:])), vault=vault, on_warning=warn, duplicates="ignore"
+        )
     elif text.lstrip()[:1] in ("{", "["):
         value = _decode_markers(load_text(text, ORIGIN_NAME, vault=vault), vault)
     else:
@@ -91,7 +94,7 @@ def _parse(text: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
         diagnostic = Diagnostic(
             "extra-vars",
             f"-e {text} does not set a variable",
-            help=f"write -e @{text} to read that file" if outside.is_file(text) else _SYNTAX_HINT,
+            help=f"write -e {shlex.quote('@' + text)} to read that file" if outside.is_file(text) else _SYNTAX_HINT,
         )
         raise OptionsError([diagnostic])
     variables = {str(key): item for key, item in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # YAML gives any type

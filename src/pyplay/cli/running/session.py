@@ -7,6 +7,7 @@ replay them.
 from __future__ import annotations
 
 import os
+import shlex
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
@@ -22,7 +23,7 @@ from pyplay.inventory.load import load_inventory
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select
 from pyplay.playbook.loader import PlaybookLoader
-from pyplay.source import outside
+from pyplay.source import limits, outside
 from pyplay.source.booleans import read_boolean
 from pyplay.source.collections import split_name
 from pyplay.source.ownership import is_world_writable, other_owner
@@ -74,6 +75,7 @@ class Session:
         self.args = CommandValues(params)
         environ = dict(os.environ) if outside.view().is_live else outside.environ()  # a dict is faster to query
         self.settings: Settings = load_settings(environ, outside.getcwd())
+        limits.install(self.settings)
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
         self._relocate: Callable[[Diagnostic], Diagnostic] = lambda diagnostic: diagnostic  # see `relocate_warnings`
         warnings = [*self.settings.warnings, *deprecations(params)]
@@ -338,7 +340,7 @@ class Session:
         if limit is None or select(self.inventory, "all", limit=limit, on_warning=self.warn):
             return
         message = "Specified inventory, host pattern and/or --limit leaves us with no hosts to target."
-        raise InventoryError.of("empty-limit", message, help=f"no host matches --limit {limit}")
+        raise InventoryError.of("empty-limit", message, help=f"no host matches --limit {shlex.quote(limit)}")
 
     def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Return `value` with its templates rendered against plain variables."""

@@ -6,6 +6,8 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import click
+
 from pyplay.content import installed
 from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.galaxy import GalaxyServer
@@ -17,12 +19,13 @@ from pyplay.content.sources import ConfiguredSource, Sources
 from pyplay.content.sources_file import NAME as SOURCES
 from pyplay.content.sources_file import SourceEntry, SourceMethod, read_sources
 from pyplay.diagnostics.errors import OptionsError
+from pyplay.diagnostics.render import render_text
 from pyplay.mirror.content_source import DirectoryWeb, MirrorServer
 from pyplay.mirror.network import NetworkMirror, base_url
 from pyplay.mirror.registry import Registry
 from pyplay.mirror.services import read_services
 from pyplay.mirror.zips import ZipDirectory
-from pyplay.source import outside
+from pyplay.source import limits, outside
 from pyplay.source.config.catalogue import Catalogue
 from pyplay.source.ownership import is_world_writable
 from pyplay.source.settings import Settings, load_settings
@@ -34,6 +37,7 @@ if TYPE_CHECKING:
 
     from pyplay.content.context import FetchContext
     from pyplay.content.server import ContentServer
+    from pyplay.diagnostics.model import Diagnostic
     from pyplay.mirror.content import ContentMirror
     from pyplay.mirror.provider_source import ProviderSource
     from pyplay.mirror.requirements import ProviderLocation, ProviderRequirement
@@ -57,6 +61,7 @@ class InstallEnvironment:
     ) -> None:  # fmt: skip
         self._timeout, self._insecure, self._token_option = timeout, insecure, token
         self.settings: Settings = load_settings(environ, cwd)
+        limits.install(self.settings)
         self._environ = environ
         self._provider_sources: dict[ProviderLocation, ProviderSource] = {}
         self._catalogue, self._cwd = Catalogue(self.settings, environ, cwd), Path(cwd)
@@ -262,6 +267,11 @@ def _collections_root(path: str) -> Path:
     """
     directory = Path(path).expanduser().absolute()
     return directory.parent if directory.name == installed.COLLECTIONS_DIRECTORY else directory
+
+
+def print_warning(warning: Diagnostic) -> None:
+    """Print a warning about a requirements file to standard error."""
+    click.echo(render_text(warning), err=True)
 
 
 def current_environment(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> InstallEnvironment:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 import os
+import shlex
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, cast
@@ -19,6 +20,7 @@ from pyplay.shipping.client import RunnerClient
 from pyplay.shipping.result import parse_result
 from pyplay.shipping.search import ModuleSearch
 from pyplay.source.collections import Collections
+from pyplay.source.decoding import decode_utf8
 from pyplay.source.settings import load_settings
 from pyplay.source.splitter import parse_kv
 from pyplay.source.text import Trusted
@@ -100,14 +102,16 @@ def find_module(params: Mapping[str, Any], settings: Settings) -> BuiltModule:
 def _controller_only_error(name: str) -> OptionsError:
     """Return the error for a module that runs partly or entirely on the controller."""
     message = f"'{name}' runs on the controller, so it cannot be run or packed as a module"
-    return OptionsError.of("no-module", message, help=f"run it as a task: pyplay adhoc localhost -c local -m {name}")
+    return OptionsError.of(
+        "no-module", message, help=f"run it as a task: pyplay adhoc localhost -c local -m {shlex.quote(name)}"
+    )
 
 
 def read_arguments(name: str, text: str) -> dict[str, Any]:
     """Parse `text` as the arguments of module `name`. Raises AuthorError."""
     if text.startswith("@"):
         try:
-            text = Path(text[1:]).expanduser().read_text(encoding="utf-8")
+            text = decode_utf8(Path(text[1:]).expanduser().read_bytes(), text[1:])
         except OSError as error:
             message = f"cannot read {text[1:]}: {error.strerror}"
             raise OptionsError.of("module-args", message, help="-a @FILE takes a JSON file") from error

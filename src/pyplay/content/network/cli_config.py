@@ -14,7 +14,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.errors import ContentError
+from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Origin
+from pyplay.source.decoding import decode_utf8
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
 
@@ -68,8 +70,8 @@ def read_cli_config(path: Path) -> Block:
     """Parse the file at `path` into a root block, whose type is "". Raises ContentError if the file is invalid."""
     try:
         raw = path.read_bytes()
-        text = raw.decode("utf-8-sig")
-    except (OSError, UnicodeError) as error:
+        text = decode_utf8(raw, str(path), comment=r"^\s*(#|//)")
+    except (OSError, PlaybookError) as error:
         reason = error.strerror if isinstance(error, OSError) else "it is not valid UTF-8"
         raise ContentError.of("cli-config", f"{path} cannot be read: {reason}") from error
     if len(raw) > MAX_BYTES:

@@ -6,12 +6,14 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
+from pyplay.diagnostics.model import Origin
 from pyplay.playset.argo.generators import generator, selector
 from pyplay.playset.argo.node import Node, compact
 from pyplay.playset.definition.schema import FILE
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import validate_sets
 from pyplay.playset.limits import Limits
+from pyplay.source.yaml import check_characters
 from pyplay.source.yaml_errors import explain
 
 if TYPE_CHECKING:
@@ -29,6 +31,7 @@ def convert(text: str, name: str) -> str:
 
     Comments at the top list what the user must check by hand. Raises PlaysetError.
     """
+    text = check_characters(text, Origin(name, 1))
     try:
         documents = [Node(document) for document in yaml.safe_load_all(text)]
     except yaml.YAMLError as error:

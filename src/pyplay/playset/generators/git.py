@@ -7,10 +7,12 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playset.definition.selector import as_list
+from pyplay.playset.definition.text_rules import in_parameters
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context, Parameters, normalize, validate_sets
 from pyplay.playset.git import DIRECTORY, FILES, TreeEntry
 from pyplay.playset.limits import Limits
+from pyplay.source.decoding import decode
 from pyplay.source.shapes import is_map
 from pyplay.source.yaml import load_text
 
@@ -43,9 +45,7 @@ def from_git(options: Mapping[str, Any], context: Context) -> Iterator[Parameter
 
 def _sets_in(content: bytes, source: str, limits: Limits) -> list[Parameters]:
     try:
-        document = load_text(content.decode(), source, trusted=False, duplicates="error")
-    except UnicodeDecodeError as error:
-        raise PlaysetError.of("playset-generator", f"{source} is not UTF-8 text", help="narrow `files`") from error
+        document = load_text(decode(content, source), source, trusted=False, duplicates="error", as_text=in_parameters)
     except AuthorError as error:
         raise error.with_prefix(f"{source}:") from error
     return validate_sets([{}] if document is None else as_list(document), source, limits)

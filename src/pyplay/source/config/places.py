@@ -6,6 +6,7 @@ import re
 
 from pyplay.diagnostics.model import Origin
 from pyplay.source import outside
+from pyplay.source.decoding import decode
 
 _DELIMITER = re.compile(r"[=:]")
 
@@ -17,7 +18,7 @@ def find_key(path: str, section: str, key: str) -> tuple[Origin, int]:
     is 0.
     """
     origin, current = Origin(path), ""
-    for number, line in enumerate(outside.read_bytes(path).decode("utf-8-sig").splitlines(), 1):
+    for number, line in enumerate(decode(outside.read_bytes(path), path).split("\n"), 1):
         if line.startswith("["):
             current = line[1:].split("]")[0]
         elif current == section and _DELIMITER.split(line, maxsplit=1)[0].strip().lower() == key:

@@ -7,16 +7,18 @@ environment variable (`ANSIBLE_FORKS`), or a section and key (`[defaults] forks`
 from __future__ import annotations
 
 import os
+import shlex
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.deprecated import SETTINGS, deprecated
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import outside
 from pyplay.source.booleans import read_boolean
 from pyplay.source.config.setting import SettingKind
+from pyplay.source.decoding import INI_COMMENT, decode_utf8
 from pyplay.source.ownership import is_world_writable, other_owner
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.patterns import late_pattern
@@ -140,7 +142,7 @@ def _other_owner_warning(path: str, owner: str) -> Diagnostic:
         "foreign-config",
         f"{path} is controlled by another user, {owner}, who could use it to run commands as you",
         Origin(path),
-        help=f"if you trust the file, name it explicitly: ANSIBLE_CONFIG={path}",
+        help=f"if you trust the file, name it explicitly: ANSIBLE_CONFIG={shlex.quote(path)}",
         severity=Severity.WARNING,
     )
 
@@ -150,7 +152,7 @@ def _world_writable_warning(path: str, directory: str) -> Diagnostic:
         "unsafe-config",
         f"{path} is ignored: {'it' if path == directory else directory} is world-writable",
         Origin(path),
-        help=f"remove the write permission (chmod o-w {directory}), or name the file in ANSIBLE_CONFIG",
+        help=f"remove the write permission (chmod o-w {shlex.quote(directory)}), or name the file in ANSIBLE_CONFIG",
         severity=Severity.WARNING,
     )
 
@@ -209,9 +211,10 @@ def read_config(path: str) -> dict[str, dict[str, str]]:
 
     parser = configparser.RawConfigParser(inline_comment_prefixes=(";",))
     try:
-        with outside.open_text(outside.named_by_user(path), encoding="utf-8-sig") as file:
-            parser.read_string(file.read())
-    except (configparser.Error, UnicodeDecodeError) as error:
+        parser.read_string(decode_utf8(outside.read_bytes(outside.named_by_user(path)), path, comment=INI_COMMENT))
+    except PlaybookError as error:
+        raise OptionsError(error.diagnostics) from error
+    except configparser.Error as error:
         line = getattr(error, "lineno", None) or next((n for n, _ in getattr(error, "errors", ())), 0)
         duplicate, reason = "", str(error).split("\n")[0]
         if isinstance(error, configparser.DuplicateOptionError):  # as in ansible-core, this makes the file unusable

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import itertools
+import math
 from typing import TYPE_CHECKING, Any
 
 from jinja2 import Undefined, pass_environment
 
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import as_list, is_listlike, is_mapping, raise_undefined, short_repr, type_name
+from pyplay.templating.result_size import check_combinations
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -144,14 +146,20 @@ def zip_longest(*lists: Any, fillvalue: Any = None) -> list[tuple[Any, ...]]:
 
 def product(*lists: Any, repeat: int = 1) -> list[tuple[Any, ...]]:
     """Return all tuples with one item of each list; `repeat` takes the lists several times."""
-    return list(itertools.product(*(as_list(each) for each in lists), repeat=repeat))
+    factors = [as_list(each) for each in lists]
+    check_combinations(math.prod(map(len, factors)) ** min(repeat, 64) if repeat > 0 else 0)
+    return list(itertools.product(*factors, repeat=repeat))
 
 
 def combinations(value: Any, set_size: int) -> list[tuple[Any, ...]]:
     """Return all combinations of `set_size` items of a list, in order and without repeats."""
-    return list(itertools.combinations(as_list(value), set_size))
+    items = as_list(value)
+    check_combinations(math.comb(len(items), set_size))
+    return list(itertools.combinations(items, set_size))
 
 
 def permutations(value: Any, list_size: int | None = None) -> list[tuple[Any, ...]]:
     """Return all permutations of the items of a list, or of any `list_size` of them."""
-    return list(itertools.permutations(as_list(value), list_size))
+    items = as_list(value)
+    check_combinations(math.perm(len(items), list_size))
+    return list(itertools.permutations(items, list_size))

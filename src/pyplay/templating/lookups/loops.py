@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
@@ -11,6 +12,7 @@ from pyplay.templating.filters.collections import flatten
 from pyplay.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, flatten_once, warn_unknown
+from pyplay.templating.result_size import TooLargeError, check_combinations
 
 if TYPE_CHECKING:
     from pyplay.templating.lookups.base import LookupCall
@@ -67,7 +69,12 @@ def _lists(terms: Any, lookup: str) -> list[list[Any]]:
 def nested(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]:
     """Return every combination of one item of each list; items that are lists are flattened."""
     warn_unknown(unknown, "nested", call)
-    return [flatten(row, skip_nulls=False) for row in itertools.product(*_lists(terms, "nested"))]
+    lists = _lists(terms, "nested")
+    try:
+        check_combinations(math.prod(map(len, lists)))
+    except TooLargeError as error:
+        raise LookupFailed(f"lookup 'nested': {error}", help=error.help) from error
+    return [flatten(row, skip_nulls=False) for row in itertools.product(*lists)]
 
 
 def together(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import codecs
 import configparser
 import csv
 import io
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.encodings import encoding_of
+from pyplay.source.decoding import BOM, decode, stray_bytes
 from pyplay.templating.filters.plain import is_listlike, short_repr
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, integer, split_term, warn_unknown
@@ -72,13 +75,20 @@ def _column(row: list[str], number: int) -> str:
 
 
 def _contents(name: str, encoding: str, call: LookupCall, lookup: str) -> str:
-    data = call.read_file(call.require_file("files", name, lookup))
+    path = call.require_file("files", name, lookup)
+    data = call.read_file(path)
     try:
-        return data.decode(encoding)
+        if codecs.lookup(encoding).name != "utf-8" and encoding_of(data) != "utf-8-sig":
+            return data.decode(encoding).removeprefix(BOM)
+        text = decode(data, path, keep_line_ends=lookup == "csvfile")
     except (LookupError, UnicodeDecodeError) as error:
         raise LookupFailed(
             f"lookup '{lookup}': {name}: {error}", help="specify its encoding with the encoding option"
         ) from error
+    for stray in stray_bytes(text, name, comment=r"^\s*[#;]" if lookup == "ini" else None):
+        message = f"lookup '{lookup}': {stray.origin}: {stray.message} ({stray.label})"
+        raise LookupFailed(message, help="save it as UTF-8, or specify its encoding with the encoding option")
+    return text
 
 
 def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.templating.file_variables import file_variables
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, text, warn_unknown
+from pyplay.templating.template_source import decode_template
 
 if TYPE_CHECKING:
     from pyplay.templating.lookups.base import LookupCall
@@ -42,7 +43,7 @@ def template(
         path = call.require_file("templates", name, "template")
         extra_vars = file_variables(path, name, "", call.templar.scope, call.settings)
         templar = call.templar.with_vars({**extra_vars, **(template_vars or {})})
-        source = call.read_file(path).decode("utf-8", "surrogateescape")
+        source = decode_template(call.read_file(path), path)
         trim = boolean(trim_blocks, "template", "trim_blocks")
         rendered.append(templar.resolve(templar.render_native(source, path=path, trim_blocks=trim, **delimiters)))
     return rendered

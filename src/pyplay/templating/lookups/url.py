@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import configparser
 import os
 from dataclasses import fields
 from typing import TYPE_CHECKING, Any
@@ -11,6 +10,7 @@ from pyplay.templating.context import option_variable
 from pyplay.templating.filters.plain import short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, items, number, text, warn_unknown
+from pyplay.templating.shims.plugin_options import read_ini
 
 if TYPE_CHECKING:
     from pyplay.templating.lookups.base import LookupCall
@@ -82,12 +82,5 @@ def _request(options: dict[str, Any], call: LookupCall) -> Request:
 
 
 def _ini_section(call: LookupCall) -> dict[str, str]:
-    path = getattr(call.settings, "config_file", None)
-    if not path:
-        return {}
-    parser = configparser.ConfigParser(interpolation=None)
-    try:
-        parser.read(path, "utf-8")
-    except (configparser.Error, UnicodeDecodeError):
-        return {}  # its errors were reported when the settings were read
-    return dict(parser["url_lookup"]) if parser.has_section("url_lookup") else {}
+    parser = read_ini(getattr(call.settings, "config_file", None))
+    return dict(parser["url_lookup"]) if parser and parser.has_section("url_lookup") else {}

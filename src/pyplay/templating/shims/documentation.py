@@ -9,6 +9,7 @@ import yaml
 
 from pyplay.source import outside
 from pyplay.source.collections import COLLECTIONS_PACKAGE, split_name
+from pyplay.source.decoding import to_utf8
 from pyplay.source.prefixes import BUILTIN_PREFIX
 from pyplay.source.shapes import is_list, is_map
 
@@ -101,9 +102,9 @@ def _documentation(module: Any, path: str) -> Mapping[str, Any]:
     for extension in (".yml", ".yaml") if not text else ():
         sidecar_path = path.removesuffix(".py") + extension
         if outside.is_file(sidecar_path):
-            with outside.open_text(sidecar_path, encoding="utf-8") as stream:
-                documentation = _parse_yaml(stream.read()).get("DOCUMENTATION")
-                return documentation if is_map(documentation) else {}
+            sidecar = _parse_yaml(to_utf8(outside.read_bytes(sidecar_path)).decode(errors="replace"))
+            documentation = sidecar.get("DOCUMENTATION")
+            return documentation if is_map(documentation) else {}
     return _parse_yaml(text)
 
 

@@ -19,6 +19,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source import outside
 from pyplay.source.settings import Settings
 from pyplay.source.text import Trusted, may_be_evaluated
+from pyplay.source.vault import HEAD_SIZE, is_vault_text
 from pyplay.source.yaml import load_text
 from pyplay.templating.filters.plain import is_listlike, type_name
 from pyplay.templating.lookups.base import LookupFailed
@@ -95,7 +96,7 @@ class DataLoader:
         path = self.path_dwim(file_name)
         try:
             with outside.open_bytes(path) as stream:
-                is_encrypted = stream.read(14) == b"$ANSIBLE_VAULT"
+                is_encrypted = is_vault_text(stream.read(HEAD_SIZE))
         except OSError as error:
             raise AnsibleFileNotFound(f"{path}: {error.strerror}") from error
         return self._read(file_name), not is_encrypted

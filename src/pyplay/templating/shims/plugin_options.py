@@ -6,8 +6,9 @@ import configparser
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import UndefinedError
+from pyplay.diagnostics.errors import PlaybookError, UndefinedError
 from pyplay.source import outside
+from pyplay.source.decoding import decode
 from pyplay.templating.context import option_variable
 from pyplay.templating.filters.plain import is_listlike, short_repr
 from pyplay.templating.shims.errors import AnsibleError, AnsibleRequiredOptionError
@@ -183,9 +184,8 @@ def read_ini(path: str | None) -> configparser.ConfigParser | None:
     parser = configparser.ConfigParser(interpolation=None)
     try:
         if path and outside.is_file(path):
-            with outside.open_text(path, encoding="utf-8") as file:
-                parser.read_file(file, path)
-    except (configparser.Error, UnicodeDecodeError, OSError):
+            parser.read_string(decode(outside.read_bytes(path), path), path)
+    except (configparser.Error, PlaybookError, OSError):
         return None  # its errors were reported when the settings were read
     return parser
 

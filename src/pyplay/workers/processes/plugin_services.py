@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.model import Origin
 from pyplay.source import outside
 from pyplay.source.collections import Collections
-from pyplay.source.vault import VaultText, is_vault_text
+from pyplay.source.vault import HEAD_SIZE, VaultText, is_vault_text, vault_text_of
 from pyplay.templating.plugins.user_plugins import UserPlugins
 
 if TYPE_CHECKING:
@@ -26,8 +26,6 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.templating.secrets import SecretTexts
-
-_HEAD = 4096  # bytes that suffice to recognize a vault file
 
 
 class PluginServices:
@@ -148,10 +146,10 @@ class PluginServices:
     def _read_bytes(self, path: str) -> bytes:
         """Return the contents of a file, decrypted if it is vaulted."""
         with outside.open_bytes(path) as stream:
-            data = stream.read(_HEAD)
+            data = stream.read(HEAD_SIZE)
             if not is_vault_text(data):
                 return data + outside.read_rest(stream)
             data += stream.read()  # no limit: `copy` must decrypt a file of any size in memory
-        plain = VaultText(data.decode(), Origin(path), self._vault).reveal_bytes()
+        plain = VaultText(vault_text_of(data), Origin(path), self._vault).reveal_bytes()
         self._secrets.add(plain.decode("utf-8", "replace"))
         return plain

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.fields import VARIABLE_NAME_RULES, invalid_name, is_variable_name
 from pyplay.playbook.model import LoopControl
+from pyplay.source import limits
 from pyplay.source.prefixes import short_name
 from pyplay.source.reads import is_data
 from pyplay.source.text import SourceMap, TemplateKey, origin_of
@@ -92,6 +93,8 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
             items = [SourceMap(item) if item.__class__ is dict else item for item in items]
     else:
         items = items_of(task, templar, warnings)
+    if len(items) > limits.current.max_loop_items:
+        raise limits.exceeded("max_loop_items", f"the loop has {len(items):,} items, more than {{limit}}", task.origin)
     items = [_with_rendered_keys(item, templar) for item in items]
     control = task.loop_control
     if control is None:
