@@ -143,8 +143,9 @@ class ScriptedPool:
     def reset_connection(self, host: str) -> None:
         self.reset.append(host)
 
-    def cancel(self) -> None:
+    def cancel(self) -> list[Any]:
         self.cancelled = True
+        return []
 
     def close(self) -> None:
         self.closed = True

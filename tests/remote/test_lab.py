@@ -80,30 +80,31 @@ def test_a_become_runner_sees_a_changed_group_file(tmp_path: Path) -> None:
     drive(go())
 
 
-def test_a_cut_network_ends_both_sides(tmp_path: Path) -> None:
-    mark = "pyplay-cut-mark"
-    text = f"import subprocess\nsubprocess.call(['sh', '-c', 'sleep 300; :', '{mark}'])\n"
+def test_a_command_runs_to_its_end_on_a_host_that_was_given_up(tmp_path: Path) -> None:
+    mark = f"/tmp/cut-{tmp_path.parent.name}"
+    line = f"touch {mark}.began; until rm {mark}.go; do sleep 0.1; done; touch {mark}.ended"
+    text = f"import subprocess\nsubprocess.call({line!r}, shell=True)\n"
 
-    def running() -> bool:
-        return mark in lab_exec("h3", "ps ax -o args | grep -v grep || true")
+    def exists(suffix: str) -> bool:
+        return "yes" in lab_exec("h3", f"rm {mark}.{suffix} && echo yes || true")
 
     async def go() -> None:
         connector = Connector()
         options = lab_options(host="h3", address="198.18.0.13")
-        limits = SessionLimits(heartbeat=3, grace=1)
+        limits = SessionLimits(heartbeat=3, patience=3)
         client = await RunnerClient.start(
             await connector.open(options), BecomeOptions(), host="h3", address="198.18.0.13", limits=limits
         )
         call = asyncio.create_task(ask(client, tmp_path, text))
-        assert await until(running)
+        assert await until(lambda: exists("began"))
         process = await asyncio.create_subprocess_exec(str(LAB), "cut", "h3")
         await process.wait()
         try:
-            with pytest.raises(HostUnreachable, match="has been silent"):
-                await asyncio.wait_for(call, 15)
-            assert await until(lambda: not running(), 20)
-            left = lab_exec("h3", f"ps ax -o args | grep {client.marker} | grep -v grep || true")
-            assert not left
+            with pytest.raises(HostUnreachable, match=r"has been silent.*may still be running"):
+                await call
+            lab_exec("h3", f"touch {mark}.go")
+            assert await until(lambda: exists("ended"))
+            assert await until(lambda: client.marker not in lab_exec("h3", "ps ax -o args"))
         finally:
             process = await asyncio.create_subprocess_exec(str(LAB), "heal", "h3")
             await process.wait()

@@ -399,22 +399,14 @@ def pids_of(mark: str) -> list[int]:
     return found
 
 
-@pytest.mark.parametrize("how", ["eof", "kill -9 of the Runner", "SIGTERM to the Runner", "silence"])
-def test_running_modules_end_with_the_controller_or_the_runner(tmp_path: Path, how: str) -> None:
+@pytest.mark.parametrize("how", ["kill -9 of the Runner", "SIGTERM to the Runner"])
+def test_running_modules_end_with_the_runner(tmp_path: Path, how: str) -> None:
     async def go() -> None:
-        connector, client = await start_client(limits=SessionLimits(heartbeat=1) if how == "silence" else LIMITS)
+        connector, client = await start_client()
         mark, module = spinning(tmp_path)
         call = asyncio.create_task(client.call(module, {}))
         assert await until(lambda: pids_of(mark))
-        if how == "eof":
-            await client.close()
-        elif how == "silence":
-            live = client._session
-            assert live is not None
-            live._timer.cancel()
-        else:
-            number = signal.SIGKILL if "-9" in how else signal.SIGTERM
-            os.kill(min(pids_of(client.marker)), number)
+        os.kill(min(pids_of(client.marker)), signal.SIGKILL if "-9" in how else signal.SIGTERM)
         with pytest.raises(HostUnreachable):
             await call
         assert not client.alive
@@ -429,11 +421,11 @@ def test_running_modules_end_with_the_controller_or_the_runner(tmp_path: Path, h
 def test_a_runner_that_stopped_answering_is_lost(tmp_path: Path) -> None:
 
     async def go() -> None:
-        connector, client = await start_client(limits=SessionLimits(heartbeat=1))
+        connector, client = await start_client(limits=SessionLimits(patience=1))
         pids = pids_of(client.marker)
         for pid in pids:
             os.kill(pid, signal.SIGSTOP)
-        with pytest.raises(HostUnreachable, match="has been silent"):
+        with pytest.raises(HostUnreachable, match=r"has been silent.*may still be running"):
             await client.call(builder().build("ping"), {})
         for pid in pids:
             os.kill(pid, signal.SIGCONT)

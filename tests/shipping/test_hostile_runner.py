@@ -85,7 +85,7 @@ BREACHES = {
     "acknowledged what was not sent": ("out(frame(ACK, 1))", "ACK of call 1"),
     "pings without end": ("while True: out(frame(PING, 0))", "PING of call 0"),
     "barred what follows nothing": ("out(frame(BARRED, 1))", "BARRED of call 1"),
-    "renewed what it was not asked": ("out(frame(RENEW, 0))", "RENEW of call 0"),
+    "renewed what it was not asked": ("out(frame(RENEW, 99))", "RENEW of call 99"),
     "lines that nobody listens to": ('out(frame(LINE, 1, None, b"x"))', "LINE of call 1"),
     "a stream that nobody takes": ('out(frame(STREAM, 1, None, b"x"))', "STREAM of call 1"),
     "text": ('out(b"Segmentation fault (core dumped)")', "invalid data instead of frames"),

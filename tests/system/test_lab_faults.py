@@ -57,7 +57,10 @@ def fault(request, lab):
 @pytest.mark.parametrize("direction", ["copy", "fetch"])
 def test_a_host_fails_a_fifth_into_a_transfer(lab, fault: str, direction: str) -> None:
     relay = f"{sys.executable} {lab.write('relay.py', RELAY)} %h {lab.command} {fault} {VICTIM}"
-    lab.write(f"host_vars/{VICTIM}", f"ansible_ssh_extra_args: -o Compression=no -o ProxyCommand='{relay}'")
+    lab.write(
+        f"host_vars/{VICTIM}",
+        f"ansible_ssh_extra_args: -o Compression=no -o ServerAliveInterval=5 -o ProxyCommand='{relay}'",
+    )
     with lab.write("large", "").open("r+") as file:
         file.truncate(SIZE)
     lab.exec(VICTIM, f"truncate -s {SIZE} /tmp/large; echo old > /srv/target")

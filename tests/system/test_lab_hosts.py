@@ -417,7 +417,7 @@ def test_a_dead_connection_is_noticed_as_soon_as_keepalives_allow(lab, kind: str
         lab("heal", HOST)
     assert process.returncode == 4, out
     assert "UNREACHABLE!" in out
-    assert "the connection was lost" in out
+    assert "the command may still be running" in out
 
 
 LOOK = "cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | tr '\\0' '\\n' | grep -c -F -f"

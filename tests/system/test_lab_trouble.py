@@ -87,16 +87,21 @@ DAEMON = """
 """
 
 
+def end_command(lab, host: str) -> None:
+    """End the command that still runs on `host`. The Runner must then exit, and leave the daemon alone."""
+    assert "sleep 982" in lab.exec(host, OURS)
+    lab.exec(host, "pkill -xf 'sleep 982'")
+    assert wait_until(lambda: "python" not in lab.exec(host, OURS), 75)
+    assert "sleep 981" in lab.exec(host, OURS)
+
+
 def test_nothing_is_left_after_the_controller_is_killed(lab) -> None:
     process = lab.start("-i", lab.inventory(), str(lab.write("site.yml", DAEMON)))
-    assert wait_until(lambda: "sleep 982" in lab.exec("h1", OURS), 20)
+    assert wait_until(lambda: all("sleep 982" in lab.exec(host, OURS) for host in ("h1", "h2")), 20)
     process.send_signal(signal.SIGKILL)
     process.wait()
-    assert wait_until(lambda: "sleep 982" not in lab.exec("h1", OURS) + lab.exec("h2", OURS), 60)
     for host in ("h1", "h2"):
-        left = lab.exec(host, OURS)
-        assert "python" not in left
-        assert "sleep 981" in left
+        end_command(lab, host)
         lab.exec(host, "pkill -f 'sleep 981'")
 
 
@@ -105,17 +110,13 @@ def test_nothing_is_left_on_a_host_that_was_cut_off(lab) -> None:
     assert wait_until(lambda: "sleep 982" in lab.exec("h1", OURS), 20)
     try:
         lab("cut", "h1")
-        assert wait_until(lambda: "sleep 982" not in lab.exec("h1", OURS), 75)
-        left = lab.exec("h1", OURS)
-        assert "python" not in left
-        assert "sleep 981" in left
+        end_command(lab, "h1")
     finally:
         process.kill()
         process.wait()
         lab("heal", "h1")
-        wait_until(lambda: "sleep 982" not in lab.exec("h2", OURS), 60)
         for host in ("h1", "h2"):
-            lab.exec(host, "pkill -f 'sleep 981'")
+            lab.exec(host, "pkill -xf 'sleep 98[12]'")
 
 
 def test_a_connection_lost_between_tasks_is_made_again(lab) -> None:

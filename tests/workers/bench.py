@@ -31,6 +31,7 @@ from pyplay.workers.contract.messages import ItemResult, TaskResult
 from pyplay.workers.contract.terminal import ControllerTerminal
 from pyplay.workers.hosts.access import start_runner
 from pyplay.workers.hosts.connections import Connections
+from pyplay.workers.hosts.open_calls import OpenCalls
 from pyplay.workers.lookahead.guard import refuse_ahead, refuse_outside
 from pyplay.workers.lookahead.items import LoopGate
 from pyplay.workers.processes.inherited import WorkerSetup
@@ -57,6 +58,7 @@ class HostServices:
     connections: Connections
     builder: ModuleBuilder
     job_facts: dict[str, Any] = field(default_factory=dict[str, Any])
+    calls: OpenCalls = field(default_factory=OpenCalls)
 
 
 class NoTerminal:

@@ -19,6 +19,7 @@ from pyplay.report.events import (
     HostStart,
     HostStats,
     Include,
+    InterruptedTask,
     ItemEnd,
     JobPoll,
     MetaAction,
@@ -41,6 +42,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.playbook.model import Task
+    from pyplay.workers.contract.executor import StoppedTask
     from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
 
 _BUGS = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeError, ValueError)
@@ -57,6 +59,7 @@ class Announcer:
     def __init__(self, reporter: Reporter, tasks: Mapping[int, Task] | None = None, *, detailed: bool = False) -> None:
         self._reporter, self._detailed, self._has_met_bug = reporter, detailed, False
         self._tasks: Mapping[int, Task] = {} if tasks is None else tasks
+        self._names: dict[int, str] = {}  # the rendered names of the tasks that have begun
         self._run = self._play = self._task = Subject(os.urandom(8).hex())
 
     def run_started(self, playbooks: Sequence[str]) -> None:
@@ -80,6 +83,7 @@ class Announcer:
         """Announce that a task begins; `fields` are passed to `TaskStart`."""
         if fields.get("private"):
             fields["args"] = {}
+        self._names[task_id] = fields.get("name", "")
         self._reporter.task_started(TaskStart(time=time(), subject=self._subject_of(task_id), id=task_id, **fields))
 
     def host_started(self, host: str, task_id: int = 0) -> None:
@@ -142,9 +146,15 @@ class Announcer:
         """Announce how the play ended."""
         self._reporter.play_ended(PlayEnd(time=time(), subject=self._play, outcome=outcome))
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
-        """Announce the recap."""
-        self._reporter.run_ended(RunEnd(time=time(), subject=self._run, stats=stats, custom=custom))
+    def run_ended(
+        self, stats: Mapping[str, HostStats], custom: Mapping[str, Any], stopped: Sequence[StoppedTask] = ()
+    ) -> None:
+        """Announce the recap. `stopped` are the tasks that an interrupt has left without a result."""
+        tasks = tuple(
+            InterruptedTask(t.host, self._names.get(t.task_id) or self._tasks[t.task_id].label, t.state, t.changed)
+            for t in sorted(stopped, key=lambda task: task.host)
+        )
+        self._reporter.run_ended(RunEnd(time=time(), subject=self._run, stats=stats, custom=custom, interrupted=tasks))
 
     def playbook_changed(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
         """Announce that one playbook has ended and the next begins."""

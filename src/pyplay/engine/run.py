@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from itertools import count
 from typing import TYPE_CHECKING, TypeAlias
 
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
 
     from pyplay.engine.context import RunContext
     from pyplay.playbook.model import Play
+    from pyplay.workers.contract.executor import StoppedTask
 
 LoadedPlaybook: TypeAlias = "tuple[str, Sequence[Play]]"
 """A playbook's name on the command line, and its plays. An ad-hoc command has no name."""
@@ -41,17 +43,31 @@ class PlaybookRun:
         context = self._context
         context.reporter.run_started([name for name, _ in playbooks if name])
         interrupted = False
+        stopped: Sequence[StoppedTask] = ()
         try:
             self._run_playbooks(playbooks)
         except (KeyboardInterrupt, QuitRun) as error:
             interrupted = True
-            context.pool.cancel()
-            message = f"the run was interrupted by {error}" if str(error) else "the run was interrupted"
-            context.reporter.warn(Diagnostic("interrupted", message, severity=Severity.WARNING))
+            stopped = context.pool.cancel()
+            context.reporter.warn(_interrupt_warning(str(error), stopped))
+            self._count_interrupted(playbooks, stopped)
         finally:
             context.pool.close()
-        context.reporter.run_ended(context.stats.frozen(), context.stats.custom)
+        context.reporter.run_ended(context.stats.frozen(), context.stats.custom, stopped)
         return INTERRUPTED if interrupted else context.failed_hosts.exit_code
+
+    def _count_interrupted(self, playbooks: Sequence[LoadedPlaybook], stopped: Sequence[StoppedTask]) -> None:
+        """Add the changes of the `stopped` tasks to the recap, and the hosts that have no result yet."""
+        stats = self._context.stats
+        for task in stopped:
+            stats.interrupted(task.host, changed=task.changed)
+        for play in (play for _, plays in playbooks for play in plays):
+            with suppress(AuthorError):  # the pattern cannot be evaluated yet
+                for host in self._hosts_of(play):
+                    stats.interrupted(host)
+
+    def _hosts_of(self, play: Play) -> Sequence[str]:
+        return PlayRun(self._context, play).hosts(Renderer(self._context.variables, play), warn_of_unknown=False)
 
     def _run_playbooks(self, playbooks: Sequence[LoadedPlaybook]) -> None:
         start_at = StartAt(self._context.options.start_at_task)
@@ -89,13 +105,20 @@ class PlaybookRun:
             return {}  # the end of the run releases all hosts anyway
         last_play: dict[str, int] = {}
         for number, play in enumerate(plays):
-            run = PlayRun(self._context, play)
             try:
-                hosts = run.hosts(Renderer(self._context.variables, play), warn_of_unknown=False)
+                hosts = self._hosts_of(play)
             except AuthorError:
                 return {}  # the pattern cannot be evaluated yet, so close nothing early
             last_play.update(dict.fromkeys(hosts, number))
         return last_play
+
+
+def _interrupt_warning(cause: str, stopped: Sequence[StoppedTask]) -> Diagnostic:
+    """Return the warning about an interrupt. It names the busy hosts, since not every output has a recap."""
+    message = f"the run was interrupted by {cause}" if cause else "the run was interrupted"
+    busy = sorted({task.host for task in stopped if task.state in ("still running", "may still be running")})
+    hint = f"a command may still be running on {', '.join(busy)}; let it end before the next run" if busy else ""
+    return Diagnostic("interrupted", message, severity=Severity.WARNING, help=hint)
 
 
 def _no_start_task_warning(name: str, task_names: Sequence[str]) -> Diagnostic:

@@ -77,6 +77,10 @@ class Stats:
         """Count a task that was skipped."""
         self._counts_of(host).skipped += 1
 
+    def interrupted(self, host: str, *, changed: bool = False) -> None:
+        """List `host` in the recap of an interrupted run. `changed` counts a task that changed it but has no result."""
+        self._counts_of(host).changed += changed
+
     def add_custom(self, host: str, call: dict[str, Any]) -> None:
         """Apply one `set_stats` task of `host`. `call` has the keys `data`, `per_host` and `aggregate`."""
         target = self.custom.setdefault(host if call.get("per_host") else "_run", {})

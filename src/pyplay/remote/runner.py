@@ -14,9 +14,10 @@ exits, not when its pipes close, because a daemon that the module started may ke
 A *lane* is a sequence of calls, for tasks or loop items, that the controller sent without waiting for results. The
 calls of a lane run one at a time, in order. A *group* is the calls in a lane that belong to the same task.
 
-The Runner shuts down when its input ends, or when no frame has arrived for `heartbeat` seconds. It then sends SIGTERM
-to the process group of each running call, and SIGKILL `grace` seconds later. A module that sets `finish` in its OPTIONS
-is allowed to complete. If the Runner itself is killed, `watchdog` stops the calls.
+Only CANCEL, or SIGTERM to the Runner, stops a running call: its process group gets SIGTERM, and SIGKILL `grace` seconds
+later. If the Runner itself is killed, `watchdog` stops the calls. If the controller is gone, the running calls run to
+their end, their output is discarded, and no other call starts. If the controller is only silent, the Runner waits for
+it. An idle Runner exits after `heartbeat` seconds of silence, and asks to be replaced.
 
 This file is loaded on every host of a run, so it imports very little. It must work on Python 3.6 and up.
 """
@@ -36,6 +37,7 @@ from pyplay.remote.shared_child import SharedChild, become_shared_child
 from pyplay.remote.watchdog import Watchdog, kill_group, kill_one, remove_tree
 
 SETUP, CALL, CANCEL, PING, CHUNK, NEED, RESULT, LINE, ACK, OUT, ERR, STREAM, RENEW, BARRED = range(1, 15)
+CLOSE, PROCEED, CANCELLED = range(15, 18)
 CHANNEL_KINDS = {ord("N"): NEED, ord("S"): STREAM, ord("L"): LINE}
 # The channel message with which the shared child returns a result.
 CALL_DONE = ord("E")
@@ -48,6 +50,12 @@ MAX_QUEUED = 1 << 20
 # Output up to this size is sent together with the result. More than that is sent as it arrives.
 MAX_BUFFERED = 1 << 18
 MISSING = 0xFFFFFFFF
+# After this many seconds without a frame, a call that was sent ahead starts only if the controller confirms it.
+CONFIRM_AFTER = 1.0
+# A Runner with calls or unsent results takes the controller to be gone after this many seconds without a frame.
+MAX_SILENCE = 24 * 3600
+# How often to look, in seconds, whether the rest of a cancelled call's process group has exited.
+GROUP_POLL = 0.05
 # A module that exits with this status blocks its whole lane, even the later items of its own loop.
 HALT = 93
 # If one of these files changes, a new login could get other groups, limits or rights. A Runner that was started with
@@ -113,7 +121,8 @@ class Call:
     """One call of a module, from the arrival of its frame until its result is sent.
 
     `shipping.session.LanePlace` explains `lane`, `group` and `follows`. `feed` holds the file content that waits to be
-    written to the child through `feed_fd`. `deadline` is the time at which a cancelled call gets SIGKILL.
+    written to the child through `feed_fd`. `deadline` is the time at which a cancelled call gets SIGKILL. `status` is
+    the wait status of its child, once that has exited. `confirmed` is None until the controller is asked about it.
     """
 
     def __init__(self, number, header, body):
@@ -132,6 +141,9 @@ class Call:
         self.feed = []
         self.feed_fd = -1
         self.deadline = None
+        self.killed = False
+        self.status = None
+        self.confirmed = None
         self.used_blob = False
 
 
@@ -240,7 +252,8 @@ class Runner:
         self.poll = select.poll()
         self.options = {"heartbeat": 30, "grace": 30, "limit": 64, "become": False}
         self.last_input = time.monotonic()
-        self.ending = False
+        self.ending = False  # no further call starts
+        self.connected = True  # frames can be sent
         self.exit_requested = False
         self.watchdog = Watchdog()
         self.wake = os.pipe()
@@ -257,13 +270,13 @@ class Runner:
         for number in (0, 1) + self.wake:  # noqa: RUF005
             os.set_blocking(number, False)
         _signal.set_wakeup_fd(self.wake[1])
-        for number in (_signal.SIGTERM, _signal.SIGHUP):
-            _signal.signal(number, self.on_signal)
+        _signal.signal(_signal.SIGTERM, self.on_signal)
+        _signal.signal(_signal.SIGHUP, lambda *_: None)  # the input ends too, and may still hold a CANCEL
         _signal.signal(_signal.SIGINT, _signal.SIG_IGN)
         self.watchdog.start()
         self.watch(self.wake[0], self.on_child)
         self.watch(0, self.on_input)
-        while self.calls or not self.ending:
+        while self.calls or self.out or not self.ending:
             for number, event in self.poll.poll(self.poll_timeout()):
                 handler = self.handlers.get(number)
                 if handler is not None:
@@ -300,32 +313,59 @@ class Runner:
                 numbers.append(call.feed_fd)
         return numbers
 
+    def silence_limit(self):
+        """Return the time at which the Runner stops waiting for a silent controller."""
+        return self.last_input + (MAX_SILENCE if self.calls or self.out else self.options["heartbeat"])
+
     def poll_timeout(self):
         """Return how long the loop may sleep, in milliseconds."""
+        now = time.monotonic()
         times = [call.deadline for call in self.calls.values() if call.deadline is not None]
-        if not self.ending:
-            times.append(self.last_input + self.options["heartbeat"])
-        return max(0, int((min(times) - time.monotonic()) * 1000) + 10) if times else None
+        if any(call.status is not None for call in self.calls.values()):
+            times.append(now + GROUP_POLL)
+        if self.connected:
+            times.append(self.silence_limit())
+        return max(0, int((min(times) - now) * 1000) + 10) if times else None
 
     def check_time(self):
-        """Kill calls past their deadline, and shut down if the controller has been silent too long."""
+        """Kill cancelled calls past their deadline, and shut down if the controller has been silent too long."""
         now = time.monotonic()
-        if self.exit_requested or now - self.last_input > self.options["heartbeat"]:
+        if self.exit_requested:
             self.end()
+            self.cancel_all()
+        elif now > self.silence_limit():
+            if self.calls or self.out:
+                self.end()
+            elif not self.ending:
+                self.ending, self.waiting = True, []
+                self.send(frame(RENEW, 0))
         for call in self.calls.values():
             if call.deadline is not None and now >= call.deadline:
                 kill_group(call.pid, _signal.SIGKILL)
-                call.deadline = now + 1
+                call.deadline, call.killed = now + 1, True
+        if any(call.status is not None for call in self.calls.values()):
+            self.finish_exited()
 
     def end(self):
-        """Shut down because the controller is gone: accept no more calls, and terminate the running ones."""
-        if self.ending:
-            return
-        self.ending = True
-        self.waiting, self.out, self.out_size = [], [], 0
+        """Shut down because the controller is gone. The running calls run to their end."""
         self.unwatch(0)
+        self.disconnect()
+
+    def disconnect(self):
+        """Start no more calls, and discard all output. A module that waits for file content gets end-of-file."""
+        self.ending, self.connected = True, False
+        self.waiting, self.out, self.out_size = [], [], 0
         self.unwatch(1)
         self.resume()
+        for call in self.calls.values():
+            self.stop_feed(call)
+
+    def cancel_all(self):
+        """Refuse the waiting calls, and terminate the running ones, except for modules that set `finish`."""
+        self.ending = True
+        waiting, self.waiting = self.waiting, []
+        for call in waiting:
+            self.send(frame(BARRED, call.number))
         for call in self.calls.values():
             if not call.module.finish:
                 self.terminate(call)
@@ -358,7 +398,7 @@ class Runner:
     def handle_frames(self):
         """Process the complete frames in the buffer."""
         buffer, offset = self.buffer, 0
-        while len(buffer) - offset >= HEAD and not self.ending:
+        while len(buffer) - offset >= HEAD and 0 in self.handlers:
             number, header_size, body_size = (
                 int.from_bytes(buffer[offset + place : offset + place + 4], "big") for place in (1, 5, 9)
             )
@@ -375,15 +415,22 @@ class Runner:
 
     def handle_frame(self, kind, number, header, body):
         """Act on one frame."""
-        if kind == CALL:
+        if kind == CALL and not self.ending:
             self.waiting.append(Call(number, header, self.store_parts(header, body)))
             self.start_waiting()
         elif kind == PING:
             self.send(frame(PING, number))
         elif kind == CHUNK:
             self.feed(number, (MISSING if header.get("missing") else len(body)).to_bytes(4, "big") + body)
-        elif kind == CANCEL and not number:
+        elif kind == PROCEED:
+            for call in self.waiting:
+                if call.number == number:
+                    call.confirmed = True
+            self.start_waiting()
+        elif kind == CLOSE:
             self.end()
+        elif kind == CANCEL and not number:
+            self.cancel_all()
         elif kind == CANCEL:
             if number in self.calls:
                 self.terminate(self.calls[number])
@@ -396,7 +443,7 @@ class Runner:
 
     def send(self, data):
         """Queue a frame and write as much as possible without blocking."""
-        if not self.ending:
+        if self.connected:
             self.out.append(data)
             self.out_size += len(data)
             if 1 not in self.handlers:
@@ -409,7 +456,7 @@ class Runner:
                 size = os.write(1, self.out[0])
             except OSError as error:
                 if error.errno not in (errno.EAGAIN, errno.EINTR):
-                    self.end()
+                    self.disconnect()
                 elif 1 not in self.handlers:
                     self.watch(1, self.on_output, select.POLLOUT)
                 return
@@ -494,6 +541,10 @@ class Runner:
             if len(self.calls) >= self.options["limit"] or call.lane in busy:
                 self.waiting.append(call)
                 continue
+            if call.follows is not None and not self.is_confirmed(call):
+                self.waiting.append(call)
+                busy.add(call.lane)
+                continue
             if call.follows is not None and (self.is_blocked(call) or not are_unchanged(call.follows)):
                 self.block_lane(call.lane, None)
                 self.send(frame(BARRED, call.number))
@@ -510,6 +561,13 @@ class Runner:
                 self.block_lane(call.lane, call.group)
                 self.release(call)
                 self.send(frame(RESULT, call.number, {"error": str(error)}))
+
+    def is_confirmed(self, call):
+        """Whether the controller is known to be there for a call that it sent ahead. If not, ask it."""
+        if call.confirmed is None and time.monotonic() - self.last_input > CONFIRM_AFTER:
+            call.confirmed = False
+            self.send(frame(PROCEED, call.number))
+        return call.confirmed is not False
 
     def block_lane(self, lane, group):
         """Record that a call of `group` failed. If `group` is None, block the lane for all groups."""
@@ -642,10 +700,16 @@ class Runner:
         ):
             self.dismiss()
         self.exiting_pids = {pid for pid in self.exiting_pids if try_reap(pid) is None}
+        for call in self.calls.values():
+            if call.status is None:
+                call.status = try_reap(call.pid)
+        self.finish_exited()
+
+    def finish_exited(self):
+        """Answer the calls whose child has exited. A cancelled call lasts until its whole process group is gone."""
         for call in list(self.calls.values()):
-            status = try_reap(call.pid)
-            if status is not None:
-                self.finish(call, status)
+            if call.status is not None and (call.deadline is None or call.killed or not kill_group(call.pid, 0)):
+                self.finish(call, call.status)
         self.start_waiting()
 
     def finish(self, call, status):
@@ -661,7 +725,10 @@ class Runner:
         code = -os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
         if code and call.lane:
             self.block_lane(call.lane, None if code == HALT else call.group)
-        self.send(frame(RESULT, call.number, {"rc": code, "out": len(out), "used": call.used_blob}, out + err))
+        if code and call.deadline is not None:
+            self.send(frame(CANCELLED, call.number))
+        else:
+            self.send(frame(RESULT, call.number, {"rc": code, "out": len(out), "used": call.used_blob}, out + err))
 
     def release(self, call):
         """Release a call's resources."""
@@ -713,7 +780,7 @@ def make_folder():
     for noexec in (False, True):
         for place in places:
             try:
-                if not noexec and os.statvfs(place).f_flag & os.ST_NOEXEC:
+                if not noexec and os.statvfs(place).f_flag & getattr(os, "ST_NOEXEC", 0):
                     continue
                 folder = os.path.join(place, ".pyplay-" + os.urandom(12).hex())
                 os.mkdir(folder, 0o700)

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.workers.contract.executor import StopState
     from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
 
     Prepare = Callable[[Any], Any]
@@ -35,6 +36,16 @@ class HostStats:
     skipped: int = 0
     rescued: int = 0
     ignored: int = 0
+
+
+@dataclass(frozen=True, slots=True)
+class InterruptedTask:
+    """What became of the task `name` on `host` when the run was interrupted."""
+
+    host: str
+    name: str
+    state: StopState
+    changed: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -221,10 +232,14 @@ class PlayEnd(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunEnd(Event):
-    """The run has ended. `stats` holds the recap's counts by host, and `custom` the values from `set_stats`."""
+    """The run has ended. `stats` holds the recap's counts by host, and `custom` the values from `set_stats`.
+
+    After an interrupt, `interrupted` holds the tasks that have no result.
+    """
 
     stats: Mapping[str, HostStats]
     custom: Mapping[str, Any]
+    interrupted: Sequence[InterruptedTask] = ()
 
 
 class Reporter(Protocol):

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.report.events import Event, Subject, TaskStart
+from pyplay.report.events import Event, InterruptedTask, Subject, TaskStart
 from pyplay.startup.dataclass import replace
 from pyplay.templating.secrecy.short import pair_of
 from pyplay.templating.secrets import join_fragments
@@ -60,13 +60,13 @@ _RESULT_KEYS = frozenset({
 Otherwise a host could hide a key such as `failed` by causing that word to be treated as a secret.
 """
 
-_EVENT_TYPES = (Event, Subject, TaskResult, ItemResult, JobReport, Diagnostic)
+_EVENT_TYPES = (Event, Subject, TaskResult, ItemResult, JobReport, Diagnostic, InterruptedTask)
 
 
 def mask_event(event: Any, mask: Mask) -> Any:
     """Return a copy of an event or a warning with all secrets masked. The original is not changed."""
     if isinstance(event, tuple):
-        return tuple(mask_value(event, mask))
+        return tuple(mask_event(member, mask) for member in cast("tuple[Any, ...]", event))
     if not isinstance(event, _EVENT_TYPES):
         return mask_value(event, mask)
     if isinstance(event, TaskResult):

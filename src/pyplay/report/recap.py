@@ -9,7 +9,7 @@ from pyplay.report.dump import dump
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
-    from pyplay.report.events import HostStats
+    from pyplay.report.events import HostStats, InterruptedTask
     from pyplay.report.output import Output
 
 
@@ -27,6 +27,12 @@ def recap_line(host: str, stats: HostStats, output: Output) -> str:
     )
     shown = output.safe(host)
     return f"{output.painted(shown, colour)}{' ' * (26 - len(shown))} : {counters}"
+
+
+def interrupted_line(task: InterruptedTask, output: Output) -> str:
+    """Return the recap's line that says what became of a task when the run was interrupted."""
+    state = f"{task.state} (changed)" if task.changed else task.state
+    return output.painted(output.safe(f"{state}: [{task.host}] {task.name}"), "warn")
 
 
 def custom_lines(custom: Mapping[str, Any], safe: Callable[[str], str]) -> Iterator[str]:

@@ -13,7 +13,7 @@ from pyplay.report.shown import NO_TRACEBACK, censor
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.report.events import HostStats, PlayStart, TaskStart
+    from pyplay.report.events import HostStats, PlayStart, RunEnd, TaskStart
     from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 _STATE_KEYS = ("failed", "skipped")
@@ -99,7 +99,7 @@ def _filter_keys(result: Mapping[str, Any], verbosity: int, *, private: bool) ->
     return record
 
 
-def stats_record(stats: Mapping[str, HostStats]) -> dict[str, dict[str, int]]:
+def _stats_record(stats: Mapping[str, HostStats]) -> dict[str, dict[str, int]]:
     """Return the statistics of each host."""
     return {
         host: {
@@ -115,7 +115,18 @@ def stats_record(stats: Mapping[str, HostStats]) -> dict[str, dict[str, int]]:
     }
 
 
-def custom_records(custom: Mapping[str, Any], *, shown: bool) -> dict[str, Any]:
+def recap_records(event: RunEnd, *, custom_stats: bool) -> dict[str, Any]:
+    """Return the records of the run's end. `interrupted` is present only if a task was left without a result."""
+    records = {**_custom_records(event.custom, shown=custom_stats), "stats": _stats_record(event.stats)}
+    if event.interrupted:
+        records["interrupted"] = [
+            {"changed": task.changed, "host": task.host, "state": task.state, "task": task.name}
+            for task in event.interrupted
+        ]
+    return dict(sorted(records.items()))
+
+
+def _custom_records(custom: Mapping[str, Any], *, shown: bool) -> dict[str, Any]:
     """Return the `set_stats` values per host and for the run. If `shown` is false, both are empty."""
     if not shown:
         return {"custom_stats": {}, "global_custom_stats": {}}

@@ -260,17 +260,17 @@ class RunnerClient:
         self._outdated = self._session
 
     async def close(self) -> None:
-        """End the Runner and the calls that still run in it."""
+        """End the Runner. Calls that still run in it go on to their end."""
         for task in self._closing_tasks:
             task.cancel()
         if self._session is not None:
             await self._session.close()
 
     async def session(self) -> RunnerSession:
-        """Return the session to use for the next call, after replacing its Runner if `renew` was called."""
+        """Return the session to use for the next call, after replacing its Runner if that is due."""
         if self._session is None:
             raise RunnerError("the Runner was not started")
-        if self._session is self._outdated:
+        if self._session is self._outdated or self._session.expired:
             await self._renew(self._session)
         return self._session
 

@@ -40,6 +40,9 @@ class FrameKind(IntEnum):
     STREAM = 12
     RENEW = 13
     BARRED = 14
+    CLOSE = 15
+    PROCEED = 16
+    CANCELLED = 17
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,6 +87,8 @@ HOST_FRAMES: Mapping[int, FrameShape] = {
     FrameKind.STREAM: FrameShape(body=MAX_BODY),
     FrameKind.RENEW: FrameShape(),
     FrameKind.BARRED: FrameShape(),
+    FrameKind.PROCEED: FrameShape(),
+    FrameKind.CANCELLED: FrameShape(),
 }
 """The frames that a host may send. If it sends anything else, its Runner is abandoned at once."""
 

@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded, RunnerError
 from pyplay.shipping.allowance import cost_of
+from pyplay.shipping.call_status import CallState, CallStatus, with_running_command
 from pyplay.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
 from pyplay.shipping.result import CallResult
 from pyplay.source import outside
@@ -42,6 +43,13 @@ MANY_FRAMES = 500  # in one read; only a flood has more
 MAX_FRAMES_PER_SECOND = 50_000
 MAX_STDERR = 1 << 24  # bytes that a Runner may write to standard error, which is only for fatal errors
 
+_FINAL_STATES: Mapping[int, CallState] = {
+    FrameKind.RESULT: CallState.FINISHED,
+    FrameKind.CANCELLED: CallState.CANCELLED,
+    FrameKind.BARRED: CallState.NOT_STARTED,
+    FrameKind.RENEW: CallState.NOT_STARTED,
+}
+
 Blob = bytes | str  # content, or the path of a local file
 
 
@@ -49,7 +57,8 @@ Blob = bytes | str  # content, or the path of a local file
 class SessionLimits:
     """How much silence and output a session tolerates."""
 
-    heartbeat: float = 30.0  # seconds of silence after which each side gives up on the other
+    heartbeat: float = 30.0  # seconds of silence after which an idle Runner exits
+    patience: float = 300.0  # seconds of silence after which the controller gives up on the Runner
     grace: float = 30.0  # seconds that the Runner gives running modules to end
     output: int = MAX_OUTPUT  # bytes per call
     tiny_pieces: int = 100_000  # very short pieces that one call may stream; files in /proc can cause many
@@ -59,7 +68,7 @@ LIMITS = SessionLimits()
 
 
 class RunnerStale(Exception):  # noqa: N818  # a normal answer, not an error
-    """The Runner refused the call, because its user or environment has changed since it started."""
+    """The Runner did not start the call and must be replaced: its environment has changed, or it was idle too long."""
 
 
 class CallHeld(Exception):  # noqa: N818  # a normal answer, not an error
@@ -82,6 +91,7 @@ class ModuleCall:
     on_line: Callable[[str], None] | None
     options: Mapping[str, Any]
     allowance: Allowance | None = None
+    status: CallStatus = field(default_factory=CallStatus)
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,11 +124,13 @@ class _Call:
     """A call that has not been answered yet."""
 
     answer: asyncio.Future[CallResult]
+    status: CallStatus
     blobs: Mapping[str, Blob]
     sink: Callable[[bytes], None] | None
     on_line: Callable[[str], None] | None
     lane: int = 0
     ahead: bool = False  # sent before the previous result was known, so the Runner may hold it back
+    confirmed: bool = False  # the Runner has asked whether to start it
     out: list[bytes] = field(default_factory=list[bytes])
     err: list[bytes] = field(default_factory=list[bytes])
     size: int = 0
@@ -161,12 +173,16 @@ class RunnerSession:
         self._blobs_in_demand = False  # whether the last module that was offered blobs requested one
         self._splitter = FrameSplitter()
         self._fatal_error: Exception | None = None
+        self._interrupted: dict[int, CallStatus] = {}  # the calls that `interrupt` has no answer about yet
+        self._all_stopped: asyncio.Event | None = None  # made by `interrupt`
         self.silent = False  # lost because it stopped responding
         self._stderr_tail = bytearray()
         loop = asyncio.get_running_loop()
         self._loop = loop
-        self._last_received = self._last_sent = loop.time()
-        self._timer = loop.call_later(limits.heartbeat / 3, self._heartbeat, loop.time())
+        self._last_sent = loop.time()
+        self._beat = min(limits.heartbeat, limits.patience) / 3
+        self._silent_beats = 0  # counted, not timed, so that a pause of this process is not held against the host
+        self._timer = loop.call_later(self._beat, self._heartbeat)
         setup = {"heartbeat": limits.heartbeat, "grace": limits.grace, "become": become}
         process.write(encode_frame(FrameKind.SETUP, 0, setup))
         self._tasks = [asyncio.create_task(self._listen(rest)), asyncio.create_task(self._read_stderr())]
@@ -176,6 +192,11 @@ class RunnerSession:
     def alive(self) -> bool:
         """Whether the Runner is alive, as far as is known without asking it."""
         return self._fatal_error is None
+
+    @property
+    def expired(self) -> bool:
+        """Whether the Runner has exited because it was idle and heard nothing from us."""
+        return isinstance(self._fatal_error, RunnerStale)
 
     @property
     def idle(self) -> bool:
@@ -202,10 +223,11 @@ class RunnerSession:
             raise self._fatal_error
         self._number += 1
         options = request.options if place is None else {**request.options, **place.header()}
-        call = _Call(self._loop.create_future(), request.blobs, request.sink, request.on_line, options.get("lane", 0))
-        call.ahead, call.allowance = "follows" in options, request.allowance
+        call = _Call(self._loop.create_future(), request.status, request.blobs, request.sink, request.on_line)
+        call.lane, call.ahead, call.allowance = options.get("lane", 0), "follows" in options, request.allowance
         data = self._call_frame(self._number, request, call, options)
         self._calls[self._number] = call
+        call.status.state, call.status.session = CallState.SENT, self
         self._write(data)
         return self._wait_for_result(self._number, call, large=len(data) > PIECE)
 
@@ -223,16 +245,36 @@ class RunnerSession:
             for task in call.feeders:
                 task.cancel()
 
-    async def close(self) -> None:
-        """Close the Runner's input, which makes the Runner exit, and release the process."""
-        self._fatal_error = self._fatal_error or HostUnreachable(self._host, self._address, "the connection was closed")
+    def interrupt(self) -> asyncio.Event:
+        """Cancel all calls, except those of modules that set `finish`. The session takes no further calls.
+
+        The status of each call is updated as the Runner answers. The returned event is set once no more is expected.
+        """
+        if self._all_stopped is None:
+            self._all_stopped = asyncio.Event()
+            if self._fatal_error is None:
+                self._fatal_error = self._unreachable_error("the run was interrupted")
+                self._interrupted = {n: call.status for n, call in self._calls.items() if not call.answer.done()}
+                self._write(encode_frame(FrameKind.CANCEL, 0))
+                self._ping()
+            if not self._interrupted:
+                self._all_stopped.set()
+        return self._all_stopped
+
+    def detach(self) -> None:
+        """Tell the Runner to exit once its running calls have ended. No other call starts, and none is cancelled."""
+        self._fatal_error = self._fatal_error or self._unreachable_error("the connection was closed")
         self._timer.cancel()
-        self._process.write(encode_frame(FrameKind.CANCEL, 0))  # a terminal does not forward end-of-file
+        self._process.write(encode_frame(FrameKind.CLOSE, 0))  # a terminal does not forward end-of-file
+
+    async def close(self) -> None:
+        """Detach from the Runner, and release the process."""
+        self.detach()
         self._process.write_eof()
-        if self.idle:
+        if self.idle and not self._interrupted:
             with suppress(TimeoutError, PyplayError):
                 await asyncio.wait_for(self._process.wait(), 2)
-        self._fail(self._fatal_error)
+        self._fail(self._unreachable_error("the connection was closed"))
         for task in self._tasks:
             task.cancel()
         await asyncio.gather(*self._tasks, return_exceptions=True)
@@ -313,19 +355,21 @@ class RunnerSession:
         call.unacknowledged += 1
         self._write(encode_frame(FrameKind.CHUNK, number))
 
-    def _heartbeat(self, planned: float) -> None:
+    def _heartbeat(self) -> None:
         """Send a heartbeat, and detect a Runner that has stopped responding."""
-        now = self._loop.time()
-        interval = self._limits.heartbeat / 3
-        late = now - planned > 2 * interval  # this process was suspended, so input may still be unread
-        if now - self._last_received > self._limits.heartbeat and not late:
+        silence = self._silent_beats * self._beat
+        if silence >= self._limits.patience:
             self.silent = True
-            self._abandon(self._unreachable_error(f"the host has been silent for {now - self._last_received:.0f} s"))
+            self._abandon(self._unreachable_error(f"the host has been silent for {silence:.0f} s"))
             return
-        if now - self._last_sent >= interval * 0.9 or now - self._last_received >= interval * 0.9:
-            self._unanswered_pings += 1
-            self._write(encode_frame(FrameKind.PING, 0))
-        self._timer = self._loop.call_later(interval, self._heartbeat, now)
+        if self._silent_beats or self._loop.time() - self._last_sent >= self._beat * 0.9:
+            self._ping()
+        self._silent_beats += 1
+        self._timer = self._loop.call_later(self._beat, self._heartbeat)
+
+    def _ping(self) -> None:
+        self._unanswered_pings += 1
+        self._write(encode_frame(FrameKind.PING, 0))
 
     # -- receiving ----------------------------------------------------------------------------------------------
 
@@ -334,7 +378,7 @@ class RunnerSession:
         try:
             self._receive(rest)
             while data := await self._process.read(1 << 18):
-                self._last_received = self._loop.time()
+                self._silent_beats = 0
                 if (frames := self._receive(data)) > MANY_FRAMES:  # leave the event loop to other hosts
                     await asyncio.sleep(frames / MAX_FRAMES_PER_SECOND)
         except PyplayError as error:
@@ -371,16 +415,34 @@ class RunnerSession:
         for frame in self._splitter.feed(data):
             count += 1
             call = self._calls.get(frame.call)
-            if call is not None and not call.answer.done():
+            if frame.call in self._interrupted:
+                self._note_stop(frame)
+            elif call is not None and not call.answer.done():
                 try:
                     self._handle_frame(call, frame)
                 except OSError as error:  # raised by the sink
                     call.answer.set_exception(error)
             elif frame.kind == FrameKind.PING and self._unanswered_pings:
                 self._unanswered_pings -= 1
+                if not self._unanswered_pings:  # the Runner has read everything that `interrupt` sent
+                    for status in self._interrupted.values():
+                        status.state = CallState.RUNNING
+            elif frame.kind == FrameKind.RENEW and not frame.call:  # it has given up waiting for us, while idle
+                self._fail(RunnerStale())
             else:
                 self._discard(frame)
         return count
+
+    def _note_stop(self, frame: Frame) -> None:
+        """Handle a frame about an interrupted call."""
+        self._discard(frame)
+        if frame.kind in _FINAL_STATES:
+            status = self._interrupted.pop(frame.call)
+            status.state = _FINAL_STATES[frame.kind]
+            if "rc" in frame.header:
+                status.result = CallResult(frame.header["rc"], frame.body[: frame.header["out"]], b"", 0)
+            if not self._interrupted and self._all_stopped is not None:
+                self._all_stopped.set()
 
     def _discard(self, frame: Frame) -> None:
         """Discard a frame for an abandoned call. Raises RunnerError if there was no such call."""
@@ -390,6 +452,7 @@ class RunnerSession:
 
     def _handle_frame(self, call: _Call, frame: Frame) -> None:
         """Handle a frame for a pending call. Raises RunnerError for an unexpected frame."""
+        call.status.state = _FINAL_STATES.get(frame.kind, call.status.state)
         match frame.kind:
             case FrameKind.RESULT:
                 self._finish(call, frame)
@@ -413,6 +476,9 @@ class RunnerSession:
             case FrameKind.RENEW:
                 self._sent.clear()
                 call.answer.set_exception(RunnerStale())
+            case FrameKind.PROCEED if call.ahead and not call.confirmed:
+                call.confirmed = True
+                self._write(encode_frame(FrameKind.PROCEED, frame.call))
             case FrameKind.BARRED if call.ahead:
                 call.answer.set_exception(CallHeld())
             case _:
@@ -471,7 +537,8 @@ class RunnerSession:
         out = frame.header["out"]
         call.out.append(frame.body[:out])
         call.err.append(frame.body[out:])
-        call.answer.set_result(CallResult(frame.header["rc"], b"".join(call.out), b"".join(call.err), call.streamed))
+        call.status.result = CallResult(frame.header["rc"], b"".join(call.out), b"".join(call.err), call.streamed)
+        call.answer.set_result(call.status.result)
 
     def _abandon(self, error: Exception) -> None:
         """Abandon the Runner, because its host violated the protocol or is gone."""
@@ -489,6 +556,10 @@ class RunnerSession:
         """
         self._fatal_error = self._fatal_error or error
         self._timer.cancel()
+        if self._all_stopped is not None:
+            self._all_stopped.set()
+        if isinstance(error, HostUnreachable) and not isinstance(error, RunnerEnded):
+            error = with_running_command(error)
         started_lanes = set[int]()
         for call in self._calls.values():
             if call.answer.done():

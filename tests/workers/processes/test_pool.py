@@ -117,9 +117,7 @@ def test_cancelling_answers_forevery_host(make_pool: Callable[..., WorkerPool]) 
     pool = make_pool("command: sleep 30")
     pool.dispatch(Round(0, ("h1", "h2"), 0))
     pool.receive(0.3)
-    pool.cancel()
-    found = results(pool, 2)
-    assert all(result.failed and "stopped" in result.result["msg"] for result in found.values())
+    assert sorted((task.host, task.state) for task in pool.cancel()) == [("h1", "cancelled"), ("h2", "cancelled")]
 
 
 def test_progress_is_reported_when_a_host_begins(make_pool: Callable[..., WorkerPool]) -> None:

@@ -9,11 +9,10 @@ from pyplay.report.clock import utc_text
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import (
     LoopLabels,
-    custom_records,
     included_record,
     play_record,
+    recap_records,
     result_record,
-    stats_record,
     task_record,
 )
 from pyplay.report.reporters.quiet import QuietReporter
@@ -92,7 +91,7 @@ class JsonReporter(QuietReporter):
 
     def run_ended(self, event: RunEnd) -> None:
         """Write the document."""
-        records = {**custom_records(event.custom, shown=self._custom_stats), "stats": stats_record(event.stats)}
+        records = recap_records(event, custom_stats=self._custom_stats)
         entries = {key: [dump_utf8(value, indent=self._indent)] for key, value in records.items()}
         for chunk in self._encode_object(
             [*entries.items(), ("plays", self._encode_array(map(self._encode_play, self._plays)))]

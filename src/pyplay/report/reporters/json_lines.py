@@ -8,11 +8,10 @@ from pyplay.report.clock import utc_text
 from pyplay.report.dump import dump_utf8
 from pyplay.report.records import (
     LoopLabels,
-    custom_records,
     included_record,
     play_record,
+    recap_records,
     result_record,
-    stats_record,
     task_record,
 )
 from pyplay.report.reporters.quiet import QuietReporter
@@ -81,11 +80,7 @@ class JsonLinesReporter(QuietReporter):
 
     def run_ended(self, event: RunEnd) -> None:
         """Write the statistics."""
-        self._write(
-            event,
-            "v2_playbook_on_stats",
-            {**custom_records(event.custom, shown=self._custom_stats), "stats": stats_record(event.stats)},
-        )
+        self._write(event, "v2_playbook_on_stats", recap_records(event, custom_stats=self._custom_stats))
 
     def _write(self, event: Event, name: str, values: Mapping[str, Any]) -> None:
         line = {"_event": name, "_timestamp": utc_text(event.time), **values}

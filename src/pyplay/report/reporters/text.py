@@ -26,7 +26,7 @@ from pyplay.report.lines import has_failed_items, host_and_delegate, item_label,
 from pyplay.report.meta_lines import meta_lines
 from pyplay.report.output import format_banner
 from pyplay.report.places import line_of
-from pyplay.report.recap import custom_lines, recap_line
+from pyplay.report.recap import custom_lines, interrupted_line, recap_line
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import censor, is_debug, is_gathered_facts, is_verbose
 from pyplay.report.warner import Warner
@@ -118,6 +118,10 @@ class TextReporter(Reporter):
         for host in sorted(event.stats):
             self._write_line(recap_line(host, event.stats[host], self._output))
         self._write_line("")
+        if event.interrupted:
+            for task in event.interrupted:
+                self._write_line(interrupted_line(task, self._output))
+            self._write_line("")
         if event.custom and self._display_options.custom_stats:
             self._write_line(f"{format_banner('CUSTOM STATS:', self._output.width)}")
             for line in custom_lines(event.custom, self._output.safe):

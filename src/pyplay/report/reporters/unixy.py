@@ -9,7 +9,7 @@ from pyplay.report.display_options import OutputOptions
 from pyplay.report.dump import dump
 from pyplay.report.events import CENSORED_ITEM
 from pyplay.report.failures import FailureFormatter
-from pyplay.report.recap import recap_line
+from pyplay.report.recap import interrupted_line, recap_line
 from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.report.shown import clean, is_verbose
 
@@ -93,6 +93,8 @@ class UnixyReporter(QuietReporter):
         self.output.line("\n- Play recap -")
         for host in sorted(stats):
             self.output.line(f"  {recap_line(host, stats[host], self.output)}")
+        for task in event.interrupted:
+            self.output.line(f"  {interrupted_line(task, self.output)}")
 
 
 def _state_and_colour(result: TaskResult) -> tuple[str, str]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Literal, Protocol
 
 from pyplay.startup.dataclass import dataclass
 
@@ -33,12 +33,28 @@ class Notice:
 class WorkerLost:
     """A worker died and was replaced. `hosts` holds the (host, task id) pairs that will get no result.
 
-    `reason` tells the user how the process ended. The worker's connections and running modules are gone. The next
-    task for its hosts goes to the new worker.
+    `reason` tells the user how the process ended. The worker's connections are gone, and its modules run to their
+    end unobserved. The next task for its hosts goes to the new worker.
     """
 
     hosts: tuple[tuple[str, int], ...]
     reason: str
+
+
+StopState = Literal["cancelled", "still running", "may still be running", "finished"]
+
+
+@dataclass(frozen=True, slots=True)
+class StoppedTask:
+    """What became of a task whose result the engine had not received when the run was interrupted.
+
+    `changed` says whether the task, or one of its loop items, is known to have changed something.
+    """
+
+    host: str
+    task_id: int
+    state: StopState
+    changed: bool = False
 
 
 class Executor(Protocol):
@@ -79,10 +95,10 @@ class Executor(Protocol):
         """Close the host's connections in every worker. The next task reopens them."""
         ...
 
-    def cancel(self) -> None:
-        """Cancel all running tasks. Each still gets a failed result, unless `close` is called first."""
+    def cancel(self) -> Sequence[StoppedTask]:
+        """Cancel all running tasks, and return what became of them. They get no result; only `close` may follow."""
         ...
 
     def close(self) -> None:
-        """Stop the workers, and close their connections."""
+        """Stop the workers, and close their connections. Commands that were not cancelled run to their end."""
         ...

@@ -9,6 +9,9 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, cast
 
+from pyplay.startup.dataclass import replace
+from pyplay.workers.hosts.open_calls import OpenCalls
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
@@ -38,6 +41,7 @@ class HostAccess:
         self._verbosity = verbosity
         self._search, self._settings, self._prompter, self._warn = search, settings, prompter, warn
         self.job_facts: dict[str, FactRule] = {}
+        self.calls = OpenCalls()
         self._builder: ModuleBuilder | None = None
         self._connections: Connections | None = None
 
@@ -99,6 +103,7 @@ async def start_runner(connection: Connection, destination: Destination, *, shar
     Raises BecomeError, RunnerError, HostUnreachable.
     """
     from pyplay.shipping.client import RunnerClient  # noqa: PLC0415  # imported on first use
+    from pyplay.shipping.session import LIMITS  # noqa: PLC0415
 
     options, client = destination.connection, RunnerClient
     if options.plugin is not None and not cast("CommandConnection", connection).keeps_processes(destination.become):
@@ -113,4 +118,5 @@ async def start_runner(connection: Connection, destination: Destination, *, shar
         address=options.address,
         candidates=destination.candidates,
         share=share,
+        limits=replace(LIMITS, patience=getattr(connection, "patience", LIMITS.patience)),  # only SSH has a setting
     )

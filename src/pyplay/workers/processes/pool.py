@@ -6,16 +6,17 @@ helper process, the *zygote*. Each worker communicates with the controller over 
 
 from __future__ import annotations
 
-import os
 import selectors
 import time
 from collections import deque
+from contextlib import suppress
 from dataclasses import field
 from typing import TYPE_CHECKING
 
 from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.workers.contract.executor import Notice, Progress, WorkerLost
+from pyplay.startup.portable import usable_cpus
+from pyplay.workers.contract.executor import Notice, Progress, StoppedTask, WorkerLost
 from pyplay.workers.contract.messages import ItemResult, JobReport, Round, TaskResult
 from pyplay.workers.contract.terminal import Aborted, ControllerTerminal
 from pyplay.workers.processes.frames import FrameReader, frame
@@ -30,6 +31,7 @@ from pyplay.workers.processes.wire import (
     Reset,
     RunRound,
     Secrets,
+    Stopped,
 )
 
 if TYPE_CHECKING:
@@ -47,6 +49,7 @@ Answer = ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress
 
 _READ_SIZE = 1 << 18
 _CLOSE_SECONDS = 40.0  # modules get 30 s to end
+_CANCEL_SECONDS = 30.0  # for a busy worker to report what it has cancelled
 
 
 @dataclass(slots=True)
@@ -54,7 +57,15 @@ class _Worker:
     handle: WorkerHandle
     reader: FrameReader = field(default_factory=FrameReader)
     bug: str = ""  # the worker's crash message
-    running: dict[tuple[str, int], None] = field(default_factory=dict[tuple[str, int], None])
+    # by host and task id, whether a loop item has changed something
+    running: dict[tuple[str, int], bool] = field(default_factory=dict[tuple[str, int], bool])
+    stopped: Sequence[StoppedTask] | None = None  # its answer to CancelAll
+
+    def stopped_tasks(self) -> Iterable[StoppedTask]:
+        """Return what became of the worker's tasks after CancelAll, including those that it has said nothing about."""
+        tasks = {key: StoppedTask(*key, "may still be running") for key in self.running}
+        tasks |= {(task.host, task.task_id): task for task in self.stopped or ()}
+        return [replace(task, changed=task.changed or self.running.get(key, False)) for key, task in tasks.items()]
 
 
 class WorkerPool:
@@ -75,7 +86,7 @@ class WorkerPool:
         terminal: Terminal | None = None,
     ) -> None:
         self._shared, self._codec, self._secrets = shared_tasks, shared_tasks.codec, secrets
-        self._size = max(1, size or len(os.sched_getaffinity(0)))
+        self._size = max(1, size or usable_cpus())
         self._terminal = terminal or ControllerTerminal()
         self._selector = selectors.DefaultSelector()
         self._workers: list[_Worker] = []
@@ -113,7 +124,7 @@ class WorkerPool:
         for index, hosts in hosts_by_worker.items():
             worker = self._worker(index)  # forking here lets one worker start its hosts while the next is forked
             for host in hosts:
-                worker.running[host, work.task_id] = None
+                worker.running[host, work.task_id] = False
             worker_round = work if len(hosts) == len(work.hosts) else replace(work, hosts=tuple(hosts))
             self._send(worker, self._encode(RunRound(worker_round)))
 
@@ -133,7 +144,8 @@ class WorkerPool:
             remaining = None if deadline is None else max(0.0, deadline - time.monotonic())
             ready = self._selector.select(remaining)
             for key, _ in ready:
-                self._read(key.data)
+                if not self._read(key.data):
+                    self._replace_dead_worker(key.data)
             if not ready and deadline is not None:
                 break
         answers, self._pending = self._pending, []
@@ -154,11 +166,21 @@ class WorkerPool:
         for worker in self._workers:
             self._send(worker, message)
 
-    def cancel(self) -> None:
-        """Cancel the running tasks on every host."""
+    def cancel(self) -> Sequence[StoppedTask]:
+        """Cancel the running tasks on every host, and return what became of them. Ctrl-C ends the wait for that."""
         message = self._encode(CancelAll())
         for worker in self._workers:
             self._send(worker, message)
+        deadline = time.monotonic() + _CANCEL_SECONDS
+        with suppress(KeyboardInterrupt):
+            while any(worker.stopped is None for worker in self._workers) and time.monotonic() < deadline:
+                for key, _ in self._selector.select(deadline - time.monotonic()):
+                    if not self._read(key.data):
+                        self._forget(key.data)
+                        key.data.stopped = key.data.stopped or ()
+        results = [answer for answer in self._pending if isinstance(answer, TaskResult)]
+        finished = [StoppedTask(result.host, result.task_id, "finished", result.changed) for result in results]
+        return [*finished, *(task for worker in self._workers for task in worker.stopped_tasks())]
 
     def close(self) -> None:
         """End the workers. They first stop pyplay's processes on the hosts, so that nothing is left behind."""
@@ -228,14 +250,13 @@ class WorkerPool:
         except OSError:
             return
 
-    def _read(self, worker: _Worker) -> None:
+    def _read(self, worker: _Worker) -> bool:
+        """Handle what the worker has sent. Return False if it has exited."""
         data = _receive(worker.handle.socket)
-        if not data:
-            self._replace_dead_worker(worker)
-            return
         for payload in worker.reader.feed(data):
             for message in self._codec.decode(payload):
                 self._handle_message(worker, message)
+        return bool(data)
 
     def _handle_message(self, worker: _Worker, message: Any) -> None:
         if isinstance(message, PromptRequest):
@@ -251,6 +272,11 @@ class WorkerPool:
             for text in message.texts:
                 self._secrets.add(text)
             return
+        if isinstance(message, Stopped):
+            worker.stopped = message.tasks
+            return
+        if isinstance(message, ItemResult) and message.result.get("changed") is True:
+            worker.running[message.host, message.task_id] = True
         if isinstance(message, TaskResult):
             worker.running.pop((message.host, message.task_id), None)
         self._take_answer(message)

@@ -11,6 +11,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from pyplay.playbook.model import Role, Task
+    from pyplay.workers.contract.executor import StoppedTask
     from pyplay.workers.contract.messages import Round
 
 
@@ -64,12 +65,19 @@ class Reset:
 
 @dataclass(frozen=True, slots=True)
 class CancelAll:
-    """Stop every running task."""
+    """Stop every running task, and answer with `Stopped`."""
+
+
+@dataclass(frozen=True, slots=True)
+class Stopped:
+    """Worker to controller: what became of the tasks that were running, or had been sent ahead."""
+
+    tasks: tuple[StoppedTask, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class CloseDown:
-    """Cancel running tasks, close every connection, and exit."""
+    """Close every connection, and exit."""
 
 
 @dataclass(frozen=True, slots=True)

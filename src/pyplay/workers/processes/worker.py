@@ -7,6 +7,7 @@ sends each result back as soon as it is ready.
 from __future__ import annotations
 
 import asyncio
+import os
 import signal
 import traceback
 from typing import TYPE_CHECKING, Any, Literal
@@ -20,6 +21,7 @@ from pyplay.workers.contract.messages import TaskResult
 from pyplay.workers.contract.values import author_failure
 from pyplay.workers.lookahead.entry import LookAhead
 from pyplay.workers.processes.assembly import assemble
+from pyplay.workers.processes.event_loop import SuspendableLoop
 from pyplay.workers.processes.frames import FrameReader
 from pyplay.workers.processes.outbox import Outbox
 from pyplay.workers.processes.wire import (
@@ -32,13 +34,15 @@ from pyplay.workers.processes.wire import (
     Release,
     Reset,
     RunRound,
+    Stopped,
 )
 
 if TYPE_CHECKING:
     import socket
-    from collections.abc import Callable, Coroutine
+    from collections.abc import Awaitable, Callable, Coroutine, Sequence
 
     from pyplay.playbook.model import Task
+    from pyplay.workers.contract.executor import StoppedTask
     from pyplay.workers.contract.messages import Round
     from pyplay.workers.hosts.access import HostAccess
     from pyplay.workers.processes.inherited import WorkerSetup
@@ -51,7 +55,8 @@ _BUG_EXIT_STATUS = 70
 def run_worker(channel: socket.socket, setup: WorkerSetup) -> None:
     """Run a worker until the controller closes it or exits. `channel` is the worker's end of the socket."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
-    asyncio.run(_work(channel, setup))
+    with asyncio.Runner(loop_factory=SuspendableLoop) as runner:
+        runner.run(_work(channel, setup))
 
 
 async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
@@ -60,6 +65,10 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
     prompter = RemotePrompter(outbox.put, interactive=setup.interactive)
     context, access = assemble(setup, outbox.put, prompter)
     worker = Worker(setup, context, access, outbox, prompter)
+    loop = asyncio.get_running_loop()
+    for number in (signal.SIGTERM, signal.SIGHUP):  # a supervisor or a closing terminal signals the whole process group
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, lambda caught, _: loop.call_soon_threadsafe(worker.terminate, caught))
     frames = FrameReader()
     try:
         with context.evaluator.watching():
@@ -150,6 +159,7 @@ class Worker:
         self._setup, self._context, self._access = setup, context, access
         self._outbox, self._prompter = outbox, prompter
         self._running: dict[asyncio.Task[None], tuple[str, int] | None] = {}
+        self._interruption: asyncio.Task[None] | None = None
         self._look_ahead = LookAhead(context, setup.shared_tasks.tasks, setup.mode)
 
     async def take(self, message: Any) -> bool:
@@ -165,7 +175,7 @@ class Worker:
             case Reset(host):
                 self._spawn(self._access.reset(host))
             case CancelAll():
-                self._cancel()
+                await self._interrupt()
             case PromptAnswer():
                 self._prompter.answer(message)
             case CloseDown():
@@ -175,11 +185,38 @@ class Worker:
         return True
 
     async def close(self) -> None:
-        """Cancel running tasks and close every connection."""
+        """Close every connection. Commands that have started on a host run to their end, unless they were cancelled."""
+        if self._interruption is not None:
+            await self._interruption
         running = list(self._running)
+        self._access.calls.detach()
         self._cancel()
         await asyncio.gather(*running, return_exceptions=True)
         await self._access.close()
+
+    def terminate(self, number: int) -> None:
+        """Cancel the running commands and close every connection, then die by the signal `number`."""
+
+        async def die() -> None:
+            await self._interrupt()
+            await self._access.close()
+            await asyncio.sleep(0)  # lets the outbox send
+            signal.signal(number, signal.SIG_DFL)
+            os.kill(os.getpid(), number)
+
+        self._spawn(die())
+
+    def _interrupt(self) -> asyncio.Task[None]:
+        """Cancel the running commands, once. The returned task tells the controller what became of them."""
+
+        async def report(stopped: Awaitable[Sequence[StoppedTask]]) -> None:
+            self._outbox.put(Stopped(tuple(await stopped)))
+
+        if self._interruption is None:
+            stopped = self._access.calls.interrupt([key for key in self._running.values() if key is not None])
+            self._cancel()
+            self._interruption = asyncio.create_task(report(stopped))
+        return self._interruption
 
     async def _begin(self, work: Round) -> None:
         self._setup.follow(work.position)
@@ -188,6 +225,8 @@ class Worker:
         for host in work.hosts:
             if self._context.evaluator.is_overdue:
                 await self._context.evaluator.give_way()
+            if self._interruption is not None:
+                return
             if self._setup.progress:
                 self._outbox.put(Progress(host, task.id))
             if (result := self._look_ahead.try_run_now(work, host)) is not None:
@@ -214,7 +253,7 @@ class Worker:
         running.add_done_callback(self._on_done)
 
     def _on_done(self, ended: asyncio.Task[None]) -> None:
-        """Clean up after a finished coroutine. If it was a host's task and was cancelled, send a failed result.
+        """Clean up after a finished coroutine. A host's task that was cancelled gets a failed result, or `Stopped`.
 
         An exception from the coroutine is a bug. The worker then exits, and the controller reports the lost tasks and
         the path of the crash report.
@@ -224,7 +263,7 @@ class Worker:
             error = ended.exception()
             if error is not None and not isinstance(error, SystemExit):
                 self._spawn(exit_after_bug(self._outbox, error, self._context.options.verbosity))
-        elif answer_for is not None:
+        elif answer_for is not None and self._interruption is None:
             host, task_id = answer_for
             stopped = outcome.failure("Task failed: stopped by the controller")
             self._outbox.put(TaskResult(host=host, task_id=task_id, result=stopped, failed=True))

@@ -60,6 +60,7 @@ if TYPE_CHECKING:
     from pyplay.source.collections import ResolvedPlugin
     from pyplay.workers.hosts.connection_options import Destination
     from pyplay.workers.hosts.connections import Connections
+    from pyplay.workers.hosts.open_calls import OpenCalls
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import RemoteRequest, TaskContext
 
@@ -80,6 +81,11 @@ class HostServices(Protocol):
     @property
     def connections(self) -> Connections:
         """The connections and Runners."""
+        ...
+
+    @property
+    def calls(self) -> OpenCalls:
+        """The calls and commands that are under way."""
         ...
 
     @property
@@ -154,6 +160,7 @@ class TaskRemote:
         job = background.job() if background is not None else None
         if job is not None:
             self._access.job_facts[job.jid] = self._fact_rule(name, module, args)
+            self._access.calls.note_job(self._request.owner, self._request.task.id)
         call = runner.prepare(
             module,
             module_args,
@@ -166,7 +173,8 @@ class TaskRemote:
             allowance=self._context.allowance_of(self._request.owner),
         )
         try:
-            answer = await gate.call(runner, call)
+            with self._access.calls.tracking(self._request.owner, self._request.task.id, call.status):
+                answer = await gate.call(runner, call)
         except RunnerEnded as error:
             raise await self._diagnose_ended_runner(error, destination) from error
         result = await self._parse(answer)
@@ -316,11 +324,12 @@ class TaskRemote:
         try:
             process.write(stdin)
             process.write_eof()
-            out, error, status = await asyncio.gather(
+            output = asyncio.gather(
                 _read_all(process.read, started.rest),
                 _read_all(process.read_error, started.errors),
                 process.wait(),
             )
+            out, error, status = await self._access.calls.command(self._request.owner, self._request.task.id, output)
         finally:
             process.close()
         return self._raw_result(status, out, _after_marker(error, marker), destination)

@@ -1,0 +1,52 @@
+"""How far a module call has come, which is what a run can say about it after an interrupt."""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+from typing import TYPE_CHECKING, Protocol
+
+from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    import asyncio
+
+    from pyplay.shipping.result import CallResult
+
+
+class CallState(Enum):
+    """What is known about a call."""
+
+    NOT_STARTED = auto()
+    SENT = auto()  # nothing has been heard of it since
+    RUNNING = auto()  # the host has been told to cancel it, and it goes on
+    CANCELLED = auto()
+    FINISHED = auto()
+
+
+class Stoppable(Protocol):
+    """The two ways to leave a `session.RunnerSession` while it has calls."""
+
+    def interrupt(self) -> asyncio.Event:
+        """Cancel the calls. The event is set once their statuses are final."""
+        ...
+
+    def detach(self) -> None:
+        """Let the running calls run to their end, and start no other."""
+        ...
+
+
+@dataclass(slots=True)
+class CallStatus:
+    """The status of one call. The `session` that sends the call keeps it up to date."""
+
+    state: CallState = CallState.NOT_STARTED
+    session: Stoppable | None = None
+    result: CallResult | None = None
+
+
+def with_running_command(error: HostUnreachable) -> HostUnreachable:
+    """Return the error for a connection that was lost during a command, which does not stop the command."""
+    extended = HostUnreachable(error.host, error.address, f"{error.reason}; the command may still be running there")
+    extended.__cause__ = error
+    return extended

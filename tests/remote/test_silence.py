@@ -1,0 +1,121 @@
+"""What a Runner does when its controller falls silent, goes away or cancels."""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+from contextlib import asynccontextmanager
+from typing import TYPE_CHECKING
+
+import pytest
+from hosts import builder, drive, local_options, until, write_module
+from waiting import shell_wait
+
+from pyplay.connection.open import Connector
+from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.shipping.call_status import CallState
+from pyplay.shipping.client import RunnerClient
+from pyplay.shipping.result import parse_result
+from pyplay.shipping.session import LanePlace, SessionLimits
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+HEAD, AHEAD = LanePlace(1, 1), LanePlace(1, 2, [])
+
+
+@asynccontextmanager
+async def started(**limits):
+    connector = Connector()
+    connection = await connector.open(local_options())
+    client = await RunnerClient.start(connection, None, sys.executable, limits=SessionLimits(**limits))
+    try:
+        yield client, await client.session()
+    finally:
+        await client.close()
+        await connector.close()
+
+
+def shell(client: RunnerClient, folder: Path, line: str):
+    """Return a call whose output goes straight to the Runner."""
+    write_module(folder, "line.py", f"import os\nos.chdir({str(folder)!r})\nos.system({line!r})\nprint('{{}}')\n")
+    return client.prepare(builder(folder).build("line"), {})
+
+
+async def start_lane(client, session, folder: Path, line: str):
+    """Start `line`, with a call sent ahead that would make the file `ahead`. Return the calls and their answers."""
+    calls = [shell(client, folder, line), shell(client, folder, "touch ahead")]
+    answers = asyncio.gather(session.send(calls[0], HEAD), session.send(calls[1], AHEAD), return_exceptions=True)
+    assert await until((folder / "began").exists, 30)
+    return calls, answers
+
+
+@pytest.mark.parametrize("how", ["closed", "given up"])
+def test_a_command_outlives_its_controller_and_nothing_follows_it(tmp_path: Path, how: str) -> None:
+    line = f"touch began; {shell_wait('go')}; head -c 9000000 /dev/zero && touch ended"
+
+    async def go() -> None:
+        async with started() as (client, session):
+            _, answers = await start_lane(client, session, tmp_path, line)
+            if how == "closed":
+                session.detach()
+            else:
+                session._abandon(HostUnreachable("h", "h", "silent"))
+            (tmp_path / "go").touch()
+            assert await session._process.wait() in (0, -1)  # the shell in front of the Runner may get SIGHUP
+            assert await until((tmp_path / "ended").exists, 30)
+            assert isinstance((await answers)[0], HostUnreachable)
+
+    drive(go())
+    assert not (tmp_path / "ahead").exists()
+
+
+def test_a_silent_controller_finds_the_result_and_a_new_runner(tmp_path: Path) -> None:
+    async def go() -> None:
+        async with started(heartbeat=1) as (client, session):
+            session._timer.cancel()
+            answer = await session.send(shell(client, tmp_path, "sleep 1.2; touch ended"))  # outlasts the heartbeat
+            assert (parse_result(answer).get("failed"), (tmp_path / "ended").exists()) == (None, True)
+            assert await session._process.wait() == 0
+            assert parse_result(await client.call(builder().build("ping"), {}))["ping"] == "pong"
+
+    drive(go())
+
+
+@pytest.mark.parametrize("answers", [True, False])
+def test_a_call_sent_ahead_needs_a_sign_of_life(tmp_path: Path, *, answers: bool) -> None:
+    async def go() -> None:
+        async with started(heartbeat=3) as (client, session):
+            await client.call(builder().build("ping"), {})
+            session._timer.cancel()
+            _, results = await start_lane(client, session, tmp_path, "touch began; sleep 1.2")
+            if not answers:
+                session._write = lambda _data: None
+            await results
+
+    drive(go())
+    assert (tmp_path / "ahead").exists() == answers
+
+
+@pytest.mark.parametrize(
+    ("trap", "finish", "state"),
+    [(":", False, CallState.CANCELLED), ("trap '' TERM", False, CallState.RUNNING), (":", True, CallState.RUNNING)],
+    ids=["obeys", "a child ignores SIGTERM", "must finish"],
+)
+def test_an_interrupt_learns_what_became_of_each_call(tmp_path: Path, trap: str, state, *, finish: bool) -> None:
+    async def go() -> None:
+        async with started() as (client, session):
+            first = shell(client, tmp_path, f"{trap}; touch began; {shell_wait('go')}; touch ended")
+            first, second = replace(first, module=replace(first.module, finish=finish)), shell(client, tmp_path, ":")
+            answers = asyncio.gather(session.send(first, HEAD), session.send(second, AHEAD), return_exceptions=True)
+            assert await until((tmp_path / "began").exists, 30)
+            stopped = session.interrupt()
+            assert await until(lambda: (first.status.state, second.status.state) == (state, CallState.NOT_STARTED), 30)
+            (tmp_path / "go").touch()
+            await stopped.wait()
+            await session.close()
+            await answers
+
+    drive(go())
+    assert (tmp_path / "ended").exists() == (state is CallState.RUNNING)
