@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.text import Computed, Trusted, mark_trusted, origin_of
+from pyplay.templating.omit import OMIT
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -18,13 +20,15 @@ def ask(
 ) -> Any:
     """Ask one prompt and return the answer. Without a terminal, or if the answer is empty, return the default.
 
+    The result is None if there is neither an answer nor a default. An empty line is an answer, but not a password.
+
     The function `encrypt` hashes an answer, using the prompt's options `encrypt`, `salt` and `salt_size`. A typed
     answer may hold templates unless the prompt is `unsafe`. A default is not rendered a second time, because it may
     have read a host's text.
     """
     options = {key: renderer.value(value) for key, value in prompt.items()}
     value = _answer(options, terminal)
-    if value is None:
+    if value is None or value is OMIT or (value == "" and options.get("encrypt") and "default" not in options):
         return None
     if options.get("encrypt"):
         return encrypt(str(value), options)
@@ -49,4 +53,16 @@ def _answer(options: Mapping[str, Any], terminal: Terminal) -> Any:
         if options.get("confirm") and answer != terminal.ask(f"confirm {question}", echo=echo):
             terminal.show("the two entries do not match; please try again")
             continue
-        return answer or default
+        return answer if answer or default is None else default
+
+
+def unanswered_warning(prompt: Mapping[str, Any]) -> Diagnostic:
+    """Return the warning for a prompt that got no answer and has no default."""
+    name = prompt["name"]
+    return Diagnostic(
+        "unanswered-prompt",
+        f"the prompt for '{name}' was not answered and has no default, so it sets no variable",
+        origin_of(name),
+        severity=Severity.WARNING,
+        help=f"pass -e {name}=VALUE, or give the prompt a `default`",
+    )
