@@ -197,7 +197,10 @@ class PlayRun:
                 self.context.reporter.prompted(prompt)
                 ask = partial(prompts.ask, prompt, self.context.terminal, renderer, self.context.encrypt)
                 kind = outside.PASSWORD if is_credential(name) else "prompt"
-                values[name] = outside.answer((kind, self.play.address, name), ask)
+                if (answer := outside.answer((kind, self.play.address, name), ask)) is None:
+                    self.context.reporter.warn(prompts.unanswered_warning(prompt))
+                else:
+                    values[name] = answer
         if values:
             self.context.recorder.write("", "prompts", values)
 
