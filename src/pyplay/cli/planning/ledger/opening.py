@@ -6,6 +6,7 @@ A *workspace* is an independent namespace in the ledger. A *stack* groups the re
 from __future__ import annotations
 
 import os
+import shlex
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
@@ -128,7 +129,7 @@ def check_stack(session: Session, ledger: Ledger, stack: str, project: str) -> N
     if session.settings.ledger_url and not (session.args.stack or session.settings.stack):
         hint = (
             "if they are different projects, choose another name with --stack or use another --workspace; "
-            f"if they are the same project, apply once with --stack {stack}"
+            f"if they are the same project, apply once with --stack {shlex.quote(stack)}"
         )
         check_project(ledger, stack, project, hint)
 
