@@ -1,13 +1,13 @@
 from __future__ import annotations
 
 import os
-import subprocess
 import sys
 from dataclasses import dataclass
 from pathlib import Path
 from textwrap import dedent
 
 import pytest
+from starts import PYPLAY, run_command
 
 from pyplay.cli.commands.links import make_links
 
@@ -40,7 +40,7 @@ class CommandLine:
 
     def __call__(self, *words: str, stdin: str | None = "", **environ: str) -> Done:
         """Run `pyplay` with `words`; `environ` adds environment variables."""
-        return self._run([sys.executable, "-m", "pyplay", *words], stdin, environ)
+        return self._run([*PYPLAY, *words], stdin, environ)
 
     def called(self, name: str, *words: str, stdin: str | None = "", **environ: str) -> Done:
         """Run `pyplay` through a link called `name` in the directory `bin`, which is first on the PATH."""
@@ -49,10 +49,7 @@ class CommandLine:
         return self._run([str(self.root / "bin" / name), *words], stdin, {"PATH": path, **environ})
 
     def _run(self, argv: list[str], stdin: str | None, environ: dict[str, str]) -> Done:
-        done = subprocess.run(
-            argv, cwd=self.root, env={**self.environ, **environ},
-            input=stdin, capture_output=True, text=True, check=False, timeout=120,
-        )  # fmt: skip
+        done = run_command(argv, cwd=self.root, env={**self.environ, **environ}, stdin=stdin)
         return Done(done.returncode, done.stdout, done.stderr)
 
     def play(self, tasks: str, *words: str, stdin: str | None = "", **environ: str) -> Done:

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
 from typing import TYPE_CHECKING
 
 import pytest
+from starts import run_command
 
 from pyplay.cli.running.extra_vars import parse_extra_vars
 
@@ -40,7 +40,7 @@ def test_late_errors(tmp_path: Path, play: str, other: str, code: int, said: str
     (tmp_path / "site.yml").write_text(play)
     (tmp_path / "other.yml").write_text(other)
     command = [sys.executable, "-m", "pyplay", "-i", "localhost,", "-c", "local", "site.yml"]
-    run = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=60, check=False)
+    run = run_command(command, cwd=tmp_path)
     assert run.returncode == code, run.stdout + run.stderr
     assert said in run.stdout + run.stderr
 

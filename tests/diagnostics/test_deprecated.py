@@ -5,11 +5,11 @@ from __future__ import annotations
 import functools
 import os
 import re
-import subprocess
 import sys
 from typing import TYPE_CHECKING, NamedTuple
 
 import pytest
+from starts import run_command
 
 from pyplay.diagnostics.deprecated import (
     ADHOC_OPTIONS,
@@ -139,7 +139,7 @@ def run(command: list[str], directory: Path, files: dict[str, str], **environmen
         path.write_text(text)
     clean = {k: v for k, v in os.environ.items() if not k.startswith(("ANSIBLE_", "PYPLAY_"))}
     clean |= {"HOME": str(directory), "ANSIBLE_NOCOLOR": "1", "ANSIBLE_PYTHON_INTERPRETER": sys.executable}
-    found = subprocess.run(command, cwd=directory, env=clean | environment, capture_output=True, text=True, check=False)
+    found = run_command(command, cwd=directory, env=clean | environment)
     assert found.returncode == 0, found.stderr + found.stdout
     return found.stderr
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import subprocess
 import sys
 import urllib.error
 import urllib.request
@@ -11,6 +10,7 @@ import zipfile
 from typing import TYPE_CHECKING
 
 import pytest
+from starts import run_command
 from tls_sites import NGINX, served, served_by_nginx
 
 from pyplay.content.errors import ContentError
@@ -21,6 +21,7 @@ from pyplay.mirror.layout import MirrorLayout, find_zips, verified_archives
 
 if TYPE_CHECKING:
     import ssl
+    import subprocess
     from collections.abc import Iterator
     from pathlib import Path
 
@@ -302,9 +303,7 @@ def test_the_commands_build_list_and_verify(tmp_path: Path) -> None:
     provider(tmp_path / "a")
 
     def run(*words: str | Path) -> subprocess.CompletedProcess[str]:
-        return subprocess.run(
-            [sys.executable, "-m", "pyplay", "mirror", *words], capture_output=True, text=True, timeout=60, check=False
-        )
+        return run_command([sys.executable, "-m", "pyplay", "mirror", *words])
 
     made = run("build", tmp_path / "m", "--from", tmp_path / "a")
     assert (made.returncode, f'include "{tmp_path}/m/.nginx.conf";' in made.stdout) == (0, True), made.stderr

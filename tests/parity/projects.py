@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 import os
 import re
-import subprocess
 import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
 from outcome import Outcome, parse
+from starts import run_command
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -45,10 +45,7 @@ def run(command: list[str], files: Mapping[str, Any], directory: Path, arguments
         "ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3" if Path("/usr/bin/python3").exists() else sys.executable,
         "LC_ALL": "C.UTF-8",
     }
-    done = subprocess.run(
-        [*command, "-i", "inventory.ini", *arguments, "site.yml"],
-        cwd=directory, env=environment, capture_output=True, text=True, timeout=300, check=False, stdin=subprocess.DEVNULL,
-    )  # fmt: skip
+    done = run_command([*command, "-i", "inventory.ini", *arguments, "site.yml"], cwd=directory, env=environment)
     assert "Traceback (most recent" not in done.stdout + done.stderr
     return parse(done.returncode, done.stdout.replace(str(directory), "@"))
 

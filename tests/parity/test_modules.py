@@ -13,7 +13,6 @@ import contextlib
 import os
 import re
 import shutil
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
@@ -21,6 +20,7 @@ from pathlib import Path
 import pytest
 from hosts import LAB, LAB_DIR
 from module_cases import CASES, Case, differences, kinder, load, playbook, read, tasks_by_name, tree
+from starts import run_command
 from web import plain_web
 
 from pyplay.playbook.action_table import SHORT_NAMES
@@ -91,10 +91,7 @@ def run(command: list[str], case: Case, directory: Path, host: str, web: str) ->
             "ANSIBLE_SSH_CONTROL_PATH_DIR": sockets,
             "ANSIBLE_SSH_ARGS": "-o ControlMaster=auto -o ControlPersist=3s",
         }
-        done = subprocess.run(
-            [*command, "-i", "inventory.ini", "site.yml"],
-            cwd=directory, env=kept, capture_output=True, text=True, timeout=300, check=False, stdin=subprocess.DEVNULL,
-        )  # fmt: skip
+        done = run_command([*command, "-i", "inventory.ini", "site.yml"], cwd=directory, env=kept)
     output = done.stdout + done.stderr
     assert "Traceback (most recent" not in output, output
     assert done.returncode == 0, output

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import os
 import re
-import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+from starts import run_command
 
 ORACLE = os.environ.get("PYPLAY_ORACLE")
 
@@ -74,10 +74,7 @@ def lines(command: list[str], directory: Path, settings: dict[str, str], options
     environment["ANSIBLE_PYTHON_INTERPRETER"] = (
         "/usr/bin/python3" if Path("/usr/bin/python3").exists() else sys.executable
     )
-    done = subprocess.run(
-        [*command, "-i", "h1,", "-c", "local", *options, "site.yml"],
-        cwd=directory, env=environment, capture_output=True, text=True, timeout=120, check=False, stdin=subprocess.DEVNULL,
-    )  # fmt: skip
+    done = run_command([*command, "-i", "h1,", "-c", "local", *options, "site.yml"], cwd=directory, env=environment)
     return list(told(done.stdout, oneline=settings.get("STDOUT_CALLBACK") == "oneline"))
 
 

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import os
 import shutil
-import subprocess
 import sys
 from pathlib import Path
 from typing import Any
@@ -17,6 +16,7 @@ from typing import Any
 import pytest
 from module_cases import kinder
 from outcome import Outcome, parse
+from starts import run_command
 
 CASES = Path(__file__).parent / "cases"
 INVENTORY = "a ansible_connection=local\nb ansible_connection=local\nc ansible_connection=local\n[pair]\na\nb\n"
@@ -44,10 +44,7 @@ def run(command: list[str], directory: Path, arguments: list[str]) -> Outcome:
         "ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3" if Path("/usr/bin/python3").exists() else sys.executable,
         "LC_ALL": "C.UTF-8",
     }
-    done = subprocess.run(
-        [*command, "-i", "inventory.ini", *arguments, "site.yml"],
-        cwd=directory, env=environment, capture_output=True, text=True, timeout=180, check=False, stdin=subprocess.DEVNULL,
-    )  # fmt: skip
+    done = run_command([*command, "-i", "inventory.ini", *arguments, "site.yml"], cwd=directory, env=environment)
     outcome = parse(done.returncode, done.stdout)
     outcome.tasks = [(name, entries) for name, entries in outcome.tasks if entries or not name.endswith("TASK meta")]
     assert "Traceback (most recent" not in done.stdout + done.stderr

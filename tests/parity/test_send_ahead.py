@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
+from starts import run_command
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -67,9 +68,7 @@ def run(case: Path, directory: Path, variables: str, *, ahead: bool) -> list[str
     told: list[str] = []
     for arguments in lines:
         command = [sys.executable, "-m", "pyplay", "-i", "inventory.ini", *arguments, "site.yml"]
-        done = subprocess.run(
-            command, cwd=directory, env=kept, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL
-        )
+        done = run_command(command, cwd=directory, env=kept)
         text = done.stdout + done.stderr + str(done.returncode)
         told.append(MADE.sub("", NUMBERS.sub("", TIMES.sub("", text.replace(str(directory), "@")))))
     return told

@@ -5,13 +5,13 @@ from __future__ import annotations
 import contextlib
 import os
 import shutil
-import subprocess
 import sys
 import tarfile
 from typing import TYPE_CHECKING
 
 from click.testing import CliRunner
 from galaxy_site import Galaxy
+from starts import run_command
 
 from pyplay.cli.commands import install, mirror
 from pyplay.content.errors import ContentError
@@ -43,9 +43,7 @@ class Project:
         # ansible-core prints the deprecation warnings of its own dependencies
         is_oracle = str(words[0]).startswith(os.environ.get("PYPLAY_ORACLE") or ())
         environ = self.environ | ({"PYTHONWARNINGS": "ignore"} if is_oracle else {})
-        done = subprocess.run(
-            words, cwd=self.root, env=environ, capture_output=True, text=True, check=False, timeout=120
-        )
+        done = run_command(words, cwd=self.root, env=environ)
         assert done.returncode == code, done.stdout + done.stderr
         assert "Traceback" not in done.stderr
         return done.stdout + done.stderr

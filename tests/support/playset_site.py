@@ -12,6 +12,7 @@ from textwrap import dedent
 from types import SimpleNamespace
 
 import yaml
+from starts import PYPLAY, run_command
 from web import Server, serving
 
 from pyplay.cli.playsets.project import Project
@@ -88,7 +89,7 @@ class Site:
 
     def start(self, line):
         return subprocess.Popen(
-            [sys.executable, "-m", "pyplay", *line.split()],
+            [*PYPLAY, *line.split()],
             cwd=self.root,
             env=self.environ,
             text=True,
@@ -98,9 +99,9 @@ class Site:
         )
 
     def run(self, line, code=0):
-        with self.start(line) as process:
-            output = process.communicate()[0]
-        assert process.returncode == code, output
+        done = run_command([*PYPLAY, *line.split()], cwd=self.root, env=self.environ)
+        output = done.stdout + done.stderr
+        assert done.returncode == code, output
         return output
 
     def status(self):

@@ -6,7 +6,6 @@ import contextlib
 import json
 import os
 import shutil
-import subprocess
 import sys
 from dataclasses import dataclass
 from pathlib import Path
@@ -15,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 import yaml
 from hosts import LAB, LAB_DIR, OLDEST_AND_NEWEST, lab_options, local_options
+from starts import run_command
 
 from pyplay.connection.open import Connector
 from pyplay.plan.model import Call
@@ -25,6 +25,7 @@ from pyplay.shipping.search import ModuleSearch
 from pyplay.workers.planning.examine import Finding, Terms, examine
 
 if TYPE_CHECKING:
+    import subprocess
     from collections.abc import AsyncIterator
 
 FOLDER = Path(__file__).parents[1] / "resources"
@@ -67,7 +68,7 @@ class Machine:
     def shell(self, script: str) -> str:
         whole = f"D={self.directory}\n{(FOLDER / 'prelude.sh').read_text()}\nmkdir -p $D; cd $D\n{script}"
         there = [str(LAB), "exec", HOST, "--"] if self.lab else []
-        done = subprocess.run([*there, "sh", "-c", whole], capture_output=True, text=True, check=False)
+        done = run_command([*there, "sh", "-c", whole])
         assert done.returncode == 0, done.stderr
         return done.stdout
 
@@ -150,7 +151,7 @@ class Project:
     def pyplay(self, *words: str, **variables: str) -> subprocess.CompletedProcess[str]:
         environment = {"PATH": os.environ["PATH"], "HOME": str(self.directory), "LC_ALL": "C.UTF-8"} | variables
         command = [sys.executable, "-m", "pyplay", *words]
-        return subprocess.run(command, cwd=self.directory, env=environment, capture_output=True, text=True, check=False)
+        return run_command(command, cwd=self.directory, env=environment)
 
     def plan(self) -> dict[str, Any]:
         """Save a plan as x.plan, and return its steps by the names of their tasks."""

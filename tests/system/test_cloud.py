@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
+from starts import run_command
 from waiting import wait_until
 
 if TYPE_CHECKING:
@@ -134,11 +135,11 @@ def test_machines_are_made_added_and_configured(
     (tmp_path / "given.json").write_text(json.dumps(given))
 
     def run() -> str:
-        done = subprocess.run(
+        done = run_command(
             [sys.executable, "-m", "pyplay", "-i", "inventory.ini", "-e", "@given.json", "site.yml"],
-            cwd=tmp_path, capture_output=True, text=True, check=False, timeout=120, stdin=subprocess.DEVNULL,
+            cwd=tmp_path,
             env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "HOME": str(tmp_path)},
-        )  # fmt: skip
+        )
         assert done.returncode == 0, done.stdout + done.stderr
         assert "top-secret" not in done.stdout + done.stderr
         return done.stdout

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import subprocess
 import sys
 from typing import TYPE_CHECKING
 
 import pytest
+from starts import run_command
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -29,7 +29,7 @@ def log_of(directory: Path, playbook: str, forks: int) -> list[str]:
     (directory / "site.yml").write_text(playbook)
     (directory / "hosts.ini").write_text(HOSTS)
     command = [sys.executable, "-m", "pyplay", "-f", str(forks), "-i", "hosts.ini", "site.yml"]
-    done = subprocess.run(command, cwd=directory, capture_output=True, text=True, check=False)
+    done = run_command(command, cwd=directory)
     assert done.returncode == 0, done.stdout + done.stderr
     return (directory / "log").read_text().splitlines()
 

@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from starts import run_command
 
 ROOT = Path(__file__).parents[2]
 SUDO = """#!/bin/sh
@@ -38,7 +39,7 @@ def test_nothing_of_standard_error_is_lost(tmp_path: Path, connection: str, word
         assert hosts.stdout is not None
         assert hosts.stdout.readline().strip() == "ready"
         play = [sys.executable, "-m", "pyplay", "-i", "inventory.ini", "-c", connection, *words, "site.yml"]
-        done = subprocess.run(play, cwd=tmp_path, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
+        done = run_command(play, cwd=tmp_path)
         assert hosts.stdin is not None
         hosts.stdin.close()
     assert done.returncode == 0, done.stdout + done.stderr

@@ -7,6 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+from starts import run_command
+
 ROOT = Path(__file__).parents[2]
 
 SHUTDOWN = """#!/bin/sh
@@ -50,11 +52,11 @@ def test_each_option_of_reboot(tmp_path: Path) -> None:
     assert hosts.stdout is not None
     try:
         assert hosts.stdout.readline().strip() == "ready"
-        done = subprocess.run(
+        done = run_command(
             [sys.executable, "-m", "pyplay", "-i", "hosts/inventory.ini", "site.yml"],
-            cwd=tmp_path, capture_output=True, text=True, check=False, timeout=120, stdin=subprocess.DEVNULL,
+            cwd=tmp_path,
             env={**os.environ, "HOME": str(tmp_path)},
-        )  # fmt: skip
+        )
     finally:
         hosts.stdin.close()
         hosts.wait(10)

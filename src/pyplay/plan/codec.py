@@ -161,7 +161,7 @@ def _as_builtin(value: Any) -> Any:
     """Convert an instance of a subclass to its built-in base type. Raises TypeError."""
     kind: type = value.__class__
     bases: Any = ((str, _text), (Mapping, dict), (list, list), (tuple, tuple), (int, int), (float, float))
-    is_untagged_record = kind.__module__.startswith("pyplay.") and (issubclass(kind, Enum) or hasattr(kind, "_fields"))
+    is_untagged_record = kind.__module__.startswith("pyplay.") and (hasattr(kind, "_fields") or issubclass(kind, Enum))
     for base, convert in bases:
         if issubclass(kind, base) and not is_untagged_record:
             return convert(value)

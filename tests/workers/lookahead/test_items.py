@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from bench import Bench
 from hosts import SharedDiskConnector, builder, call_in_lane, drive, runner
+from starts import run_command
 from waiting import shell_wait, wait_for_age
 
 from pyplay.diagnostics.errors import RunnerEnded
@@ -108,7 +109,7 @@ def play(inventory: str, work: Path) -> str:
     path = work.parent / "site.yml"
     path.write_text(PLAYBOOK)
     command = [sys.executable, "-m", "pyplay", "-i", inventory, "-e", f"work={work}", str(path)]
-    done = subprocess.run(command, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
+    done = run_command(command)
     assert done.returncode in (0, 2), done.stdout + done.stderr
     return done.stdout
 
