@@ -6,40 +6,57 @@ VENV ?= .venv
 BIN = $(VENV)/bin
 DEMO = .demo
 PYTEST = $(BIN)/python -m pytest
-OF_LAB = -o cache_dir=.pytest_cache/lab
-UNIT_TESTS = $(addprefix tests/,diagnostics engine inventory playbook report source templating variables workers/task \
-	workers/processes/test_send_inputs.py workers/processes/test_pool.py)
+# what ansible-core runs on, as the other side of the parity tests: Python 3.12 or newer
+ORACLE_PYTHON ?= $(PYTHON)
+ORACLE = .venvs/oracle
+LAB_DIR ?= /var/tmp/lab
+PURE_TESTS = $(addprefix tests/,diagnostics engine graph inventory plan playbook source variables test_layers.py)
 TIER = and not slow
-AGAIN = --last-failed --last-failed-no-failures none
+PLAIN = not lab and not parity $(TIER)
+PARALLEL = -n auto --dist worksteal
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: demo test test-all lint unit plain-start bench bench-full wheel clean
+.PHONY: demo quick test test-parity test-hosts test-all lint pure coverage bench bench-scaling bench-full wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
 
-test: lint unit plain-start
+quick: $(VENV)/.installed-dev
+	$(MAKE) -j2 lint pure
 
-# Also the long sweeps, and every comparison with ansible-core.
-test-all:
-	$(MAKE) test TIER=
+pure: $(VENV)/.installed-dev
+	$(PYTEST) -q -m '$(PLAIN)' $(PURE_TESTS)
 
 lint: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/pyright --pythonpath $(BIN)/python
+	$(BIN)/python .ci/pyright-hosts
 
-unit: $(VENV)/.installed-dev
-	# Tests of real hosts run one after another, since some cut off or kill hosts that others need; the rest beside them,
-	# on all cores. What fails so, on a busy machine, must pass alone.
-	@$(PYTEST) -m 'lab $(TIER)' $(OF_LAB) > $(VENV)/lab.log 2>&1 & lab=$$!; \
-	$(PYTEST) -m 'not lab $(TIER)' -n auto --dist worksteal; others=$$?; wait $$lab; lab=$$?; cat $(VENV)/lab.log; \
-	{ [ $$lab = 0 ] || $(PYTEST) -m 'lab $(TIER)' $(OF_LAB) $(AGAIN); } && { [ $$others = 0 ] || $(PYTEST) -m 'not lab $(TIER)' $(AGAIN); }
+test: lint
+	$(PYTEST) -m '$(PLAIN)' $(PARALLEL)
 
-plain-start: $(VENV)/.installed-dev
-	# The unit tests once more, without the start-up tricks.
-	PYPLAY_PLAIN_START=all $(PYTEST) -q -m 'not lab and not parity $(TIER)' -n auto -p no:cacheprovider $(UNIT_TESTS)
+test-parity: $(VENV)/.installed-dev $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
+	PYPLAY_ORACLE=$(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin) $(PYTEST) -m 'parity and not lab $(TIER)' $(PARALLEL)
+
+# One test at a time, since some cut off or kill hosts that others need.
+test-hosts: $(VENV)/.installed-dev
+	LAB_DIR=$(LAB_DIR) FLEET=$(if $(TIER),,60) lab/with-hosts $(PYTEST) -m 'lab $(TIER)'
+
+# Also the long sweeps, and every comparison with ansible-core.
+test-all: $(if $(PYPLAY_ORACLE),,$(ORACLE)/.installed)
+	PYPLAY_ORACLE=$(or $(PYPLAY_ORACLE),$(CURDIR)/$(ORACLE)/bin) $(MAKE) test test-parity test-hosts TIER=
+
+coverage: $(VENV)/.installed-dev
+	$(BIN)/coverage erase
+	$(BIN)/coverage run -m pytest -q -m '$(PLAIN)' $(PARALLEL) $(TESTS)
+	$(BIN)/coverage combine -q
+	$(BIN)/coverage html -q
+	$(BIN)/coverage report
+
+bench-scaling: $(VENV)/.installed-dev
+	$(PYTEST) -q benchmarks/scaling
 
 bench: $(VENV)/.installed-bench
 	$(BIN)/python benchmarks/run.py
@@ -53,7 +70,7 @@ wheel: $(VENV)/.installed-dev
 	$(BIN)/python -m pip wheel --no-deps -w dist .
 
 clean:
-	rm -rf $(VENV) $(DEMO) dist build
+	rm -rf $(VENV) $(DEMO) .venvs dist build htmlcov
 
 $(VENV)/.created:
 	$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11) and "pyplay needs Python 3.11 or newer: make PYTHON=/path/to/python3.11")'
@@ -70,6 +87,13 @@ $(VENV)/.installed-dev: $(VENV)/.created pyproject.toml
 
 $(VENV)/.installed-bench: $(VENV)/.installed
 	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e '.[bench]'
+	touch $@
+
+# With cryptography 51, ansible-core prints a deprecation warning at every start.
+$(ORACLE)/.installed:
+	$(ORACLE_PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 12) and "ansible-core needs Python 3.12 or newer: make ORACLE_PYTHON=/path/to/python3.12")'
+	$(ORACLE_PYTHON) -m venv $(ORACLE)
+	$(ORACLE)/bin/python -m pip install --quiet --disable-pip-version-check 'ansible-core==2.21.5' 'cryptography<51'
 	touch $@
 
 $(VENV)/.rivals: $(VENV)/.created

@@ -1,16 +1,27 @@
-"""Settings for all tests: how hypothesis runs, and which comparisons with ansible-core are `slow`."""
+"""Settings for all tests: how hypothesis runs, which tests are `slow`, and which may not be skipped."""
 
 from __future__ import annotations
 
+import os
+import re
+import signal
 from collections import Counter
 
 import pytest
-from hypothesis import settings
+from hypothesis import HealthCheck, settings
 
-settings.register_profile("pyplay", deadline=None)  # the time of an example depends on the machine, not on pyplay
+# The time of an example depends on the machine. Examples are fixed, so that a commit passes always or never;
+# `--hypothesis-profile=explore` draws new ones.
+settings.register_profile("pyplay", deadline=None, derandomize=True, suppress_health_check=[HealthCheck.too_slow])
+settings.register_profile("explore", settings.get_profile("pyplay"), derandomize=False)
 settings.load_profile("pyplay")
 
 SAMPLE = 8
+SLOW_SECONDS = 3600
+PROVIDED = re.compile(
+    r"PYPLAY_(ORACLE|LAB|TERRAFORM|ANSIBLE_WHEEL)\b|\blab\b|nginx|PostgreSQL|`postgres`|namespace|busybox",
+    re.IGNORECASE,
+)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -22,3 +33,22 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
             if counts[item.path] % SAMPLE:
                 item.add_marker(pytest.mark.slow)
             counts[item.path] += 1
+        if item.get_closest_marker("slow"):
+            item.add_marker(pytest.mark.timeout(SLOW_SECONDS))
+
+
+def pytest_configure() -> None:
+    """Undo what `nohup` and `&` do to signals. Programs that the tests start would inherit it, and could not be ended."""
+    for number in signal.SIGINT, signal.SIGQUIT, signal.SIGHUP:
+        if signal.getsignal(number) is signal.SIG_IGN:
+            signal.signal(number, signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport():
+    """With PYPLAY_REQUIRE_ALL, fail a test that is skipped for want of something that `.ci/run` provides."""
+    report = yield
+    is_skipped = report.skipped and not hasattr(report, "wasxfail")
+    if is_skipped and os.environ.get("PYPLAY_REQUIRE_ALL") and PROVIDED.search(report.longrepr[2]):
+        report.outcome, report.longrepr = "failed", report.longrepr[2]
+    return report

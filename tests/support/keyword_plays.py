@@ -23,7 +23,6 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import sys
 from dataclasses import dataclass
 from pathlib import Path
@@ -31,6 +30,7 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 from outcome import parse
+from starts import run_command
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -141,11 +141,8 @@ def run(command: list[str], directory: Path, plays: list[Variant]) -> list[list[
     (directory / "inventory.ini").write_text("\n".join(inventory) + "\n")
     (directory / "site.yml").write_text(yaml.safe_dump([play.play() for play in plays], sort_keys=False))
     entry = plays[0].entry
-    given = {"input": entry["stdin"]} if "stdin" in entry else {"stdin": subprocess.DEVNULL}
-    done = subprocess.run(
-        [*command, "-v", "-i", "inventory.ini", *map(str, entry.get("arguments", ())), "site.yml"],
-        cwd=directory, env=environment(directory), capture_output=True, text=True, timeout=180, check=False, **given,
-    )  # fmt: skip
+    argv = [*command, "-v", "-i", "inventory.ini", *map(str, entry.get("arguments", ())), "site.yml"]
+    done = run_command(argv, cwd=directory, env=environment(directory), stdin=entry.get("stdin", ""))
     assert "Traceback (most recent" not in done.stdout + done.stderr, done.stderr
     parts = _parts(done.stdout)
     if entry.get("alone"):

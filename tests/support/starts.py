@@ -91,7 +91,8 @@ def _read(descriptor: int) -> str:
 def _server(_owner: int) -> socket.socket:
     ours, theirs = socket.socketpair()
     with theirs:
-        process = subprocess.Popen([sys.executable, "-P", __file__], stdin=theirs, env={"LANG": "C.UTF-8"})
+        env = {name: value for name, value in os.environ.items() if name.startswith("COVERAGE_")} | {"LANG": "C.UTF-8"}
+        process = subprocess.Popen([sys.executable, "-P", __file__], stdin=theirs, env=env)
     atexit.register(process.wait)
     atexit.register(ours.close)
     return ours
