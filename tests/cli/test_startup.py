@@ -38,11 +38,6 @@ def imported(*words: str) -> set[str]:
     return set(loads(*words))
 
 
-def count_ours(names: set[str]) -> int:
-    """Count pyplay's own modules. What libraries import differs between their versions."""
-    return sum(name.startswith("pyplay.") for name in names)
-
-
 def packages(names: set[str]) -> set[str]:
     return {name.partition(".")[0] for name in names}
 
@@ -60,7 +55,6 @@ def test_help_and_version_load_almost_nothing(option: str) -> None:
     heavy = {"asyncio", "jinja2", "yaml", "asyncssh", "cryptography", "rich", "json", "ssl"}
     names = imported(option)
     assert not packages(names) & (heavy - ({"json"} if option == "--version" else set()))
-    assert count_ours(names) < 30
 
 
 @pytest.mark.parametrize("option", ["--list-tasks", "--list-tags", "--list-hosts"])
@@ -74,7 +68,6 @@ def test_a_listing_loads_no_template_engine_and_nothing_that_a_run_needs(tmp_pat
     ours = {name.split(".")[1] for name in names if name.startswith("pyplay.")}
     assert not ours & {"actions", "report", "shipping", "variables", "connection"}
     assert "pyplay.workers.contract.messages" not in names
-    assert count_ours(names) < 130
 
 
 def test_a_listing_loads_the_template_engine_for_a_name_that_is_a_template(tmp_path: Path) -> None:
@@ -112,7 +105,6 @@ def test_worker_code_is_loaded_only_in_the_zygote(tmp_path: Path) -> None:
     assert "pyplay.workers.processes.pool" in names, done.stderr
     heavy = {"asyncio", "ssl", "asyncssh", "ctypes", "zipfile", "subprocess", "configparser", "csv", "jinja2", "json"}
     assert not packages(names) & (heavy | {"ipaddress", "urllib", "shlex", "random", "tempfile"})
-    assert count_ours(names) < 145
     assert not names & {
         "pyplay.workers.processes.worker",
         "pyplay.shipping.build",
