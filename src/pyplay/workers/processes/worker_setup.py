@@ -12,7 +12,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.registry import find_action
-from pyplay.source import outside
+from pyplay.source import limits, outside
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.codec import Codec
 from pyplay.variables.fact_cache import fact_cache
@@ -64,6 +64,7 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     hosts, and asyncssh.
     """
     outside.install(inputs.view)
+    limits.install(inputs.settings)
     inputs.view.take_records()  # discard the reads recorded so far, which the controller already has
     setup = setup_of(inputs, log)
     setup.environment.warm_up()
