@@ -98,7 +98,7 @@ def test_a_runner_runs_over_it(tmp_path: Path) -> None:
     ("changes", "match"),
     [
         pytest.param({"password": "no", "private_key_file": None}, "login as demo was refused .*; the password is wrong", id="wrong password"),
-        pytest.param({"private_key_file": None}, "login as demo was refused .*cannot answer the prompt `demo@127.0.0.1's password:`", id="no password"),
+        pytest.param({"private_key_file": None}, "login as demo was refused .the server accepts [a-z,-]*password.$", id="no password"),
         pytest.param({"ssh_common_args": "-F none -o UserKnownHostsFile=/dev/null"}, r"the host key is not known \(\S+ SHA256:\S+\).*ssh-keyscan -p", id="unknown key"),
         pytest.param({"port": 1}, "port 1: Connection refused", id="closed port"),
         pytest.param({"address": "no.such.host.invalid"}, "the name no.such.host.invalid cannot be resolved", id="unknown name"),

@@ -9,7 +9,7 @@ import shlex
 from dataclasses import field
 from functools import lru_cache
 
-from pyplay.connection.login.config import SshConfigError, SshSetting, matches, parse_line
+from pyplay.connection.login.config import SshConfigError, SshSetting, matches, parse_line, quoted
 from pyplay.connection.login.table import SSH_FLAGS, SSH_KEYWORDS, Handling, NeedsSsh, SshFlag
 from pyplay.startup.dataclass import dataclass
 
@@ -32,8 +32,10 @@ class SshArguments:
 
     def set(self, keyword: str, value: str, place: str) -> None:
         """Add a setting from another source, such as the inventory. `place` names that source in messages."""
+        if quoted(value) != value:  # Ansible adds only quotes, so ssh reads two backslashes as one
+            value = quoted(value) if '"' in value or value.endswith("\\") else f'"{value}"'
         self.settings.append(SshSetting(keyword.lower(), value, place))
-        self.argv += ["-o", f'{keyword}="{value}"' if " " in value else f"{keyword}={value}"]
+        self.argv += ["-o", f"{keyword}={value}"]
 
 
 @lru_cache(256)
@@ -79,7 +81,7 @@ def _add_flag(parsed: SshArguments, flag: SshFlag, value: str, name: str) -> Non
         setting = parse_line(value, f"{name} -o {value}")
         parsed.settings += [setting] if setting else []
     elif flag.keyword:
-        parsed.settings.append(SshSetting(flag.keyword.lower(), value, f"{name} -{flag.letter}"))
+        parsed.settings.append(SshSetting(flag.keyword.lower(), quoted(value), f"{name} -{flag.letter}"))
     honoured = flag.keyword and SSH_KEYWORDS[flag.keyword.lower()].handling is not Handling.NO_EFFECT
     if honoured or flag.letter in _ALWAYS_PASSED_FLAGS:
         parsed.argv += [f"-{flag.letter}"] if flag.value is not None else [f"-{flag.letter}", value]

@@ -1,8 +1,7 @@
 """Read ssh_config(5) files once, and evaluate them for each host.
 
-The first value found for a keyword wins, except that `IdentityFile`, `CertificateFile` and `SendEnv` accumulate. `Match
-canonical` never matches here. That is safe, because a host that uses CanonicalizeHostname is reached through the
-system's `ssh`.
+The first value found for a keyword wins, except that `IdentityFile`, `CertificateFile` and `SendEnv` accumulate.
+Names are not canonicalized here, because a host that uses CanonicalizeHostname is reached through the system's `ssh`.
 
 Source: the man page of OpenSSH 9; deviations are noted.
 """
@@ -14,7 +13,6 @@ import glob
 import hashlib
 import os
 import re
-import shlex
 import socket
 import subprocess
 from dataclasses import field
@@ -32,7 +30,7 @@ ACCUMULATING_KEYWORDS = frozenset({"identityfile", "certificatefile", "sendenv"}
 USER_CONFIG = "~/.ssh/config"
 SYSTEM_CONFIG = "/etc/ssh/ssh_config"
 MAX_INCLUDE_DEPTH = 16
-_QUOTE_OR_COMMENT = frozenset("\"'#")
+_SPECIAL = frozenset("\"'#\\")
 
 
 class SshConfigError(ValueError):
@@ -56,7 +54,7 @@ class ConfigBlock:
     contain the `Include` lines. The block applies to a host only if all of those apply too.
     """
 
-    kind: str  # "", "host", "match"
+    kind: str  # "", "host", "match", or "tokens" for an `Include` whose files depend on the host
     words: tuple[str, ...]
     outer: tuple[ConfigBlock, ...] = ()
     place: str = ""
@@ -94,42 +92,62 @@ def parse_line(line: str, place: str) -> SshSetting | None:
 
 
 def words_of(value: str) -> list[str]:
-    """Split a value into words. Quotes keep spaces inside a word, and `#` starts a comment."""
-    if not _QUOTE_OR_COMMENT.intersection(value):
+    """Split a value into words, as ssh does.
+
+    Quotes keep spaces inside a word, and a word that begins with `#` starts a comment. A backslash escapes a quote, a
+    backslash or an unquoted space, and is an ordinary character elsewhere.
+    """
+    if not _SPECIAL.intersection(value):
         return value.split()
-    try:
-        return _split(value, "\"'")
-    except ValueError:  # an unbalanced quote, such as an apostrophe in a name
-        return _split(value.replace('"', ""), "")
+    words = _split(value, "\"'")
+    # ssh refuses an unbalanced quote. It is most likely an apostrophe in a name.
+    return words if words is not None else _split(value.replace('"', ""), "") or []
 
 
-def _split(value: str, quotes: str) -> list[str]:
-    lexer = shlex.shlex(value, posix=True, punctuation_chars=False)
-    lexer.whitespace_split = True
-    lexer.commenters = "#"
-    lexer.quotes = quotes
-    lexer.escape = ""
-    return list(lexer)
+def _split(value: str, quotes: str) -> list[str] | None:
+    """Return the words of `value`, or None if one of `quotes` is not closed."""
+    words: list[list[str]] = []
+    quote, in_word = "", False
+    for piece in re.findall(r"""\\["'\\ ]|.""", value, re.DOTALL):
+        if piece in " \t" and not quote:
+            in_word = False
+            continue
+        if not in_word:
+            if piece == "#":
+                break
+            words.append([])
+            in_word = True
+        if piece in quotes and quote in ("", piece):
+            quote = "" if quote else piece
+        else:
+            words[-1].append(piece if quote and piece == "\\ " else piece[-1])
+    return None if quote else ["".join(word) for word in words]
 
 
 def unquoted(value: str) -> str:
-    """Return a single-word value without its quotes or trailing comment."""
-    if value[:1] in ('"', "'"):
-        return next(iter(words_of(value)), "")
-    return re.split(r"\s#", value, maxsplit=1)[0].rstrip() if "#" in value else value
+    """Return a single-word value without its quotes, escapes or trailing comment."""
+    return " ".join(words_of(value))
+
+
+def quoted(word: str) -> str:
+    """Return the value that stands for exactly `word`."""
+    is_plain = not _SPECIAL.intersection(word) and word.split() == [word]
+    return word if is_plain else '"' + re.sub(r'(["\\])', r"\\\1", word) + '"'
 
 
 def read_blocks(path: str, *, user: bool) -> list[ConfigBlock]:
     """Read a file and its includes; a missing file has no blocks. Raises SshConfigError."""
-    return list(_read(Path(path).expanduser(), user=user, outer=(), depth=0))
+    file = Path(path).expanduser()
+    return list(_read(file, Path("~/.ssh").expanduser() if user else file.parent, outer=(), depth=0))
 
 
-def _read(path: Path, *, user: bool, outer: tuple[ConfigBlock, ...], depth: int) -> Iterator[ConfigBlock]:
+def _read(path: Path, base: Path, *, outer: tuple[ConfigBlock, ...], depth: int) -> Iterator[ConfigBlock]:
+    """Yield the blocks of `path`. `base` is the directory that relative `Include` patterns refer to."""
     if depth > MAX_INCLUDE_DEPTH:
         raise SshConfigError(f"{path}: includes are nested too deeply")
     try:
         lines = path.read_text("utf-8", "surrogateescape").splitlines()
-    except (FileNotFoundError, PermissionError):
+    except (FileNotFoundError, PermissionError, IsADirectoryError, NotADirectoryError):
         return
     block = ConfigBlock("", (), outer)
     for number, line in enumerate(lines, 1):
@@ -142,23 +160,19 @@ def _read(path: Path, *, user: bool, outer: tuple[ConfigBlock, ...], depth: int)
         elif setting.keyword == "include":
             yield block
             for name in words_of(setting.value):
-                for inner in _included_files(name, path, user=user):
-                    yield from _read(inner, user=user, outer=(*outer, block), depth=depth + 1)
+                if "%" in name:
+                    yield ConfigBlock("tokens", (name,), (*outer, block), setting.place)
+                for inner in _included_files(name, base):
+                    yield from _read(inner, base, outer=(*outer, block), depth=depth + 1)
             block = ConfigBlock(block.kind, block.words, outer, block.place)
         else:
             block.settings.append(setting)
     yield block
 
 
-def _included_files(name: str, path: Path, *, user: bool) -> list[Path]:
-    """Return the files that an `Include` pattern names.
-
-    A relative pattern is resolved against ~/.ssh in the user's configuration, and otherwise against the directory of
-    `path`.
-    """
-    pattern = Path(os.path.expandvars(name)).expanduser()
-    if not pattern.is_absolute():
-        pattern = (Path("~/.ssh").expanduser() if user else path.parent) / pattern
+def _included_files(name: str, base: Path) -> list[Path]:
+    """Return the files that an `Include` pattern names."""
+    pattern = base / os.path.expanduser(os.path.expandvars(name))  # noqa: PTH111  # never raises
     return [Path(match) for match in sorted(glob.glob(str(pattern)))]  # noqa: PTH207  # the pattern may be absolute
 
 
@@ -172,22 +186,36 @@ class SshConfig:
         """
         chosen = files if files is not None else ((USER_CONFIG, True), (SYSTEM_CONFIG, False))
         self._blocks = [block for path, user in chosen for block in read_blocks(path, user=user)]
+        criteria = (word.lower() for block in self._blocks if block.kind == "match" for word in block.words)
+        self._has_final_pass = any(word in ("final", "!final") for word in criteria)
 
     def evaluate(self, host: str, settings: HostSettings) -> HostSettings:
         """Add the files' settings for `host`, as named in the inventory, to `settings`.
 
-        As in OpenSSH, the files are evaluated a second time if they contain `Match final`.
+        As in OpenSSH, the files are evaluated a second time if they contain `Match final`. The HostName is fixed by
+        then, and `Host` lines are compared with it.
         """
-        for final in (False, True):
-            has_final_block = False
-            for block in self._blocks:
-                has_final_block = has_final_block or "final" in block.words
-                if all(_block_applies(enclosing, host, settings, final=final) for enclosing in (*block.outer, block)):
-                    for setting in block.settings:
-                        settings.add(setting)
-            if not has_final_block:
-                break
+        self._evaluate_once(host, settings, final=False)
+        name = host_name(host, settings)
+        name = name if ":" in name else name.lower()  # the scope of an IPv6 address keeps its case
+        settings.values["hostname"] = quoted(name.replace("%", "%%"))
+        if self._has_final_pass:
+            self._evaluate_once(host, settings, final=True)
         return settings
+
+    def _evaluate_once(self, host: str, settings: HostSettings, *, final: bool) -> None:
+        applies: dict[str, bool] = {}  # by place: a line is judged once, although an `Include` splits its block
+        for block in self._blocks:
+            position = ""
+            for enclosing in (*block.outer, block):
+                position += f"{enclosing.place} {enclosing.kind}\n"
+                if position not in applies:
+                    applies[position] = _block_applies(enclosing, host, settings, final=final)
+                if not applies[position]:
+                    break
+            else:
+                for setting in block.settings:
+                    settings.add(setting)
 
 
 class SshConfigs:
@@ -212,28 +240,25 @@ def _block_applies(block: ConfigBlock, host: str, settings: HostSettings, *, fin
     if block.kind == "":
         return True
     if block.kind == "host":
-        return matches(host, block.words)
+        return matches(host_name(host, settings) if final else host, block.words, exact_case=True)
+    if block.kind == "tokens":
+        raise NeedsSsh(f"{block.place}: `Include {block.words[0]}` depends on the host")
     return _match_line_applies(block, host, settings, final=final)
 
 
-def matches(name: str, patterns: Sequence[str]) -> bool:
+def matches(name: str, patterns: Sequence[str], *, exact_case: bool = False) -> bool:
     """Whether `name` matches one of the patterns, and none of the negated ones (`!pattern`).
 
     Wildcards are `*` and `?`.
     """
     matched = False
     for pattern in patterns:
-        if pattern.startswith("!"):
-            if fnmatchcase(name.lower(), _escape_brackets(pattern[1:])):
+        wildcards = pattern.removeprefix("!").replace("[", "[[]")  # ssh has no character classes
+        if fnmatchcase(name, wildcards) if exact_case else fnmatchcase(name.lower(), wildcards.lower()):
+            if pattern.startswith("!"):
                 return False
-        elif fnmatchcase(name.lower(), _escape_brackets(pattern)):
             matched = True
     return matched
-
-
-def _escape_brackets(pattern: str) -> str:
-    """Escape brackets, because ssh patterns support only `*` and `?`."""
-    return pattern.lower().replace("[", "[[]")
 
 
 def _match_line_applies(block: ConfigBlock, host: str, settings: HostSettings, *, final: bool) -> bool:
@@ -254,13 +279,13 @@ def _match_line_applies(block: ConfigBlock, host: str, settings: HostSettings, *
         name, equals, value = criterion.lstrip("!").partition("=")
         name = name.lower()
         if name in ("all", "final", "canonical"):
-            is_met = name == "all" or (name == "final" and final)
+            is_met = name == "all" or final
         else:
             argument = value if equals else (rest.pop(0) if rest else "")
             if name == "exec":
                 is_met = _command_succeeds(expand(argument, host, settings))
             elif name in subjects:
-                is_met = matches(subjects[name](), argument.split(","))
+                is_met = matches(subjects[name](), argument.split(","), exact_case=not name.endswith("host"))
             else:
                 raise NeedsSsh(f"{block.place}: `Match {name}`")
         if is_met is negated:
@@ -279,11 +304,13 @@ def _command_succeeds(command: str) -> bool:
 
 def host_name(host: str, settings: HostSettings) -> str:
     """Return the HostName for `host`, in which only the tokens %h and %% are allowed."""
-    name = unquoted(settings.values.get("hostname", host))
+    name = unquoted(settings.values["hostname"]) if "hostname" in settings.values else host
     unknown = re.search(r"%(?![h%]).?", name.replace("%%", ""))
     if unknown and "hostname" in settings.values:
         raise SshConfigError(f"unknown token {unknown.group()} in HostName {name}")
-    return name.replace("%h", host).replace("%%", "%") if "hostname" in settings.values else name
+    if "hostname" in settings.values:
+        name = re.sub("%[h%]", lambda token: host if token.group() == "%h" else "%", name)
+    return name
 
 
 _TOKEN_KEYWORDS = frozenset({"port", "user", "proxyjump", "hostkeyalias"})

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from typing import TYPE_CHECKING
 
 from pyplay.startup.dataclass import dataclass
@@ -25,9 +26,10 @@ def unknown_key_message(target: SshTarget, key: str) -> str:
     """Return the message for an unknown host key, and how to add it. `key` is its type and fingerprint."""
     port = f"-p {target.port} " if target.port != 22 else ""
     file = target.known_hosts_file
-    file = "~/.ssh/known_hosts" if file in (None, "/dev/null") else file
+    file = "~/.ssh/known_hosts" if file in (None, "/dev/null") else shlex.quote(file)
     shown = f" ({key})" if key else ""
-    return f"the host key is not known{shown}. If you trust it, run: ssh-keyscan {port}{target.address} >> {file}"
+    command = f"ssh-keyscan {port}{shlex.quote(target.address)} >> {file}"
+    return f"the host key is not known{shown}. If you trust it, run: {command}"
 
 
 def changed_key_message(target: SshTarget, place: str, key: str) -> str:
@@ -36,5 +38,5 @@ def changed_key_message(target: SshTarget, place: str, key: str) -> str:
     file = place.rpartition(":")[0] or target.known_hosts_file
     return (
         f"the host key has CHANGED to {key}; {place} has a different key. Someone may be intercepting the "
-        f"connection. If the host was reinstalled, run: ssh-keygen -R '{name}' -f {file}"
+        f"connection. If the host was reinstalled, run: ssh-keygen -R {shlex.quote(name)} -f {shlex.quote(str(file))}"
     )

@@ -68,8 +68,8 @@ def _needs_ssh(explanation: str, *names: str, harmless: str = "") -> list[SshKey
 _KEYWORD_ROWS = (
     # destination
     *_honoured("selects the lines that apply to a host", "Host"),
-    *_honoured("`all`, `exec`, `final`, `host`, `localuser`, `originalhost`, `tagged`, `user`; others go through ssh",
-               "Match"),
+    *_honoured("`all`, `canonical`, `exec`, `final`, `host`, `localuser`, `originalhost`, `tagged`, `user`; others go "
+               "through ssh", "Match"),
     *_honoured("accepts patterns; relative to ~/.ssh or /etc/ssh; up to 16 levels", "Include"),
     *_honoured("the listed options cause no warning", "IgnoreUnknown"),
     *_honoured("for `Match tagged`", "Tag"),
@@ -116,7 +116,8 @@ _KEYWORD_ROWS = (
     *_no_effect("part of HostbasedAuthentication", "HostbasedAcceptedAlgorithms", "EnableSSHKeysign"),
     *_needs_ssh("the built-in client cannot use smart cards", "PKCS11Provider", harmless="none"),
     *_needs_ssh("the built-in client cannot use security keys", "SecurityKeyProvider", harmless="internal"),
-    *_no_effect("keys are read once and stay in memory", "AddKeysToAgent", "UseKeychain"),
+    *_no_effect("keys are read once and stay in memory", "AddKeysToAgent"),
+    *_honoured("on macOS, uses ssh for an encrypted key that is not in the agent", "UseKeychain"),
     *_no_effect("the password is sent only once", "BatchMode", "NumberOfPasswordPrompts"),
     # the connection
     *_honoured("yes and no; a path or variable needs ssh", "ForwardAgent"),

@@ -19,6 +19,7 @@ import math
 import os
 import re
 import socket
+import sys
 from typing import TYPE_CHECKING
 
 from pyplay.connection.login.arguments import SshArguments, check_keyword, parse_arguments
@@ -26,9 +27,11 @@ from pyplay.connection.login.config import (
     HostSettings,
     SshConfig,
     SshConfigError,
+    SshSetting,
     expand,
     host_name,
     matches,
+    quoted,
     unquoted,
     words_of,
 )
@@ -81,6 +84,7 @@ class SshTarget:
     identities: tuple[str, ...]
     certificates: tuple[str, ...]
     identities_only: bool
+    keychain: bool  # whether ssh would look for passphrases in the keychain of macOS
     agent: str | None
     forward_agent: bool
     jumps: tuple[Jump, ...]
@@ -167,10 +171,12 @@ def plan_login(options: ConnectionOptions, config: Callable[[str | None], SshCon
     `config` returns the configuration for a `-F` file, or the default configuration for None.
     """
     arguments = collect_arguments(options)
-    host = options.address or options.host
+    user, _, host = (options.address or options.host).rpartition("@")
     settings = HostSettings()
     for setting in arguments.settings:
         settings.add(setting)
+    if user:
+        settings.add(SshSetting("user", quoted(user), "ansible_host"))
     fallback_reasons: list[str] = []
     try:
         config(arguments.config_file).evaluate(host, settings)
@@ -225,12 +231,11 @@ class _TargetBuilder:
             raise SshConfigError(f"{self._place(keyword)}: {keyword} is not a number: {value}") from None
 
     def expand_path(self, text: str) -> str:
-        tokens = expand(unquoted(text), self._host, self._settings)
+        tokens = expand(text, self._host, self._settings)
         return _expand_variables(os.path.expanduser(tokens))  # noqa: PTH111  # plain strings
 
     def paths(self, keyword: str, default: str) -> tuple[str, ...]:
-        text = self.text(keyword)
-        expanded = tuple(self.expand_path(word) for word in words_of(text if text is not None else default))
+        expanded = tuple(self.expand_path(word) for word in words_of(self._values.get(keyword, default)))
         return () if expanded == ("none",) else expanded
 
     def target(self) -> SshTarget:
@@ -244,13 +249,16 @@ class _TargetBuilder:
         port = self.number("port", 22)
         values.setdefault("port", f"{port:.0f}")
         address = host_name(self._host, self._settings)
-        proxy = values.get("proxycommand")  # a shell line, so keep its quotes
+        # ProxyCommand and ProxyJump exclude each other: the first one wins, unless it is `ProxyJump none`.
+        routes = ("proxycommand",) if self.text("proxyjump") == "none" else ("proxycommand", "proxyjump")
+        route = next((keyword for keyword in values if keyword in routes), None)
+        proxy = values["proxycommand"] if route == "proxycommand" else None  # a shell line, so keep its quotes
         return SshTarget(
             name=self._host,
             address=address,
             port=int(port),
             user=self._user(),
-            key_name=self.expand_path(values["hostkeyalias"]) if "hostkeyalias" in values else address,
+            key_name=self.expand_path(unquoted(values["hostkeyalias"])) if "hostkeyalias" in values else address,
             key_port=22 if "hostkeyalias" in values else int(port),
             checking=checking,
             known_hosts=(*user_files, *self.paths("globalknownhostsfile", GLOBAL_KNOWN_HOSTS)),
@@ -259,9 +267,10 @@ class _TargetBuilder:
             identities=self._accumulated_paths("identityfile"),
             certificates=self._accumulated_paths("certificatefile"),
             identities_only=self.flag("identitiesonly", default=False),
+            keychain=sys.platform == "darwin" and self.flag("usekeychain", default=False),
             agent=self._agent("identityagent"),
             forward_agent=self._forwards_agent(),
-            jumps=self._jumps(proxy),
+            jumps=self._jumps() if route == "proxyjump" else (),
             proxy_command=None
             if proxy is None or proxy.lower() == "none"
             else expand(proxy, self._host, self._settings),
@@ -297,7 +306,7 @@ class _TargetBuilder:
         return self._settings.place_by_keyword.get(keyword, keyword)
 
     def _accumulated_paths(self, keyword: str) -> tuple[str, ...]:
-        expanded = [self.expand_path(value) for value in self._settings.lists.get(keyword, ())]
+        expanded = [self.expand_path(unquoted(value)) for value in self._settings.lists.get(keyword, ())]
         return tuple(path for path in expanded if path.lower() != "none")
 
     def _agent(self, keyword: str) -> str | None:
@@ -306,7 +315,7 @@ class _TargetBuilder:
             return os.environ.get("SSH_AUTH_SOCK")
         if value.lower() == "none":
             return None
-        return os.environ.get(value[1:]) if value.startswith("$") and "/" not in value else self.expand_path(value)
+        return os.environ.get(value[1:]) if re.fullmatch(r"\$\w+", value) else self.expand_path(value)
 
     def _forwards_agent(self) -> bool:
         value = self.text("forwardagent") or "no"
@@ -325,13 +334,9 @@ class _TargetBuilder:
         value = self.text("controlpath")
         return None if value is None or value.lower() == "none" else self.expand_path(value)
 
-    def _jumps(self, proxy: str | None) -> tuple[Jump, ...]:
+    def _jumps(self) -> tuple[Jump, ...]:
         value = self.text("proxyjump")
-        # ProxyCommand and ProxyJump exclude each other: the first one wins.
-        keywords = list(self._values)
         if value is None or value.lower() == "none":
-            return ()
-        if proxy is not None and keywords.index("proxycommand") < keywords.index("proxyjump"):
             return ()
         hops = expand(value, self._host, self._settings).split(",")
         return tuple(_parse_jump(hop, self._place("proxyjump")) for hop in hops)

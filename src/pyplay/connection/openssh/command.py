@@ -77,12 +77,11 @@ def ssh_command(
 def _prompt_options(options: ConnectionOptions, *, can_prompt: bool) -> tuple[str, ...]:
     """Return the options that limit ssh's prompts.
 
-    A configured secret gets one attempt. A passphrase that the user types gets ssh's usual number of attempts.
+    A configured secret gets one attempt. A passphrase that the user types gets ssh's usual number of attempts. Without
+    a password, ssh must not try one: it would send an empty one, which the server counts as a failed login.
     """
-    if options.password is not None or options.passphrase is not None or not can_prompt:
-        return ("NumberOfPasswordPrompts=1",)
-    return (
-        f"NumberOfPasswordPrompts={PASSPHRASE_ATTEMPTS}",
-        "PasswordAuthentication=no",
-        "KbdInteractiveAuthentication=no",
-    )
+    is_typed = can_prompt and options.password is None and options.passphrase is None
+    attempts = f"NumberOfPasswordPrompts={PASSPHRASE_ATTEMPTS if is_typed else 1}"
+    if options.password is not None:
+        return (attempts,)
+    return (attempts, "PasswordAuthentication=no", "KbdInteractiveAuthentication=no")

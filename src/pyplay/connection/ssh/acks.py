@@ -14,28 +14,29 @@ from __future__ import annotations
 import socket
 from typing import TYPE_CHECKING, Any
 
+from pyplay.connection.ssh import internals
+
 if TYPE_CHECKING:
     import asyncssh
 
-_RECEIVE_METHOD = "data_received"  # an asyncssh connection is an asyncio.Protocol
 _TCP_QUICKACK: int | None = getattr(socket, "TCP_QUICKACK", None)  # Linux only
 
 
 def acknowledge_at_once(connection: asyncssh.SSHClientConnection, option: int | None = _TCP_QUICKACK) -> None:
     """Acknowledge all data on `connection` immediately. Call right after connecting."""
     sock: Any = connection.get_extra_info("socket")
-    if option is None or sock is None or sock.family not in (socket.AF_INET, socket.AF_INET6):
+    receive: Any = getattr(connection, internals.RECEIVE, None)
+    if option is None or receive is None or sock is None or sock.family not in (socket.AF_INET, socket.AF_INET6):
         return
-    receive: Any = getattr(connection, _RECEIVE_METHOD)
 
     def received(data: bytes, *more: Any) -> None:
         receive(data, *more)
         if sock.fileno() >= 0:
             sock.setsockopt(socket.IPPROTO_TCP, option, 1)
 
-    setattr(connection, _RECEIVE_METHOD, received)
+    setattr(connection, internals.RECEIVE, received)
 
 
 def acknowledge_as_usual(connection: asyncssh.SSHClientConnection) -> None:
     """Restore delayed acknowledgements, which piggyback on the next outgoing data."""
-    vars(connection).pop(_RECEIVE_METHOD, None)
+    vars(connection).pop(internals.RECEIVE, None)

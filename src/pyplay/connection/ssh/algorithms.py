@@ -9,34 +9,12 @@ asyncssh can parse these lists itself, but it would repeat the work for every ho
 from __future__ import annotations
 
 from functools import cache
-from typing import TYPE_CHECKING
-
-from asyncssh.encryption import get_default_encryption_algs, get_encryption_algs
-from asyncssh.kex import get_default_kex_algs, get_kex_algs
-from asyncssh.mac import get_default_mac_algs, get_mac_algs
-from asyncssh.public_key import get_certificate_algs, get_default_public_key_algs, get_public_key_algs
 
 from pyplay.connection.login.config import matches
 from pyplay.connection.login.table import NeedsSsh
+from pyplay.connection.ssh import internals
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-SUPPORTED: Mapping[str, Callable[[], list[bytes]]] = {
-    "Ciphers": get_encryption_algs,
-    "MACs": get_mac_algs,
-    "KexAlgorithms": get_kex_algs,
-    "HostKeyAlgorithms": lambda: [*get_certificate_algs(), *get_public_key_algs()],
-    "PubkeyAcceptedAlgorithms": get_public_key_algs,
-}
-
-DEFAULT: Mapping[str, Callable[[], list[bytes]]] = {
-    "Ciphers": get_default_encryption_algs,
-    "MACs": get_default_mac_algs,
-    "KexAlgorithms": get_default_kex_algs,
-    "PubkeyAcceptedAlgorithms": get_default_public_key_algs,
-}
-"""asyncssh's default algorithms. Host key algorithms are omitted, since they depend on the host's known keys."""
+_KINDS = {"HostKeyAlgorithms": ("certificates", "keys"), "PubkeyAcceptedAlgorithms": ("keys",)}
 _SLOW_KEY_EXCHANGES = ("diffie-hellman-group-exchange", "diffie-hellman-group17", "diffie-hellman-group18")
 
 
@@ -50,7 +28,7 @@ def list_algorithms(keyword: str, text: str | None) -> tuple[str, ...]:
     if usable_text is None:
         return ()
     modifier, names = _split_list(usable_text)
-    supported, default = ([name.decode() for name in table[keyword]()] for table in (SUPPORTED, DEFAULT))
+    supported, default = _algorithms(keyword), _algorithms(keyword, default=True)
     matched = [algorithm for name in names for algorithm in supported if matches(algorithm, [name])]
     match modifier:
         case "+":
@@ -84,7 +62,7 @@ def fit_algorithms(keyword: str, text: str | None) -> str | None:
     """
     if not text:
         return None
-    supported = [name.decode() for name in SUPPORTED[keyword]()]
+    supported = _algorithms(keyword)
     modifier, names = _split_list(text)
     usable = [name for name in names if any(matches(algorithm, [name]) for algorithm in supported)]
     if usable:
@@ -92,6 +70,10 @@ def fit_algorithms(keyword: str, text: str | None) -> str | None:
     if modifier:
         return None
     raise NeedsSsh(f"{keyword} {text}: asyncssh supports none of them")
+
+
+def _algorithms(keyword: str, *, default: bool = False) -> list[str]:
+    return [name for kind in _KINDS.get(keyword, (keyword,)) for name in internals.algorithms(kind, default=default)]
 
 
 def _split_list(text: str) -> tuple[str, list[str]]:

@@ -18,8 +18,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from asyncssh import auth
-
+from pyplay.connection.ssh import internals
 from pyplay.connection.ssh.tickets import has_gssapi
 
 if TYPE_CHECKING:
@@ -35,35 +34,35 @@ MAX_KEYS_FIRST = 3
 With more, a server may disconnect before other methods are tried.
 """
 
-# asyncssh has no hooks for the order of methods, so its private names are used. If a future version drops them, logins
-# simply use asyncssh's default order.
-_METHODS_ATTRIBUTE = "_auth_methods"  # a connection's remaining methods, initially only `none`
-_HANDLERS: Any = getattr(auth, "_client_auth_handlers", {})
 _BY_KEY, _NONE = b"publickey", b"none"
 _KEYS_FIRST = "keys_first"
-_QueryingAuth: Any = getattr(auth, "_ClientPublicKeyAuth", object)
+_QueryingAuth: Any = internals.find("auth", internals.KEY_AUTH, object)
 
 
 class SigningAuth(_QueryingAuth):
     """Public key authentication that signs at once if the private key is in memory."""
 
-    async def send_request(self, *args: bytes, key: Any = None, trivial: bool = True) -> None:
+    async def send_request(self, *args: bytes, **options: Any) -> None:
         """Send a request, replacing the query for an in-memory key with the signed request."""
-        if key is None and _is_in_memory(self._keypair):
-            await self._send_signed_request()
+        send_signed = getattr(self, internals.SEND_SIGNED, None)
+        is_query = options.get("key") is None
+        if is_query and send_signed is not None and _is_in_memory(getattr(self, internals.AUTH_KEY_PAIR, None)):
+            await send_signed()
         else:
-            await _QueryingAuth.send_request(self, *args, key=key, trivial=trivial)
+            await _QueryingAuth.send_request(self, *args, **options)
 
     def auth_failed(self) -> None:
         """Append `none` to the methods that the server listed, unless it was already tried."""
-        if self._conn.get_extra_info(_KEYS_FIRST):
-            getattr(self._conn, _METHODS_ATTRIBUTE).append(_NONE)
+        connection: Any = getattr(self, internals.AUTH_CONNECTION, None)
+        if connection is not None and connection.get_extra_info(_KEYS_FIRST):
+            getattr(connection, internals.AUTH_METHODS).append(_NONE)
 
 
 def sign_at_once() -> None:
     """Make this process's asyncssh clients sign with in-memory keys without querying first."""
-    if _HANDLERS.get(_BY_KEY) is _QueryingAuth:
-        _HANDLERS[_BY_KEY] = SigningAuth
+    handlers = internals.find("auth", internals.AUTH_HANDLERS, {})
+    if handlers.get(_BY_KEY) is _QueryingAuth:
+        handlers[_BY_KEY] = SigningAuth
 
 
 def begins_with_keys(target: SshTarget, offered: OfferedKeys, options: ConnectionOptions) -> bool:
@@ -78,11 +77,11 @@ def begins_with_keys(target: SshTarget, offered: OfferedKeys, options: Connectio
 
 def try_keys_first(connection: asyncssh.SSHClientConnection) -> None:
     """Try keys first and `none` after them. Call right after connecting."""
-    if getattr(connection, _METHODS_ATTRIBUTE, None) == [_NONE]:
-        setattr(connection, _METHODS_ATTRIBUTE, [_BY_KEY, _NONE])
+    if getattr(connection, internals.AUTH_METHODS, None) == [_NONE]:
+        setattr(connection, internals.AUTH_METHODS, [_BY_KEY, _NONE])
         connection.set_extra_info(**{_KEYS_FIRST: True})
 
 
 def _is_in_memory(pair: Any) -> bool:
     """Whether a key is decrypted and in memory. Other keys are used through an agent or a device."""
-    return pair.get_key_type() == "local" and not pair.use_executor
+    return pair is not None and pair.get_key_type() == "local" and not getattr(pair, internals.SIGNS_IN_THREAD, True)

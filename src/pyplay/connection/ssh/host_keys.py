@@ -11,6 +11,7 @@ import hashlib
 import hmac
 import os
 import secrets
+from contextlib import suppress
 from dataclasses import field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -35,9 +36,14 @@ class KeyLine:
 
 @dataclass(slots=True)
 class KnownKeys:
-    """The keys known for one host."""
+    """The keys known for one host.
+
+    `portless` are the keys of its name without the port. If it has no `trusted` keys, ssh accepts these. Any other key
+    then counts as unknown and not as changed, since each port may lead to another machine.
+    """
 
     trusted: list[asyncssh.SSHKey] = field(default_factory=list[asyncssh.SSHKey])
+    portless: list[asyncssh.SSHKey] = field(default_factory=list[asyncssh.SSHKey])
     authorities: list[asyncssh.SSHKey] = field(default_factory=list[asyncssh.SSHKey])
     revoked: list[asyncssh.SSHKey] = field(default_factory=list[asyncssh.SSHKey])
     places: dict[str, str] = field(default_factory=dict[str, str])  # key type → file:line
@@ -45,6 +51,7 @@ class KnownKeys:
     def drop_small(self, bits: int) -> None:
         """Remove the RSA keys of fewer than `bits` bits from the trusted keys."""
         self.trusted = [key for key in self.trusted if not is_small(key, bits)]
+        self.portless = [key for key in self.portless if not is_small(key, bits)]
 
 
 def is_small(key: asyncssh.SSHKey, bits: int) -> bool:
@@ -66,14 +73,20 @@ class KnownHosts:
     def lookup(self, name: str, port: int) -> KnownKeys:
         """Return the keys for a host. With a port other than 22, the host is looked up as `[name]:port`.
 
-        If that finds nothing, the certificate authorities of the plain name still apply.
+        If that finds no key, the lines of the plain name apply as well.
         """
         lower_name = name.lower()
-        lines = list(self._lines(lower_name if port == 22 else f"[{lower_name}]:{port}"))
-        if not lines and port != 22:
-            lines = [line for line in self._lines(lower_name) if line.marker == "@cert-authority"]
+        keys = self._keys(lower_name if port == 22 else f"[{lower_name}]:{port}")
+        if not keys.trusted and port != 22:
+            plain = self._keys(lower_name)
+            keys.portless = plain.trusted
+            keys.authorities += [key for key in plain.authorities if key not in keys.authorities]
+            keys.revoked += [key for key in plain.revoked if key not in keys.revoked]
+        return keys
+
+    def _keys(self, entry: str) -> KnownKeys:
         keys = KnownKeys()
-        for line in lines:
+        for line in self._lines(entry):
             try:
                 key = asyncssh.import_public_key(line.key)
             except asyncssh.KeyImportError:
@@ -123,7 +136,8 @@ class KnownHosts:
     def _add(self, names: str, line: KeyLine) -> None:
         if names.startswith("|1|"):
             salt, _, digest = names[3:].partition("|")
-            self._hashed.append((base64.b64decode(salt), base64.b64decode(digest), line))
+            with suppress(ValueError):  # ssh skips damaged lines, too
+                self._hashed.append((base64.b64decode(salt), base64.b64decode(digest), line))
         elif any(mark in names for mark in "*?!"):
             self._patterns.append((names.split(","), line))
         else:

@@ -1,56 +1,54 @@
-"""Private keys and SSH agents. A worker reads each key and connects to each agent once, for all its hosts."""
+"""Choose the keys to offer to a host. A worker reads each key and connects to each agent once, for all its hosts."""
 
 from __future__ import annotations
 
 import asyncio
-import importlib.util
+import copy
+import shutil
 from dataclasses import field
-from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 import asyncssh
 
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.login.texts import PASSPHRASE_ATTEMPTS
+from pyplay.connection.ssh.agent import Agent
 from pyplay.connection.ssh.host_keys import is_small
-from pyplay.source.paths import is_file
+from pyplay.connection.ssh.key_files import KeyFile, UnsupportedCertificateError, read_certificate, read_key_file
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from pyplay.connection.base import ConnectionOptions
     from pyplay.connection.login.target import SshTarget
     from pyplay.connection.login.texts import AskPassphrase
 
-DEFAULT_IDENTITIES = ("~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa", "~/.ssh/id_ed25519_sk", "~/.ssh/id_dsa")
-
-
-@dataclass(slots=True)
-class KeyFile:
-    """One identity file. `key` is its private key, or None if `problem` says why it cannot be used.
-
-    If there is a `-cert.pub` file next to it, `key` is the pair (private key, path of that certificate).
-    """
-
-    key: Any = None
-    public: bytes | None = None
-    problem: str = ""
-    needs_security_key: bool = False  # it is a FIDO key, and the fido2 library is not installed
-    needs_passphrase: bool = False  # it is encrypted, and no passphrase was given
-    needs_bcrypt: bool = False  # it is encrypted and a passphrase was given, but bcrypt is not installed to decrypt it
-
-    def set_public_key(self, key: asyncssh.SSHKey) -> None:
-        """Record the public half of `key`, and whether using it needs an unsupported security key."""
-        self.public = key.public_data
-        self.needs_security_key = key.get_algorithm().startswith("sk-") and importlib.util.find_spec("fido2") is None
+DEFAULT_IDENTITIES = tuple(f"~/.ssh/id_{kind}" for kind in ("ed25519", "ecdsa", "rsa", "ed25519_sk", "ecdsa_sk", "dsa"))
 
 
 @dataclass(slots=True)
 class OfferedKeys:
     """The keys to offer to one host, in order. `tried` describes them, for the message if the host rejects them."""
 
-    keys: list[Any] = field(default_factory=list[Any])
+    keys: list[asyncssh.SSHKeyPair] = field(default_factory=list[asyncssh.SSHKeyPair])
     tried: list[str] = field(default_factory=list[str])
-    security_key_path: str = ""  # a default identity that was skipped because it needs a security key
+    skipped: str = ""  # why a default identity was left out, although ssh may be able to use it
+    agent: Agent | None = None
+
+    def add(self, pairs: Sequence[asyncssh.SSHKeyPair], certificates: Sequence[asyncssh.SSHCertificate]) -> None:
+        """Append `pairs`, each after the `certificates` of its key. Skip repeats: servers count failures."""
+        for pair in pairs:
+            certified = [_with_certificate(pair, each) for each in certificates if _certifies(each, pair)]
+            for key in (*certified, pair):
+                if all(key.public_data != earlier.public_data for earlier in self.keys):
+                    self.keys.append(key)
+
+    def unused_identity(self) -> str:
+        """After a refused login, return why ssh has an identity that the host has not rejected, or ""."""
+        if self.agent is not None and any(key.key_public_data in self.agent.refused for key in self.keys):
+            return "the agent refused to sign for the built-in client, as it does for keys added with `ssh-add -h`"
+        return self.skipped
 
 
 class KeyStore:
@@ -60,66 +58,73 @@ class KeyStore:
         self._ask = ask
         self._prompt_lock = asyncio.Lock()
         self._files: dict[tuple[str, str | None], KeyFile] = {}
-        self._agents: dict[str, Any] = {}
+        self._agents: dict[str, Agent] = {}
         self._refused: set[str] = set()  # files for which no passphrase was entered
 
     async def offer(self, target: SshTarget, options: ConnectionOptions) -> OfferedKeys:
         """Return the keys to offer to a host. If no identities are configured, the default files are used.
 
-        Configured identities come first. Each is read from its file, or taken from the agent if the file cannot be
-        used. The agent's other keys come last, because a server disconnects after too many keys. They are left out
-        if IdentitiesOnly is set.
+        Configured identities come first. Each is read from its file, or taken from the agent if the file has no usable
+        private key. The agent's other keys come later, because a server disconnects after too many keys. They are left
+        out if IdentitiesOnly is set.
 
-        Raises NeedsSsh if a configured identity needs a security key or bcrypt, and the agent does not hold it.
+        Raises NeedsSsh if the built-in client cannot offer a configured identity.
         """
         offered = OfferedKeys()
+        if not target.public_key:
+            return offered
         if options.private_key:
-            _offer_inline_key(offered, options.private_key, options.passphrase)
-        configured_files = [self._file(path, options.passphrase) for path in target.identities]
-        agent_keys = await self._agent_keys(target.agent)
-        configured_public_keys = {file.public for file in configured_files if file.public}
-        for path, file in zip(target.identities, configured_files, strict=True):
-            in_agent = [key for key in agent_keys if key.public_data == file.public]
-            if file.needs_passphrase and not in_agent:
-                file = await self._unlock(path, file)  # noqa: PLW2901  # the same file, decrypted
-            if file.needs_security_key and not in_agent:
-                raise NeedsSsh(f"{path} needs a security key, which the built-in client does not support")
-            if file.needs_bcrypt and not in_agent:
-                raise NeedsSsh(f"{path} has a passphrase, but the bcrypt library is not installed")
-            if file.key is not None and not file.needs_security_key:
-                offered.keys += [(file.key, cert) for cert in target.certificates]
-                offered.keys.append(file.key)
-                offered.tried.append(path)
-            elif in_agent:
-                offered.keys += in_agent
-                offered.tried.append(f"{path} (agent)")
+            _offer_inline_key(offered, options.private_key, options.passphrase, target.rsa_size)
+        if target.agent:
+            offered.agent = self._agents.get(target.agent) or self._agents.setdefault(target.agent, Agent(target.agent))
+        agent_keys = await offered.agent.keys() if offered.agent else []
+        try:
+            offer = _Offer(offered, target, agent_keys, [*filter(None, map(read_certificate, target.certificates))])
+            if target.identities:
+                await self._offer_configured(offer, options)
             else:
-                offered.tried.append(f"{path} ({file.problem})")
-        only_configured = target.identities_only and target.identities
-        rest = [] if only_configured else [key for key in agent_keys if key.public_data not in configured_public_keys]
-        if rest:
-            offered.keys += rest
-            offered.tried.append(f"{len(rest)} keys from the agent")
-        if not target.identities:
-            await self._offer_defaults(offered, options)
-        offered.keys = [key for key in offered.keys if not _is_small(key, target.rsa_size)]
+                await self._offer_defaults(offer, options)
+        except UnsupportedCertificateError as error:
+            raise NeedsSsh(str(error)) from error
         return offered
 
-    async def _offer_defaults(self, offered: OfferedKeys, options: ConnectionOptions) -> None:
-        """Offer the default files. Ask for a passphrase only if there is no other key and no password."""
+    async def close(self) -> None:
+        """Close the agents."""
+        while self._agents:
+            await self._agents.popitem()[1].close()
+
+    async def _offer_configured(self, offer: _Offer, options: ConnectionOptions) -> None:
+        for path in offer.target.identities:
+            file = self._file(path, options.passphrase)
+            if file.needs_passphrase and not offer.in_agent(file):
+                if offer.target.keychain:
+                    raise NeedsSsh(f"the passphrase of {path} may be in the keychain, which only ssh can read")
+                file = await self._unlock(path, file)
+            if offer.add_file(path, file):
+                continue
+            if file.unsupported and _can_use_ssh(options):
+                raise NeedsSsh(file.unsupported)
+            offer.keys.tried.append(file.unsupported or f"{path} ({file.problem})")
+        offer.add_other_agent_keys()
+
+    async def _offer_defaults(self, offer: _Offer, options: ConnectionOptions) -> None:
+        """Offer the default files, in ssh's order. Ask for a passphrase only if there is no other way to log in."""
         files = {path: self._file(path, options.passphrase) for path in DEFAULT_IDENTITIES}
-        if not offered.keys and options.password is None and not any(file.key for file in files.values()):
-            files = {
-                path: await self._unlock(path, file) if file.needs_passphrase else file for path, file in files.items()
-            }
+        for path in [path for path, file in files.items() if offer.in_agent(file)]:
+            offer.add_file(path, files.pop(path))
+        offer.add_other_agent_keys()
+        may_ask = not offer.keys.keys and options.password is None and not any(file.key for file in files.values())
         for path, file in files.items():
-            if file.needs_security_key:
-                offered.security_key_path = path
-            elif file.key is not None:
-                offered.keys.append(file.key)
-                offered.tried.append(path)
+            if file.needs_passphrase and offer.target.keychain:
+                offer.keys.skipped = f"the passphrase of {path} may be in the keychain, which only ssh can read"
+            elif offer.add_file(path, await self._unlock(path, file) if may_ask and file.needs_passphrase else file):
+                continue
+            elif file.unsupported:
+                offer.keys.skipped = file.unsupported
             elif file.needs_passphrase:
-                offered.tried.append(f"{path} ({file.problem})")
+                offer.keys.tried.append(f"{path} ({file.problem})")
+        if offer.keys.skipped and not offer.keys.keys and options.password is None:
+            raise NeedsSsh(offer.keys.skipped)
 
     async def _unlock(self, path: str, file: KeyFile) -> KeyFile:
         """Ask the user for the passphrase of `file`, and return the decrypted file. Raises NeedsSsh.
@@ -132,104 +137,83 @@ class KeyStore:
             current = self._files[path, None]
             if current is not file or path in self._refused:
                 return current
-            if _read_key(path, "-").needs_bcrypt:  # any passphrase reveals whether bcrypt is missing
-                raise NeedsSsh(f"{path} has a passphrase, but the bcrypt library is not installed")
+            if reason := read_key_file(path, "-").unsupported:  # any passphrase reveals whether bcrypt is missing
+                raise NeedsSsh(reason)
             for earlier_attempts in range(PASSPHRASE_ATTEMPTS):
                 typed = await self._ask(path, earlier_attempts)
                 if not typed:
                     break
-                decrypted = _read_key(path, typed)
+                decrypted = read_key_file(path, typed)
                 if decrypted.key is not None:
                     self._files[path, None] = decrypted
                     return decrypted
             self._refused.add(path)
             return file
 
-    async def close(self) -> None:
-        """Close the agents."""
-        for agent in self._agents.values():
-            if agent is not None:
-                agent.close()
-                await agent.wait_closed()
-        self._agents.clear()
-
     def _file(self, path: str, passphrase: str | None) -> KeyFile:
         file = self._files.get((path, passphrase))
         if file is None:
-            file = self._files[path, passphrase] = _read_key(path, passphrase)
+            file = self._files[path, passphrase] = read_key_file(path, passphrase)
         return file
 
-    async def _agent_keys(self, path: str | None) -> list[Any]:
-        if not path:
-            return []
-        if path not in self._agents:
-            try:
-                self._agents[path] = await asyncssh.connect_agent(path)
-            except (OSError, asyncssh.Error):
-                self._agents[path] = None
-        agent = self._agents[path]
-        if agent is None:
-            return []
-        try:
-            return list(await agent.get_keys())
-        except (ValueError, OSError, asyncssh.Error):
-            return []
+
+@dataclass(frozen=True, slots=True)
+class _Offer:
+    """Collects the `keys` for one host. `certificates` are those of CertificateFile."""
+
+    keys: OfferedKeys
+    target: SshTarget
+    agent_keys: list[asyncssh.SSHKeyPair]
+    certificates: list[asyncssh.SSHCertificate]
+
+    def in_agent(self, file: KeyFile) -> list[asyncssh.SSHKeyPair]:
+        """Return the agent's entries for the identity in `file`: its certificates, then its plain key."""
+        certificates = [each for each in (*self.certificates, file.certificate) if each is not None]
+        blobs = [*(each.public_data for each in certificates if each.key.public_data == file.public), file.public]
+        return [key for blob in blobs for key in self.agent_keys if key.public_data == blob]
+
+    def add_file(self, path: str, file: KeyFile) -> bool:
+        """Offer the identity in `file`, and return whether it has a private key here or in the agent."""
+        if file.key is not None and is_small(file.key, self.target.rsa_size):
+            self.keys.tried.append(f"{path} (it is shorter than RequiredRSASize)")
+            return True
+        pairs = self.in_agent(file) if file.key is None else asyncssh.load_keypairs([file.key])
+        if pairs:
+            self.keys.add(pairs, [*self.certificates, *filter(None, [file.certificate])])
+            self.keys.tried.append(path if file.key else f"{path} (agent)")
+        return bool(pairs)
+
+    def add_other_agent_keys(self) -> None:
+        """Offer the agent's remaining keys, beginning with those that have a configured certificate."""
+        if self.target.identities_only:
+            return
+        before = len(self.keys.keys)
+        certified = [key for key in self.agent_keys if any(_certifies(each, key) for each in self.certificates)]
+        self.keys.add([*certified, *self.agent_keys], self.certificates)
+        if count := len(self.keys.keys) - before:
+            self.keys.tried.append(f"{count} keys from the agent")
 
 
-def _offer_inline_key(offered: OfferedKeys, text: str, passphrase: str | None) -> None:
+def _certifies(certificate: asyncssh.SSHCertificate, pair: asyncssh.SSHKeyPair) -> bool:
+    return certificate.key.public_data == pair.key_public_data
+
+
+def _with_certificate(pair: asyncssh.SSHKeyPair, certificate: asyncssh.SSHCertificate) -> asyncssh.SSHKeyPair:
+    certified = copy.copy(pair)
+    certified.set_certificate(certificate)
+    return certified
+
+
+def _can_use_ssh(options: ConnectionOptions) -> bool:
+    """Whether the system's ssh could take over. If not, the host's other identities are worth a try."""
+    return not options.private_key and shutil.which(options.ssh_executable) is not None
+
+
+def _offer_inline_key(offered: OfferedKeys, text: str, passphrase: str | None, rsa_size: int) -> None:
     """Offer a key that was given as text in a variable, not as a file."""
     try:
-        offered.keys.append(asyncssh.import_private_key(text.strip() + "\n", passphrase))
+        key = asyncssh.import_private_key(text.strip() + "\n", passphrase)
+        offered.add([] if is_small(key, rsa_size) else asyncssh.load_keypairs([key]), ())
         offered.tried.append("ansible_private_key")
     except (asyncssh.KeyEncryptionError, asyncssh.KeyImportError) as error:
         offered.tried.append(f"ansible_private_key ({error})")
-
-
-def _read_key(name: str, passphrase: str | None) -> KeyFile:
-    file = KeyFile()
-    path = Path(name).expanduser()
-    public = path.with_name(path.name + ".pub")
-    if is_file(public):
-        try:
-            file.set_public_key(asyncssh.read_public_key(public))
-        except (OSError, asyncssh.KeyImportError):
-            file.public = None
-    try:
-        key = _read_private(path, passphrase)
-    except FileNotFoundError:
-        file.problem = "no such file"
-    except OSError as error:
-        file.problem = error.strerror or str(error)
-    except (asyncssh.KeyEncryptionError, asyncssh.KeyImportError) as error:
-        file.problem = _explain_key(str(error), passphrase)
-        file.needs_bcrypt = passphrase is not None and "bcrypt" in str(error)
-        file.needs_passphrase = passphrase is None and "passphrase" in str(error).lower()
-    else:
-        certificate = path.with_name(path.name + "-cert.pub")
-        file.set_public_key(key)
-        file.key = (key, str(certificate)) if is_file(certificate) else key
-    return file
-
-
-def _read_private(path: Path, passphrase: str | None) -> asyncssh.SSHKey:
-    """Read a key, using `passphrase` only if the key is encrypted."""
-    try:
-        return asyncssh.read_private_key(path)
-    except asyncssh.KeyImportError:
-        if passphrase is None:
-            raise
-        return asyncssh.read_private_key(path, passphrase)
-
-
-def _explain_key(error: str, passphrase: str | None) -> str:
-    if passphrase is not None:
-        return f"with its passphrase: {error}"
-    if "passphrase" in error.lower():
-        return "it has a passphrase: add it to the agent with ssh-add, or set ansible_private_key_passphrase"
-    return error
-
-
-def _is_small(key: Any, bits: int) -> bool:
-    """Whether an offered key (plain, with a certificate, or from an agent) is an RSA key that is too short."""
-    private_key = key[0] if isinstance(key, tuple) else key  # pyright: ignore[reportUnknownVariableType]  # as offered
-    return isinstance(private_key, asyncssh.SSHKey) and is_small(private_key, bits)

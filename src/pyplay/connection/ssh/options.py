@@ -12,12 +12,13 @@ from typing import Any
 
 from asyncssh import SSHClientConnectionOptions
 
-_Options: Any = SSHClientConnectionOptions
+from pyplay.connection.ssh import internals
 
 
 def build_options_on_loop() -> None:
     """Make clients in this process build their options without a thread."""
-    _Options.construct = classmethod(_construct)
+    if hasattr(SSHClientConnectionOptions, internals.CONSTRUCT):
+        setattr(SSHClientConnectionOptions, internals.CONSTRUCT, classmethod(_construct))
 
 
 async def _construct(kind: Any, options: Any = None, **settings: Any) -> Any:

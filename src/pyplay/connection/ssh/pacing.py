@@ -9,6 +9,8 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING, Any
 
+from pyplay.connection.ssh import internals
+
 if TYPE_CHECKING:
     import asyncssh
 
@@ -17,17 +19,16 @@ BURST_PACKETS = 256
 BURST_SECONDS = 0.02
 """The shortest time for one burst of small packets. A worker cannot handle results that fast anyway."""
 
-# asyncssh has no hook for single packets. These are its private names; if they disappear, nothing is paced.
-_READ_HEADER, _READ_BUFFERED, _PACKET_LENGTH = "_recv_pkthdr", "_recv_data", "_pktlen"
-
 
 def pace_small_packets(connection: asyncssh.SSHClientConnection, transport: Any) -> None:
     """Make `connection` pause after each burst of small packets. Call right after connecting.
 
     `transport` is the socket's transport, or the channel through a jump host.
     """
-    if all(hasattr(connection, name) for name in (_READ_HEADER, _READ_BUFFERED, _PACKET_LENGTH)):
-        setattr(connection, _READ_HEADER, _Pacer(connection, transport).read_header)
+    if all(
+        hasattr(connection, name) for name in (internals.READ_HEADER, internals.READ_BUFFERED, internals.PACKET_LENGTH)
+    ):
+        setattr(connection, internals.READ_HEADER, _Pacer(connection, transport).read_header)
 
 
 class _Pacer:
@@ -35,7 +36,7 @@ class _Pacer:
 
     def __init__(self, connection: asyncssh.SSHClientConnection, transport: Any) -> None:
         self._connection, self._transport = connection, transport
-        self._read_header = getattr(connection, _READ_HEADER)
+        self._read_header = getattr(connection, internals.READ_HEADER)
         self._loop = asyncio.get_running_loop()
         self._count, self._burst_start = 0, self._loop.time()
         self._paused = False
@@ -50,13 +51,13 @@ class _Pacer:
             return False
         if not self._read_header():
             return False
-        self._count += getattr(self._connection, _PACKET_LENGTH) < SMALL_PACKET_BYTES
+        self._count += getattr(self._connection, internals.PACKET_LENGTH) < SMALL_PACKET_BYTES
         return True
 
     def _resume(self) -> None:
         self._count, self._burst_start, self._paused = 0, self._loop.time(), False
         if self._connection.is_closed():
             return
-        getattr(self._connection, _READ_BUFFERED)()
+        getattr(self._connection, internals.READ_BUFFERED)()
         if not self._paused:
             self._transport.resume_reading()

@@ -15,7 +15,6 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import asyncssh
-from asyncssh.public_key import get_default_certificate_algs, get_default_public_key_algs
 
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.login.config import SshConfig, SshConfigError, SshConfigs
@@ -24,6 +23,7 @@ from pyplay.connection.login.queues import RETRY_DELAYS, DroppedBeforeBanner, Lo
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.login.target import SshTarget, collect_arguments, plan_login
 from pyplay.connection.login.texts import TOO_MANY_FAILURES
+from pyplay.connection.ssh import internals
 from pyplay.connection.ssh.acks import acknowledge_at_once
 from pyplay.connection.ssh.algorithms import fit_algorithms, list_algorithms, quick_key_exchanges
 from pyplay.connection.ssh.auth import begins_with_keys, sign_at_once, try_keys_first
@@ -121,7 +121,7 @@ class SshTransport:
                     )
             except HostUnreachable as error:
                 _fall_back_if_ssh_may_work(error, target)
-                if attempt + 1 == attempts or not isinstance(error.__cause__, _TRANSIENT_ERRORS):
+                if attempt + 1 == attempts or not _is_transient(error.__cause__):
                     raise
             await asyncio.sleep(min(2**attempt, 30) * random.uniform(0.5, 1))  # noqa: S311  # jitter, not cryptography
         raise AssertionError
@@ -212,7 +212,16 @@ class SshTransport:
         jump_slot: JumpSlot | None,
         client_factory: Callable[[], _Client],
     ) -> asyncssh.SSHClientConnection:
-        extra_options: dict[str, Any] = {}
+        # These may raise NeedsSsh, so they come before the socket is opened.
+        extra_options: dict[str, Any] = {
+            "server_host_key_algs": _host_key_algorithms(target, known),
+            "kex_algs": quick_key_exchanges(
+                list_algorithms("KexAlgorithms", target.kex) or list_algorithms("KexAlgorithms", KEX)
+            ),
+            "encryption_algs": list_algorithms("Ciphers", target.ciphers) or list_algorithms("Ciphers", CIPHERS),
+            "mac_algs": list_algorithms("MACs", target.macs),
+            "signature_algs": list_algorithms("PubkeyAcceptedAlgorithms", target.signatures),
+        }
         if jump_slot is not None:
             extra_options["tunnel"] = jump_slot.connection
         elif target.proxy_command:
@@ -241,13 +250,6 @@ class SshTransport:
             # Only revoked keys are passed. If asyncssh were given the trusted keys, it would negotiate only their
             # types. A changed key of another type could then not be reported. `_Client` checks the key instead.
             known_hosts=((), (), known.revoked),
-            server_host_key_algs=_host_key_algorithms(target, known),
-            kex_algs=quick_key_exchanges(
-                list_algorithms("KexAlgorithms", target.kex) or list_algorithms("KexAlgorithms", KEX)
-            ),
-            encryption_algs=list_algorithms("Ciphers", target.ciphers) or list_algorithms("Ciphers", CIPHERS),
-            mac_algs=list_algorithms("MACs", target.macs),
-            signature_algs=list_algorithms("PubkeyAcceptedAlgorithms", target.signatures),
             compression_algs=["zlib@openssh.com", "none"] if target.compression else ["none"],
             preferred_auth=target.preferred or (),
             public_key_auth=target.public_key,
@@ -336,24 +338,35 @@ class _Client(asyncssh.SSHClient):
         """Whether the key exchange is complete."""
         return self._connection is not None and bool(self._connection.get_extra_info("send_cipher"))
 
+    @property
+    def ssh_may_accept_host(self) -> bool:
+        """Whether ssh may accept a host whose certificate was rejected.
+
+        ssh compares the principals with the HostKeyAlias, and treats a certificate that fails as a plain key.
+        """
+        known, target = self._known, self._target
+        accepts_plain_key = bool(known.trusted or known.portless) or target.checking in ("no", "accept-new")
+        has_alias = target.key_name != target.address
+        return self.key_error is None and bool(known.authorities) and (accepts_plain_key or has_alias)
+
     def connection_made(self, conn: asyncssh.SSHClientConnection) -> None:
         """Patch the connection to combine writes and to record our disconnect reason, since asyncssh has no hooks."""
         self._connection = conn
         conn.set_extra_info(server_version="", send_cipher="")  # otherwise asyncssh returns the jump host's values
-        transport: Any = getattr(conn, "_transport", None)
+        transport: Any = getattr(conn, internals.TRANSPORT, None)
         if transport is not None:
             pace_small_packets(conn, transport)
         if isinstance(transport, asyncio.Transport):
             acknowledge_at_once(conn)
-            setattr(conn, "_transport", CoalescingTransport(transport))  # noqa: B010  # a private attribute of asyncssh
-        send: Any = getattr(conn, "_send_disconnect", None)
+            setattr(conn, internals.TRANSPORT, CoalescingTransport(transport))
+        send: Any = getattr(conn, internals.SEND_DISCONNECT, None)
 
         def hang_up(code: int, reason: str, lang: str) -> None:
             self.disconnect_reason = reason
             send(code, reason, lang)
 
         if send is not None:
-            setattr(conn, "_send_disconnect", hang_up)  # noqa: B010  # a private method of asyncssh
+            setattr(conn, internals.SEND_DISCONNECT, hang_up)
         if self._keys_first:
             try_keys_first(conn)
 
@@ -368,6 +381,8 @@ class _Client(asyncssh.SSHClient):
         if key in self._known.trusted:
             return True
         if not self._known.trusted:
+            if key in self._known.portless:
+                return True
             self.key_error = _UnknownKey(key)
             return False
         if self._target.checking == "no":
@@ -396,19 +411,20 @@ def _login_error(
     """
     if client and isinstance(client.key_error, _UnknownKey):
         return client.key_error
-    if isinstance(error, asyncssh.PermissionDenied) and offered.security_key_path:
-        return NeedsSsh(f"{offered.security_key_path} needs a security key, which the built-in client does not support")
+    if isinstance(error, asyncssh.PermissionDenied) and (unused := offered.unused_identity()):
+        return NeedsSsh(unused)
+    if isinstance(error, asyncssh.HostKeyNotVerifiable) and client and client.ssh_may_accept_host:
+        return NeedsSsh(f"the built-in client cannot accept the host's certificate: {error.reason}")
     reason = str(client.key_error) if client and client.key_error else explain_login(error, target, offered, options)
     return HostUnreachable(options.host, target.address, reason)
 
 
-_TRANSIENT_ERRORS = (
-    OSError,
-    TimeoutError,
-    asyncssh.ConnectionLost,
-    asyncssh.DisconnectError,
-    asyncssh.KeyExchangeFailed,
-)
+def _is_transient(error: BaseException | None) -> bool:
+    """Whether another attempt may succeed. A refused login is not repeated, because servers ban clients for that."""
+    if isinstance(error, asyncssh.DisconnectError):
+        is_refusal = isinstance(error, (asyncssh.PermissionDenied, asyncssh.HostKeyNotVerifiable))
+        return not is_refusal and TOO_MANY_FAILURES not in error.reason
+    return isinstance(error, OSError)
 
 
 def _is_rejection_of_only_key(error: Exception, offered: OfferedKeys) -> bool:
@@ -428,10 +444,9 @@ def _host_key_algorithms(target: SshTarget, known: KnownKeys) -> Any:
     configured = fit_algorithms("HostKeyAlgorithms", target.host_key_algorithms)
     if configured:
         return configured
-    known_types = [name.decode() for key in known.trusted for name in key.sig_algorithms]
-    certificates = get_default_certificate_algs() if known.authorities else []
-    names = [name.decode() for name in (*certificates, *get_default_public_key_algs())]
-    return list(dict.fromkeys([*names[: len(certificates)], *known_types, *names]))
+    known_types = [name.decode() for key in known.trusted or known.portless for name in key.sig_algorithms]
+    certificates = internals.algorithms("certificates", default=True) if known.authorities else []
+    return list(dict.fromkeys([*certificates, *known_types, *internals.algorithms("keys", default=True)]))
 
 
 def _jump_host_options(options: ConnectionOptions, jumps: tuple[Jump, ...]) -> ConnectionOptions:
