@@ -83,19 +83,23 @@ def test_a_silent_controller_finds_the_result_and_a_new_runner(tmp_path: Path) -
     drive(go())
 
 
-@pytest.mark.parametrize("answers", [True, False])
-def test_a_call_sent_ahead_needs_a_sign_of_life(tmp_path: Path, *, answers: bool) -> None:
+@pytest.mark.parametrize("controller", ["awake", "gone", "was suspended"])
+def test_a_call_sent_ahead_needs_a_sign_of_life(tmp_path: Path, controller: str) -> None:
     async def go() -> None:
         async with started(heartbeat=3) as (client, session):
             await client.call(builder().build("ping"), {})
             session._timer.cancel()
-            _, results = await start_lane(client, session, tmp_path, "touch began; sleep 1.2")
-            if not answers:
+            line = f"touch began; {shell_wait('go')}; sleep 1.2"  # long enough to count as silence
+            _, results = await start_lane(client, session, tmp_path, line)
+            if controller == "gone":
                 session._write = lambda _data: None
+            elif controller == "was suspended":
+                session._clock_offset = lambda: float("inf")
+            (tmp_path / "go").touch()
             await results
 
     drive(go())
-    assert (tmp_path / "ahead").exists() == answers
+    assert (tmp_path / "ahead").exists() == (controller == "awake")
 
 
 @pytest.mark.parametrize(

@@ -122,7 +122,10 @@ class Call:
 
     `shipping.session.LanePlace` explains `lane`, `group` and `follows`. `feed` holds the file content that waits to be
     written to the child through `feed_fd`. `deadline` is the time at which a cancelled call gets SIGKILL. `status` is
-    the wait status of its child, once that has exited. `confirmed` is None until the controller is asked about it.
+    the wait status of its child, once that has exited.
+
+    A call that was sent ahead is `in_doubt` if the controller has been silent since. It then starts only after the
+    controller has been `asked` and has agreed.
     """
 
     def __init__(self, number, header, body):
@@ -143,7 +146,7 @@ class Call:
         self.deadline = None
         self.killed = False
         self.status = None
-        self.confirmed = None
+        self.in_doubt = self.asked = False
         self.used_blob = False
 
 
@@ -391,6 +394,7 @@ class Runner:
         if not data:
             self.end()
             return
+        self.note_silence()
         self.last_input = time.monotonic()
         self.buffer += data
         self.handle_frames()
@@ -423,10 +427,7 @@ class Runner:
         elif kind == CHUNK:
             self.feed(number, (MISSING if header.get("missing") else len(body)).to_bytes(4, "big") + body)
         elif kind == PROCEED:
-            for call in self.waiting:
-                if call.number == number:
-                    call.confirmed = True
-            self.start_waiting()
+            self.proceed(header["lane"], header["allowed"])
         elif kind == CLOSE:
             self.end()
         elif kind == CANCEL and not number:
@@ -535,13 +536,17 @@ class Runner:
           that the controller read for the call has changed since (`are_unchanged`).
         - RENEW: a file in `self.watched` has changed, so a new Runner must take over.
         """
+        self.note_silence()
         busy = {call.lane for call in self.calls.values()} - {0}
         waiting, self.waiting = self.waiting, []
         for call in waiting:
             if len(self.calls) >= self.options["limit"] or call.lane in busy:
                 self.waiting.append(call)
                 continue
-            if call.follows is not None and not self.is_confirmed(call):
+            if call.in_doubt:
+                if not call.asked:
+                    call.asked = True
+                    self.send(frame(PROCEED, call.number))
                 self.waiting.append(call)
                 busy.add(call.lane)
                 continue
@@ -562,12 +567,20 @@ class Runner:
                 self.release(call)
                 self.send(frame(RESULT, call.number, {"error": str(error)}))
 
-    def is_confirmed(self, call):
-        """Whether the controller is known to be there for a call that it sent ahead. If not, ask it."""
-        if call.confirmed is None and time.monotonic() - self.last_input > CONFIRM_AFTER:
-            call.confirmed = False
-            self.send(frame(PROCEED, call.number))
-        return call.confirmed is not False
+    def note_silence(self):
+        """If the controller has been silent, it may be gone or suspended: doubt the calls that it has sent ahead."""
+        if time.monotonic() - self.last_input > CONFIRM_AFTER:
+            for call in self.waiting:
+                call.in_doubt = call.follows is not None
+
+    def proceed(self, lane, allowed):
+        """Act on the controller's answer to whether the calls that wait in `lane` may start."""
+        for call in self.waiting:
+            if call.lane == lane:
+                call.in_doubt = call.asked = False
+        if not allowed:
+            self.block_lane(lane, None)
+        self.start_waiting()
 
     def block_lane(self, lane, group):
         """Record that a call of `group` failed. If `group` is None, block the lane for all groups."""

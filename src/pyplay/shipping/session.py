@@ -12,6 +12,7 @@ once. docs/runner.md describes the protocol, which uses these terms:
 from __future__ import annotations
 
 import asyncio
+import time
 from contextlib import suppress
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
@@ -43,6 +44,7 @@ MANY_FRAMES = 500  # in one read; only a flood has more
 MAX_FRAMES_PER_SECOND = 50_000
 MAX_STDERR = 1 << 24  # bytes that a Runner may write to standard error, which is only for fatal errors
 
+_MAX_CLOCK_DRIFT = 1.0  # seconds; any more means that this process or machine was suspended
 _FINAL_STATES: Mapping[int, CallState] = {
     FrameKind.RESULT: CallState.FINISHED,
     FrameKind.CANCELLED: CallState.CANCELLED,
@@ -130,7 +132,8 @@ class _Call:
     on_line: Callable[[str], None] | None
     lane: int = 0
     ahead: bool = False  # sent before the previous result was known, so the Runner may hold it back
-    confirmed: bool = False  # the Runner has asked whether to start it
+    asked: bool = False  # the Runner has asked whether to start it
+    clock_offset: float = 0  # `_clock_offset` when it was sent
     out: list[bytes] = field(default_factory=list[bytes])
     err: list[bytes] = field(default_factory=list[bytes])
     size: int = 0
@@ -228,6 +231,7 @@ class RunnerSession:
         data = self._call_frame(self._number, request, call, options)
         self._calls[self._number] = call
         call.status.state, call.status.session = CallState.SENT, self
+        call.clock_offset = self._clock_offset()
         self._write(data)
         return self._wait_for_result(self._number, call, large=len(data) > PIECE)
 
@@ -367,6 +371,10 @@ class RunnerSession:
         self._silent_beats += 1
         self._timer = self._loop.call_later(self._beat, self._heartbeat)
 
+    def _clock_offset(self) -> float:
+        """Return how far the wall clock is ahead of the event loop's, which stands still during a suspension."""
+        return time.time() - self._loop.time()
+
     def _ping(self) -> None:
         self._unanswered_pings += 1
         self._write(encode_frame(FrameKind.PING, 0))
@@ -476,9 +484,10 @@ class RunnerSession:
             case FrameKind.RENEW:
                 self._sent.clear()
                 call.answer.set_exception(RunnerStale())
-            case FrameKind.PROCEED if call.ahead and not call.confirmed:
-                call.confirmed = True
-                self._write(encode_frame(FrameKind.PROCEED, frame.call))
+            case FrameKind.PROCEED if call.ahead and not call.asked:
+                # After a suspension, the task must wait for its turn: an apply may have lost its locks meanwhile.
+                call.asked, allowed = True, self._clock_offset() - call.clock_offset < _MAX_CLOCK_DRIFT
+                self._write(encode_frame(FrameKind.PROCEED, frame.call, {"lane": call.lane, "allowed": allowed}))
             case FrameKind.BARRED if call.ahead:
                 call.answer.set_exception(CallHeld())
             case _:
