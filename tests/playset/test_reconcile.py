@@ -170,9 +170,9 @@ def test_secrets_are_stored_encrypted_or_not_at_all(site):
     ({"preserved_fields": ["parameters.v"]}, "none", "forget"),
 ])  # fmt: skip
 def test_policies(site, keys, changed, gone):
-    site.define(numbered(1, 2, v=1), **keys)
+    site.define(numbered(1, 2, v=1), template={"hosts": "h{{ n }}"}, **keys)
     site.reconcile()
-    site.define(numbered(2, 3, v=True), **keys)
+    site.define(numbered(2, 3, v=True), template={"hosts": "h{{ n }}"}, **keys)
     assert actions(site) == {"1": gone, "2": changed, "3": "create"}
     assert (site.rollout.members["app-2"].desired.spec["parameters"]["v"] is True) == (changed == "update")
     assert bool(site.rollout.members["app-1"].removal) == ("held" not in gone)

@@ -249,6 +249,66 @@ def test_a_renamed_application_waits_until_the_old_one_is_destroyed():
     assert world.order("skip", "c1").settle() == "a1 a9"
 
 
+def leave(world, *names, **keys):
+    world.rollout = remove(world.rollout, names, world.now, destroy=True, **keys)
+    return world
+
+
+def promoted_and_deployed(**keys):
+    world = World(c={"pause": True}, **keys).push("v1")
+    assert (world.settle(), world.order("promote").settle()) == ("a1 a2 b1 b2 b3", "c1")
+    return world
+
+
+@pytest.mark.parametrize("steps", [3, 2, 0], ids=["its step stays", "its step is deleted", "the strategy is deleted"])
+def test_a_removal_needs_a_promotion_of_its_own(steps):
+    world = promoted_and_deployed()
+    world.playset = replace(world.playset, steps=world.playset.steps[:steps] or (RolloutStep(),))
+    assert leave(world, "a1", "c1").settle() == "a1"
+    assert world.verdict.status is OverallStatus.WAITING
+    assert "waiting for `pyplay rollout promote`" in world.verdict.reason
+    assert world.order("promote").settle() == "c1"
+
+
+def test_a_removal_that_an_operator_has_confirmed_needs_no_promotion():
+    assert leave(promoted_and_deployed(), "c1", confirmed=True).settle() == "c1"
+
+
+def test_reverse_deletion_waits_at_the_gate_of_the_last_step():
+    world = leave(promoted_and_deployed(reverse_deletion=True), "a1", "b1", "c1")
+    assert (world.settle(), world.order("promote").settle()) == ("", "c1 b1 a1")
+
+
+@pytest.mark.parametrize(("sick", "then"), [("a1", "a1 b1"), ("b2", "b1 b2")], ids=["an earlier step", "its own step"])
+def test_a_removal_waits_for_health(sick, then):
+    world = deployed().push("v2", [sick])
+    assert world.settle(sync={sick: BAD}) == sick
+    assert leave(world, "b1").settle() == ""
+    assert world.order("retry").settle() == then
+
+
+def test_a_removal_waits_for_the_soak_and_for_a_fresh_health_check():
+    world = deployed(a={"soak": 100}).push("v2", ["a1"])
+    began = world.now
+    assert (leave(world, "b1").settle(), world.now - began > 100) == ("a1 b1", True)
+    assert leave(world, "b2").settle(check={"a2": BAD}) == ""
+
+
+def test_a_removal_obeys_windows_and_max_update():
+    world = deployed(b={"max_update": ONE})
+    playset, world.playset = world.playset, replace(world.playset, windows=(Window(allows=False),))
+    assert leave(world, "b1", "b2").settle() == ""
+    world.playset = playset
+    assert world.settle() == "b1 b2"
+    world = leave(deployed(a={"max_update": ONE}), "a1", "a2")
+    world.start()
+    assert list(world.running) == ["a1"]
+
+
+def test_a_new_application_does_not_wait_for_a_removal_in_a_later_step():
+    assert leave(deployed().push("v1", ["a9"], ("c1",)), "c1").settle() == "a9 c1"
+
+
 def test_reverse_deletion():
     world = deployed(reverse_deletion=True)
     world.rollout = remove(world.rollout, NAMES, world.now, destroy=True)

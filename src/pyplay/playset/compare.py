@@ -28,6 +28,7 @@ class Action(StrEnum):
     NONE = "none"
     CREATE = "create"
     UPDATE = "update"
+    RENAME = "rename"
     FORGET = "forget"
     DESTROY = "destroy"
     CONFLICT = "conflict"
@@ -42,6 +43,7 @@ class Difference:
         fields: The dotted paths of the fields that changed.
         held: Why the action is held back. Empty if it is not.
         alarming: Whether an operator needs to look into why the action is held back.
+        old_name: The name that a renamed application has had until now.
     """
 
     name: str
@@ -50,6 +52,7 @@ class Difference:
     fields: tuple[str, ...] = ()
     held: str = ""
     alarming: bool = False
+    old_name: str = ""
 
 
 def compare(

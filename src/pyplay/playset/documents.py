@@ -47,6 +47,7 @@ def reconcile_document(reconciled: Reconciled) -> dict[str, Any]:
         "render": {"applications": sum(reconciled.counts), "in_no_step": unmatched},
         "compare": [
             {"name": change.name, "action": change.action, "fields": change.fields, "held": change.held}
+            | ({"old_name": change.old_name} if change.old_name else {})
             for change in reconciled.differences
         ],
     }

@@ -7,6 +7,7 @@ rendered template of one application.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
@@ -15,8 +16,9 @@ from pyplay.playset.application import Application, Spec
 from pyplay.playset.compare import Action, Difference, compare
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.generate import generate
+from pyplay.playset.renames import declared_renames, matched_renames
 from pyplay.playset.render import render
-from pyplay.playset.rollout.transitions import desire, remove
+from pyplay.playset.rollout.transitions import desire, remove, rename
 from pyplay.playset.values import digest
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass, replace
@@ -41,6 +43,8 @@ class Reconciled:
 
     def enter(self, rollout: Rollout, now: float) -> Rollout:
         """Return `rollout` with all differences applied, except those that are held back."""
+        renames = {change.old_name: change.name for change in self.differences if change.old_name and change.spec}
+        rollout = rename(rollout, {old: new for old, new in renames.items() if old in rollout.members}, now)
         gone = [change for change in self.differences if change.spec is None and change.name in rollout.members]
         retained = [rollout.members[change.name].desired for change in gone if change.held]
         rollout = desire(rollout, self.playset, [*self.applications.values(), *retained], now)
@@ -74,12 +78,24 @@ def reconcile(
     except AuthorError as error:
         raise PlaysetError(error.diagnostics).with_prefix(f"{playset.name}: generate:") from error
     previous = {name: member.desired for name, member in rollout.members.items()}
-    owned = {name: application.spec for name, application in previous.items()}
     empty = [number for number, sets in enumerate(generated, 1) if not sets]
     try:
         specs = render(playset, generated, context.templates)
         snapshots.exclude({source for spec in specs.values() for source in spec["inventory"]})
-        differences = compare(playset, specs, owned, foreign(specs.keys() - owned.keys()), empty)
+        others = foreign(specs.keys() - previous.keys())
+        renames = _find_renames(playset, context, previous, {n: s for n, s in specs.items() if n not in others})
+        postponed = [
+            Difference(new, Action.RENAME, held=f"{old} is busy; sync again", alarming=True, old_name=old)
+            for old, new in renames.items()
+            if rollout.members[old].job
+        ]
+        for change in postponed:
+            specs[change.old_name] = specs.pop(renames.pop(change.old_name))
+        previous = {
+            renames.get(name, name): replace(app, name=renames[name]) if name in renames else app
+            for name, app in previous.items()
+        }
+        differences = compare(playset, specs, {name: app.spec for name, app in previous.items()}, others, empty)
         applications = {
             change.name: _resolve(change.name, change.spec, context, snapshots, previous.get(change.name))
             for change in differences
@@ -100,7 +116,37 @@ def reconcile(
         else change
         for change in differences
     ]
-    return Reconciled(playset, [len(sets) for sets in generated], differences, applications)
+    old_names = {new: old for old, new in renames.items()}
+    differences = [
+        replace(change, action=Action.RENAME, old_name=old_names[change.name]) if change.name in old_names else change
+        for change in differences
+    ]
+    return Reconciled(playset, [len(sets) for sets in generated], differences + postponed, applications)
+
+
+def _find_renames(
+    playset: Playset, context: Context, owned: Mapping[str, Application], specs: Mapping[str, Spec]
+) -> dict[str, str]:
+    """Return the new name for each `owned` application that is among `specs` under another name."""
+    gone = {name: application.spec for name, application in owned.items() if name not in specs}
+    new = {name: spec for name, spec in specs.items() if name not in owned}
+    renames = declared_renames(playset, gone, new, owned)
+    if not (playset.policy.deletes and playset.prune):  # the old applications stay
+        return renames
+
+    def hosts_of(name: str) -> Sequence[str]:
+        hosts: Sequence[str] = ()
+        with suppress(AuthorError):  # an old inventory may be gone; errors in a new spec are reported later
+            hosts = _hosts(gone.get(name) or new[name], context)
+        return hosts or (owned[name].hosts if name in owned else ())
+
+    taken = {*renames, *renames.values()}
+    gone, new = ({name: spec for name, spec in group.items() if name not in taken} for group in (gone, new))
+    return renames | matched_renames(gone, new, hosts_of)
+
+
+def _hosts(spec: Spec, context: Context) -> tuple[str, ...]:
+    return tuple(sorted(map(str, select_names(context.inventory(tuple(spec["inventory"])), spec["hosts"]))))
 
 
 def _resolve(
@@ -109,7 +155,7 @@ def _resolve(
     """Build the application for `spec`: take a snapshot of its playbook's files, and resolve its host patterns."""
     try:
         snapshot, commit = snapshots.take(spec)
-        hosts = tuple(sorted(map(str, select_names(context.inventory(tuple(spec["inventory"])), spec["hosts"]))))
+        hosts = _hosts(spec, context)
     except AuthorError as error:
         raise error.with_prefix(f"{name}:") from error
     if previous and previous.spec is spec and (previous.snapshot, previous.hosts) == (snapshot, hosts):

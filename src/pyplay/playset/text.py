@@ -15,10 +15,17 @@ Document = Mapping[str, Any]
 
 _COLOURS = {
     **dict.fromkeys(("healthy", "complete", "completed", "create"), "ok"),
-    **dict.fromkeys(("progressing", "update", "held", "forget"), "changed"),
+    **dict.fromkeys(("progressing", "update", "rename", "held", "forget"), "changed"),
     **dict.fromkeys(("degraded", "unknown", "failed", "error", "destroy", "conflict"), "error"),
 }
-_SIGNS = {Action.CREATE: "+", Action.UPDATE: "~", Action.FORGET: "-", Action.DESTROY: "-", Action.CONFLICT: "!"}
+_SIGNS = {
+    Action.CREATE: "+",
+    Action.UPDATE: "~",
+    Action.RENAME: "~",
+    Action.FORGET: "-",
+    Action.DESTROY: "-",
+    Action.CONFLICT: "!",
+}
 _MEANINGS = {
     Action.FORGET: "forget it, and leave its hosts alone",
     Action.DESTROY: "destroy its resources on the hosts",
@@ -64,9 +71,11 @@ def reconcile_lines(document: Document) -> Iterator[Line]:
     yield from (difference_line(**item) for item in document["compare"] if item["action"] is not Action.NONE)
 
 
-def difference_line(name: str, action: Action, fields: Sequence[str] = (), held: str = "") -> Line:
+def difference_line(name: str, action: Action, fields: Sequence[str] = (), held: str = "", old_name: str = "") -> Line:
     """Return the line that shows the action for one application, and whether it is held back."""
     detail = _MEANINGS.get(action) or _join_names(fields)
+    if old_name:
+        detail = f"renamed from {old_name}, keeps its resources" + f"; {detail}" * bool(detail)
     text = f"    {_SIGNS[action]} {name}" + f": {detail}" * bool(detail) + f" (held back: {held})" * bool(held)
     return _line(text, action)
 

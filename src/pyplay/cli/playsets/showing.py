@@ -5,6 +5,7 @@ The docstring of this package explains the terms, such as reconcile, sync and me
 
 from __future__ import annotations
 
+import operator
 import os
 import shutil
 import sys
@@ -26,11 +27,12 @@ from pyplay.playset.text import Line, reconcile_lines, status_lines
 from pyplay.report.plan_text import PlanText, pluralize
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Callable, Iterator, Sequence
 
-    from pyplay.playset.application import Application
     from pyplay.playset.definition.model import Playset
     from pyplay.playset.reconcile import Reconciled
+
+Record = dict[str, Any]
 
 
 def reconcile_all(project: Project, *, ignore_ledger: bool = False) -> list[Reconciled]:
@@ -73,19 +75,20 @@ def plan(project: Project, *, probe: bool) -> int:
     """Print what a sync would do. If `probe` is true, also plan each pending application and print its plan."""
     failed = has_work = False
     for result in reconcile_all(project):
-        syncs = _pending_syncs(project, result, probe=probe)
+        syncs, destroys = _pending_work(project, result, probe=probe)
         failed |= any(difference.alarming for difference in result.differences) or any(
-            "error" in sync for sync in syncs
+            "error" in work for work in (*syncs, *destroys)
         )
         has_work |= bool(syncs) or any(
             difference.spec is None and not difference.held for difference in result.differences
         )
         if project.params["as_json"]:
-            project.print_json(reconcile_document(result) | {"apply": syncs})
+            project.print_json(reconcile_document(result) | {"apply": syncs, "destroy": destroys})
             continue
         project.print_lines(reconcile_lines(reconcile_document(result)))
         project.print_lines([Line(f"  apply     {pluralize(len(syncs), 'application')} to sync")])
         project.print_lines(Line(f"    {sync['name']}: {sync['waits'] or 'would start'}") for sync in syncs)
+        project.print_lines(_destroy_lines(destroys))
         for sync in syncs if probe else ():
             project.print_lines([Line(""), Line(f"Application {sync['name']}", "highlight")])
             if "plan" in sync:
@@ -95,8 +98,25 @@ def plan(project: Project, *, probe: bool) -> int:
     return 1 if failed else 2 if has_work and project.params.get("detailed_exitcode") else 0
 
 
-def _pending_syncs(project: Project, result: Reconciled, *, probe: bool) -> list[dict[str, Any]]:
-    """Return a record for each application that a sync would apply, with the reason why it would have to wait."""
+def _destroy_lines(destroys: Sequence[Record]) -> Iterator[Line]:
+    if destroys:
+        yield Line(f"  destroy   {pluralize(len(destroys), 'application')}", "error")
+    for record in destroys:
+        yield Line(
+            f"    {record['name']} on {', '.join(record['hosts']) or 'no host'}: {record['waits'] or 'would start'}"
+        )
+        if record["on_delete"]:
+            yield Line("      runs the tasks of on_delete")
+        yield from (Line(f"      {line}".rstrip()) for line in record.get("removals", ()))
+        if "error" in record:
+            yield Line(f"      error: {record['error']}", "error")
+
+
+def _pending_work(project: Project, result: Reconciled, *, probe: bool) -> tuple[list[Record], list[Record]]:
+    """Return a record for each application that a sync would apply, and for each that it would destroy.
+
+    A record says why the application would have to wait.
+    """
     playset, names, now = result.playset, project.params["app"], time.time()
     rollout = Order(playset, now, names).sync(result.enter(project.stores[playset.name].read(), now))
     gates = compute_status(rollout, playset, now, names or None)
@@ -107,20 +127,35 @@ def _pending_syncs(project: Project, result: Reconciled, *, probe: bool) -> list
         if not member.removal
         and (member.name in names if names else index is not None and member.phase is not Phase.HEALTHY)
     ]
+    leaving = [m for m in rollout.members.values() if m.removal == "destroy" and (not names or m.name in names)]
     waits = {
-        member.name: f"{member.health}: {member.reason}" for member in members if member.phase is Phase.PROGRESSING
+        member.name: f"{member.health}: {member.reason}"
+        for member in (*members, *leaving)
+        if member.phase is Phase.PROGRESSING
     } | gates.waits
-    syncs: list[dict[str, Any]] = [{"name": member.name, "waits": waits.get(member.name)} for member in members]
-    if not probe:
-        return syncs
-    previews = _preview_all(project, playset, [member.target for member in members])
-    return [sync | preview for sync, preview in zip(syncs, previews, strict=True)]
+    syncs: list[Record] = [{"name": member.name, "waits": waits.get(member.name)} for member in members]
+    destroys: list[Record] = [
+        {
+            "name": member.name,
+            "waits": waits.get(member.name),
+            "hosts": list(member.live.hosts) if member.live else [],
+            "on_delete": bool(playset.on_delete and member.live),
+        }
+        for member in leaving
+    ]
+    if probe:
+        stacks = {new: old for old, new in rollout.renaming.items()}
+        calls = [partial(project.jobs.preview, playset, m.target, stacks.get(m.name, m.name)) for m in members]
+        calls += [partial(project.jobs.preview_destroy, playset, m.live or m.target) for m in leaving]
+        for record, preview in zip((*syncs, *destroys), _preview_all(project, playset, calls), strict=True):
+            record.update(preview)
+    return syncs, destroys
 
 
-def _preview_all(project: Project, playset: Playset, applications: Sequence[Application]) -> list[dict[str, Any]]:
+def _preview_all(project: Project, playset: Playset, calls: Sequence[Callable[[], Record]]) -> list[Record]:
     with ThreadPoolExecutor(playset.max_parallel) as threads:
         try:
-            return list(threads.map(partial(project.jobs.preview, playset), applications))
+            return list(threads.map(operator.call, calls))
         except KeyboardInterrupt:
             project.jobs.cancel()
             raise

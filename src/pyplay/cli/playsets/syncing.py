@@ -90,7 +90,7 @@ class Syncer:
                 names = managed.seen.members.keys() & set(self._only or ())
                 destroy = managed.playset.destroys(cascade=cascade)
                 self._controller.change(
-                    managed, partial(remove, names=names, now=time.time(), destroy=destroy, again=True)
+                    managed, partial(remove, names=names, now=time.time(), destroy=destroy, confirmed=True)
                 )
                 self._controller.change(managed, lambda rollout: replace(rollout, error="", alarms={}))
             return self._run()
@@ -111,6 +111,7 @@ class Syncer:
                 signal.signal(signal.SIGHUP, lambda _number, _frame: self._controller.call_soon(self._reread))
             for managed in self._controller.managed:
                 managed.store.record_project(self._project.name)
+                managed.store.rename_stacks()
                 self._controller.change(managed, partial(recover, now=time.time()))
             yield
 
@@ -174,14 +175,16 @@ class Syncer:
 
     def _reconcile(self, managed: ManagedPlayset, *, first: bool) -> None:
         project, playset = self._project, managed.playset
+        managed.store.rename_stacks()
         reconciled = project.reconcile(playset)
         has_changes = any(
-            difference.action in (Action.CREATE, Action.UPDATE) and not difference.held
+            difference.action in (Action.CREATE, Action.UPDATE, Action.RENAME) and not difference.held
             for difference in reconciled.differences
         )
         if (first or has_changes) and not project.params.get("as_json"):
             project.print_lines(reconcile_lines(reconcile_document(reconciled)))
         self._controller.change(managed, partial(reconciled.enter, now=time.time()))
+        managed.store.rename_stacks()
         if self._interval or project.params.get("refresh"):
             self._controller.change(managed, partial(refresh, playset=playset))
         used = {

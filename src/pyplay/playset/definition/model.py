@@ -157,6 +157,7 @@ class Playset:
     ignore_differences: tuple[str, ...] = ()
     preserved_fields: tuple[str, ...] = ()
     shared_resources: tuple[str, ...] = ()
+    moved: Mapping[str, str] = field(default_factory=dict[str, str])  # the new name for each old one
     max_parallel: int = 4
     timeout: float = 3600
     retry: Retry = field(default_factory=Retry)

@@ -64,6 +64,9 @@ def _inconsistencies(playsets: list[Any]) -> Iterator[Diagnostic]:
         if name in names:
             yield Diagnostic("playset-duplicate", f"two playsets are named {name}", origin_of(name), help="rename one")
         names.add(name)
+        sources = [move["from"] for move in playset.get("moved", ())]
+        for old in (old for number, old in enumerate(sources) if old in sources[:number]):
+            yield Diagnostic("playset-duplicate", f"{old} is moved twice", origin_of(old), help="remove one entry")
         for generator in playset["generators"]:
             template = template_for(playset["template"], generator)
             playbook = template.get("playbook", {})
@@ -87,6 +90,7 @@ def _playset(raw: Mapping[str, Any]) -> Playset:
         **_convert_keys(raw, retry=_retry, health=_play, on_delete=lambda tasks: _play({"tasks": tasks})),
         **_convert_keys(raw.get("health", {}), interval=seconds, progress_deadline=seconds),
         **_strategy(raw.get("strategy")),
+        moved={str(move["from"]): move["to"] for move in raw.get("moved", ())},
         template=raw["template"],
         windows=tuple(map(_window, raw.get("windows", ()))),
     )

@@ -128,8 +128,9 @@ _WINDOW = Record({
 _RECEIVER = Record(
     {**_ENDPOINT, "events": ListOf(choice(*EventKind), 1)}, one_of=("command", "url"), exclusive=_ONE_TOKEN
 )
+_NAME = matching("a name made of letters, digits and . _ -", NAME_PATTERN)
 _PLAYSET = Record({
-    "name": matching("a name made of letters, digits and . _ -", NAME_PATTERN),
+    "name": _NAME,
     "generators": ListOf(replace(_GENERATOR, fields={**_GENERATOR.fields, "template": _TEMPLATE}), 1),
     "template": _TEMPLATE,
     "strategy": Either(_ROLLING, str, choice("all_at_once")),
@@ -141,6 +142,7 @@ _PLAYSET = Record({
     "ignore_differences": ListOf(_FIELD),
     "preserved_fields": ListOf(_FIELD),
     "shared_resources": ListOf(matching("KIND:NAME, such as package:nginx or path:/srv/*", r".+:.+")),
+    "moved": ListOf(Record({"from": _NAME, "to": _NAME}, ("from", "to"))),
     "max_parallel": _POSITIVE,
     "timeout": PERIOD,
     "retry": Record({"limit": _COUNT, "delay": _DURATION, "factor": _POSITIVE, "max_delay": _DURATION}, ("limit",)),

@@ -6,6 +6,8 @@ A *member* is an application in the rollout. A *gate* is a reason why a step may
 - An earlier step is still *soaking*, which means that it has to stay healthy for a set time.
 - The step needs `pyplay rollout promote`, and no operator has run it yet.
 
+A removal waits at the gates of its step as a sync does.
+
 The status is never stored. It is recomputed from the members after every event, so it cannot be out of date.
 """
 
@@ -39,7 +41,7 @@ class RolloutStatus:
         checks: The time of the next health check, for each member that a later step is waiting for.
         soaking: For each step that is soaking, when the soak ends.
         current: The first step that is not complete.
-        unpromoted: Whether the current step is waiting for `pyplay rollout promote`.
+        promotable: The step that `pyplay rollout promote` would start, if any.
     """
 
     steps: dict[int | None, list[Member]]
@@ -48,7 +50,7 @@ class RolloutStatus:
     checks: dict[str, float] = field(default_factory=dict[str, float])
     soaking: dict[int, float] = field(default_factory=dict[int, float])
     current: int | None = None
-    unpromoted: bool = False
+    promotable: int | None = None
 
 
 def compute_status(
@@ -69,24 +71,51 @@ class _StatusBuilder:
         self.rollout, self.playset, self.only = rollout, playset, only
         self.windows = [(window, window.covers(now)) for window in playset.windows]
         self.result = RolloutStatus({index: [] for index in (*range(len(playset.steps)), None)})
-        self.leaving_hosts: dict[str, str] = {}
+        self.leaving: list[list[Member]] = [[] for _ in self.result.steps]  # the members to destroy, by step
         for _, member in sorted(rollout.members.items()):
-            self.result.steps[playset.step_of(member.desired.labels)].append(member)
+            step = self._step_of(member)
+            self.result.steps[step].append(member)
+            if member.removal == "destroy":
+                self.leaving[-1 if step is None else step].append(member)
+        self.leaving_hosts: dict[str, tuple[int, str]] = {  # the earliest step that has a removal on each host
+            host: (index, member.name)
+            for index, members in reversed(list(enumerate(self.leaving)))
+            for member in members
+            if member.live and member.override is not Override.SKIPPED
+            for host in member.live.hosts
+        }
+
+    def _step_of(self, member: Member) -> int | None:
+        """Return the member's step. For a removal, it is never earlier than the step that was last recorded."""
+        step = self.playset.step_of(member.desired.labels)
+        if member.removal and step is not None and member.step is not None and member.step > step:
+            return member.step if member.step < len(self.playset.steps) else None
+        return step
 
     def run(self) -> RolloutStatus:
-        self._admit_removals()
         steps = [self._members_not_leaving(index) for index in range(len(self.playset.steps))]
         needed = [any(member.phase in _QUEUED and not member.override for member in members) for members in steps]
-        gate = ""
+        removes = [any(m.phase in _QUEUED and _obeys_gates(m) for m in members) for members in self.leaving]
+        gates, gate = [""], ""  # for each step, why the earlier steps hold it back
         for index, members in enumerate(steps):
             unpromoted = (
                 needed[index] and self.playset.steps[index].needs_promotion and index not in self.rollout.promoted
             )
-            self._admit(
-                index, members, gate or (f"step {index + 1} is waiting for `pyplay rollout promote`" * unpromoted)
-            )
-            if not gate and (gate := self._reason_incomplete(index, members, is_gate=any(needed[index + 1 :]))):
-                self.result.current, self.result.unpromoted = index, unpromoted
+            self._admit(index, members, gate or _promotion_wait(index) * unpromoted)
+            is_gate = any(needed[index + 1 :]) or any(removes[index + 1 :])
+            if not gate and (gate := self._reason_incomplete(index, members, is_gate=is_gate)):
+                self.result.current, self.result.promotable = index, index if unpromoted else None
+            gates.append(gate)
+        current = self.result.current
+        if (
+            self.playset.reverse_deletion
+            and current is not None
+            and any(map(self._wait_for_predecessor, steps[current]))
+        ):
+            gates = [""] * len(gates)  # that step waits for a removal, which waits for those in all later steps
+        syncs, self.result.admitted = self.result.admitted, []
+        self._admit_removals(gates)
+        self.result.admitted += syncs
         for member in self._members_not_leaving(None):
             if member.phase in _QUEUED:
                 is_wanted = member.name in (self.only or ()) or member.is_rolled_back
@@ -102,21 +131,38 @@ class _StatusBuilder:
         else:
             self.result.admitted.append(member)
 
-    def _admit_removals(self) -> None:
-        """Admit the members whose resources are to be destroyed.
+    def _admit_removals(self, gates: Sequence[str]) -> None:
+        """Admit the members whose resources are to be destroyed. Members without a step come after the last step.
 
         If the playset has `deletion_order: reverse`, the removals in a step wait for the removals in all later steps.
         """
-        gate = ""
-        for members in reversed(self.result.steps.values()):
-            leaving = [member for member in members if member.removal == "destroy"]
-            for member in leaving:
-                if member.phase in _QUEUED:
-                    self._decide(member, self._individual_wait(member) or gate)
-            leaving = [member for member in leaving if member.override is not Override.SKIPPED]
-            self.leaving_hosts |= {host: member.name for member in leaving if member.live for host in member.live.hosts}
-            if leaving and self.playset.reverse_deletion and not gate:
-                gate = f"waiting for the removal of {format_names(leaving)}"
+        order = ""
+        for index, leaving in reversed(list(enumerate(self.leaving))):
+            busy = [member for member in leaving if member.job is Job.DESTROY]
+            for member in (member for member in leaving if member.phase in _QUEUED):
+                wait = self._individual_wait(member) or order
+                if not wait and _obeys_gates(member):
+                    wait = gates[index] or self._removal_gate(index, member, busy)
+                if not wait:
+                    busy.append(member)
+                self._decide(member, wait)
+            remaining = [member for member in leaving if member.override is not Override.SKIPPED]
+            if remaining and self.playset.reverse_deletion and not order:
+                order = f"waiting for the removal of {format_names(remaining)}"
+
+    def _removal_gate(self, index: int, member: Member, busy: Sequence[Member]) -> str:
+        """Return why the step `index` holds back the removal of `member`, or "". `busy` are its running removals."""
+        step = self.playset.steps[index] if index < len(self.playset.steps) else None
+        if (step is None or step.needs_promotion or member.gated) and index not in self.rollout.promoted:
+            promotable = self.result.promotable
+            self.result.promotable = index if promotable is None else min(index, promotable)
+            return _promotion_wait(index) if step else "it is in no step, and is waiting for `pyplay rollout promote`"
+        if step is None:
+            return ""
+        if self.playset.rolling and (blocking := list(filter(_blocks_step, self._members_not_leaving(index)))):
+            return f"held by {_describe(blocking)}"
+        limit = max(1, step.max_update.of(len(self.result.steps[index])))
+        return f"max_update is {limit}: waiting for {format_names(busy)}" if len(busy) >= limit else ""
 
     def _admit(self, index: int, members: Sequence[Member], gate: str) -> None:
         """Admit as many members of a step as `max_update` allows.
@@ -154,19 +200,31 @@ class _StatusBuilder:
                 return "the last reconcile failed"
         if not member.removal and not member.target.hosts:
             return "no host matches it; add one, or use `pyplay rollout skip`"
-        # A new application may be a renamed one. It must not start until the old one's resources are removed.
-        is_new = not member.live and not member.removal
-        if is_new and (shared := self.leaving_hosts.keys() & member.target.hosts):
-            return f"waiting for the removal of {self.leaving_hosts[min(shared)]} from {min(shared)}"
+        if wait := self._wait_for_predecessor(member):
+            return wait
         windows = [(window, covers) for window, covers in self.windows if window.match.matches(member.desired.labels)]
         allowed = [covers for window, covers in windows if window.allows]
         denied = any(covers for window, covers in windows if not window.allows)
         return OUTSIDE_WINDOWS if denied or (allowed and not any(allowed)) else ""
 
+    def _wait_for_predecessor(self, member: Member) -> str:
+        """Return which removal a new application waits for, because it may take over those resources, or "".
+
+        It does not wait for a removal in a later step, which in turn waits for the application to be healthy.
+        """
+        if member.live or member.removal:
+            return ""
+        step = self._step_of(member)
+        for host in sorted(self.leaving_hosts.keys() & member.target.hosts):
+            index, name = self.leaving_hosts[host]
+            if step is None or index <= step:
+                return f"waiting for the removal of {name} from {host}"
+        return ""
+
     def _reason_incomplete(self, index: int, members: Sequence[Member], *, is_gate: bool) -> str:
         """Return why later steps must wait for this step, or "". Also schedule the health checks that are needed.
 
-        `is_gate` is true if a later step has members that are waiting to be synced.
+        `is_gate` is true if a later step has members that are waiting to be synced or removed.
         """
         members = [member for member in members if member.override is not Override.SKIPPED]
         if unfinished := [member for member in members if member.phase is not Phase.HEALTHY or member.is_rolled_back]:
@@ -183,6 +241,15 @@ class _StatusBuilder:
             self.result.checks |= {member.name: 0.0 for member in stale}
             return f"waiting for a new health check of step {index + 1}"
         return ""
+
+
+def _promotion_wait(index: int) -> str:
+    return f"step {index + 1} is waiting for `pyplay rollout promote`"
+
+
+def _obeys_gates(member: Member) -> bool:
+    """Whether the removal of `member` waits at gates. Not if an operator asked for it, or it changes no host."""
+    return member.live is not None and not member.confirmed
 
 
 def _counts_as_updating(member: Member) -> bool:

@@ -45,8 +45,8 @@ class Order:
     def promote(self, rollout: Rollout) -> Rollout:
         """Start the step that is waiting for approval, or cut short the current step's waiting time (`soak`)."""
         rollout_status = compute_status(replace(rollout, fresh_after=0), self.playset, self.now)
-        if rollout_status.current is not None and rollout_status.unpromoted:
-            return replace(rollout, promoted=(*rollout.promoted, rollout_status.current), fresh_after=self.now)
+        if rollout_status.promotable is not None:
+            return replace(rollout, promoted=(*rollout.promoted, rollout_status.promotable), fresh_after=self.now)
         if rollout_status.current is not None and rollout_status.current in rollout_status.soaking:
             return replace(rollout, soaked=(*rollout.soaked, rollout_status.current), fresh_after=self.now)
         raise self._refusal("no step is waiting for approval or soaking")

@@ -96,6 +96,9 @@ class Member:
         due: The health and drift checks that `transitions.refresh` has requested.
         override: An operator's decision to skip, abort or roll back the application.
         removal: If the application is leaving the playset, whether to "forget" or "destroy" its resources.
+        confirmed: Whether an operator has asked for the removal by name, so that no gate applies to it.
+        step: The index of its step when it was last generated, and None if it had none.
+        gated: Whether that step needed `pyplay rollout promote`.
         held: The action that the `compare` stage held back, and why.
     """
 
@@ -118,6 +121,9 @@ class Member:
     due: tuple[Job, ...] = ()
     override: Override | None = None
     removal: Literal["", "forget", "destroy"] = ""
+    confirmed: bool = False
+    step: int | None = None
+    gated: bool = False
     held: str = ""
 
     @property
@@ -175,6 +181,7 @@ class Rollout:
         alarms: The problems that need an operator, by application name. Either the name is in use outside the playset,
             or a safety limit holds back the application's removal.
         released: The names of former members. The playset may take their resources back without `adopt`.
+        renaming: The new name for each old name whose stack in the ledger has yet to be renamed.
     """
 
     members: Mapping[str, Member] = field(default_factory=dict[str, Member])
@@ -187,6 +194,7 @@ class Rollout:
     error: str = ""
     alarms: Mapping[str, str] = field(default_factory=dict[str, str])
     released: tuple[str, ...] = ()
+    renaming: Mapping[str, str] = field(default_factory=dict[str, str])
 
     def updated(self, members: Iterable[Member], **changes: Any) -> Rollout:
         """Return the rollout with these members added or replaced."""

@@ -24,7 +24,7 @@ from pyplay.playset.rollout.state import (
 from pyplay.playset.values import digest
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Mapping
 
     from pyplay.playset.application import Application
     from pyplay.playset.definition.model import Playset
@@ -37,7 +37,7 @@ def desire(rollout: Rollout, playset: Playset, applications: Iterable[Applicatio
     """
     generation = rollout.generation + 1
     members = [
-        _set_desired(rollout.members.get(application.name), application, generation, now)
+        _with_step(_set_desired(rollout.members.get(application.name), application, generation, now), playset)
         for application in applications
     ]
     strategy = digest(
@@ -50,12 +50,39 @@ def desire(rollout: Rollout, playset: Playset, applications: Iterable[Applicatio
     return rollout.updated(members)
 
 
+def _with_step(member: Member, playset: Playset) -> Member:
+    """Record the member's step, which its removal obeys even if the step is deleted along with the application."""
+    step = playset.step_of(member.desired.labels)
+    gated = step is not None and playset.steps[step].needs_promotion
+    return member if (member.step, member.gated) == (step, gated) else replace(member, step=step, gated=gated)
+
+
+def rename(rollout: Rollout, names: Mapping[str, str], now: float) -> Rollout:
+    """Give members new names, and start the rollout again, because their playbooks may use the name.
+
+    `names` holds the new name for each old one. The members must have no job.
+    """
+    if not names:
+        return rollout
+    generation = rollout.generation + 1
+    members = {name: member for name, member in rollout.members.items() if name not in names}
+    for old, new in names.items():
+        member = rollout.members[old]
+        desired, live, fallback = (
+            app and replace(app, name=new) for app in (member.desired, member.live, member.fallback)
+        )
+        member = replace(member, desired=desired, live=live, fallback=fallback, generation=generation, synced_at=None)
+        members[new] = restart(replace(member, removal="", confirmed=False), f"renamed from {old}", now)
+    rollout = replace(rollout, generation=generation, promoted=(), soaked=(), fresh_after=now)
+    return replace(rollout, members=members, renaming={**rollout.renaming, **names})
+
+
 def _set_desired(member: Member | None, application: Application, generation: int, now: float) -> Member:
     """Return `member` with `application` as its desired revision. If `member` is None, create a new member."""
     if member is None:
         return Member(desired=application, generation=generation, reason=NEW_APPLICATION, since=now)
     if member.removal:
-        member = restart(replace(member, removal=""), "generated again", now)
+        member = restart(replace(member, removal="", confirmed=False), "generated again", now)
     if member.desired.revision == application.revision:
         if member.desired.hosts == application.hosts:
             return member
@@ -82,16 +109,19 @@ def restart(member: Member, reason: str, now: float) -> Member:
     return member.with_phase(Phase.HEALTHY if member.health is Health.HEALTHY else Phase.PROGRESSING, reason, now)
 
 
-def remove(rollout: Rollout, names: Iterable[str], now: float, *, destroy: bool, again: bool = False) -> Rollout:
-    """Mark the named members for removal.
+def remove(rollout: Rollout, names: Iterable[str], now: float, *, destroy: bool, confirmed: bool = False) -> Rollout:
+    """Mark the named members for removal. An earlier promotion does not count as approval to destroy them.
 
-    If `again` is true, members that are already marked start over, so that a failed removal is retried.
+    If an operator has `confirmed` the removal, it needs no promotion. Members that are already marked then start over,
+    so that a failed removal is retried.
     """
     members: list[Member] = []
     for member in (rollout.members[name] for name in names):
         removal = "destroy" if destroy else "forget"
-        if again or member.removal != removal:
-            members.append(restart(replace(member, removal=removal, override=None), LEAVING, now))
+        if confirmed or member.removal != removal:
+            members.append(restart(replace(member, removal=removal, confirmed=confirmed, override=None), LEAVING, now))
+    if destroy and not confirmed and any(member.live for member in members):
+        rollout = replace(rollout, promoted=(), fresh_after=now)
     return rollout.updated(members)
 
 

@@ -72,9 +72,13 @@ class Commands:
     log: Path
     lock: int
 
-    def plan(self, *, save: bool = False) -> dict[str, Any]:
-        """Run `pyplay plan` and return its JSON document. If `save` is true, keep the plan file for `apply`."""
-        args = ["plan", "--json", f"--stack={self.application.name}", *self._selection(), str(self._playbook)]
+    def plan(self, *, save: bool = False, stack: str = "") -> dict[str, Any]:
+        """Run `pyplay plan` and return its JSON document. If `save` is true, keep the plan file for `apply`.
+
+        `stack` is needed if the ledger still has the application's resources under an old name.
+        """
+        stack = stack or self.application.name
+        args = ["plan", "--json", f"--stack={stack}", *self._selection(), str(self._playbook)]
         args += [f"--out={self.scratch}/plan"] * save + ["--prune"] * self.playset.prune_resources
         with tempfile.TemporaryFile() as out:
             code, errors = self._run([*args, *self.setup.options], self._search_paths, out=out)
@@ -95,14 +99,21 @@ class Commands:
 
     def destroy(self) -> Outcome:
         """Remove all resources that the ledger records for the application."""
-        args = [
-            "destroy",
-            "--auto-approve",
-            f"--stack={self.application.name}",
-            self._lock_timeout_option,
-            *self._inventory(),
-        ]
-        return self._on_hosts([*args, self._variables()], self._search_paths)
+        return self._on_hosts([*self._destroy_arguments(), "--auto-approve"], self._search_paths)
+
+    def preview_destroy(self) -> list[str]:
+        """Return the lines in which `pyplay destroy --check` says what it would remove."""
+        args = [*self._destroy_arguments(), "--check", *self.setup.options]
+        with tempfile.TemporaryFile() as out:
+            code, errors = self._run(args, self._search_paths, out=out)
+            out.seek(0)
+            output = out.read().decode(errors="replace")
+        _require_success(run_outcome(code, output + errors, ()))
+        return output.strip().splitlines()
+
+    def _destroy_arguments(self) -> list[str]:
+        stack = f"--stack={self.application.name}"
+        return ["destroy", stack, self._lock_timeout_option, *self._inventory(), self._variables()]
 
     def play(self, play: Mapping[str, Any], timeout: float | None = None) -> Outcome:
         """Run `play`, such as the health checks, on the application's hosts.

@@ -61,7 +61,7 @@ def events_between(old: Rollout, new: Rollout, playset: Playset, now: float) -> 
             None if step is None else step + 1,
             application.revision,
         )
-    for name in sorted(old.members.keys() - new.members.keys()):
+    for name in sorted(old.members.keys() - new.members.keys() - new.renaming.keys()):
         reason = "its resources were removed" if old.members[name].removal == "destroy" else "its hosts are left alone"
         yield Event(now, playset.name, EventKind.REMOVED, reason, name)
 

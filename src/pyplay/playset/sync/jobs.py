@@ -55,18 +55,27 @@ class ProcessJobs:
         finally:
             self._reservations.release(member.name)
 
-    def preview(self, playset: Playset, application: Application) -> dict[str, Any]:
+    def preview(self, playset: Playset, application: Application, stack: str) -> dict[str, Any]:
         """Plan `application` without applying it, and return `{"plan": …}` or `{"error": …}`.
 
+        `stack` is its name in the ledger.
         Its resources stay reserved, so that the preview of another application detects a conflict.
         """
         try:
             with self._commands(playset, application, "plan") as commands:
-                plan = commands.plan()
-            self._reservations.take(application.name, plan, playset.shared_resources)
+                plan = commands.plan(stack=stack)
+            self._reservations.take(stack, plan, playset.shared_resources)
         except (CommandError, AuthorError, OSError) as error:
             return {"error": _outcome_of(error).reason}
         return {"plan": plan}
+
+    def preview_destroy(self, playset: Playset, application: Application) -> dict[str, Any]:
+        """Return `{"removals": lines}` with what destroying `application` would do to its hosts, or `{"error": …}`."""
+        try:
+            with self._commands(playset, application, "plan") as commands:
+                return {"removals": commands.preview_destroy()}
+        except (CommandError, AuthorError, OSError) as error:
+            return {"error": _outcome_of(error).reason}
 
     def cancel(self) -> None:
         """End all running jobs now."""

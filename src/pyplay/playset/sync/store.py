@@ -13,21 +13,27 @@ import json
 from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.base import Batch, Ledger
+from pyplay.ledger.base import Batch
 from pyplay.ledger.documents import PROJECTS, update
-from pyplay.ledger.errors import ConflictError
+from pyplay.ledger.errors import ConflictError, LedgerError
+from pyplay.ledger.locks import Locks, scope_lock
 from pyplay.ledger.model import Document
+from pyplay.ledger.moves import Move
 from pyplay.ledger.projects import has_resources
+from pyplay.ledger.store.moved import MovedLedger
 from pyplay.playset.application import Application
-from pyplay.playset.errors import PlaysetError
+from pyplay.playset.errors import PlaysetError, summary
 from pyplay.playset.rollout.state import Health, Job, Member, Override, Phase, Rollout
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
 
+    from pyplay.ledger.store.sql import SqlLedger
+
 PLAYSET, APPLICATION = "playset", "application"
 _FORMAT = 1
 _ATTEMPTS = 50
+_LOCK_SECONDS = 30
 
 
 def lock_name(playset: str) -> str:
@@ -41,7 +47,7 @@ class RolloutStore:
     Several processes may change the rollout at once. Any method may raise AuthorError.
     """
 
-    def __init__(self, ledger: Ledger, name: str) -> None:
+    def __init__(self, ledger: SqlLedger, name: str) -> None:
         self._ledger, self._name = ledger, name
         self._rollout, self._version = Rollout(), 0
         self._versions: dict[str, int] = {}
@@ -112,6 +118,23 @@ class RolloutStore:
         if body := self._ledger.document(APPLICATION, name).body:
             RolloutStore(self._ledger, body["playset"]).change(release)
         self.change(lambda rollout: rollout.without(name))
+
+    def rename_stacks(self) -> None:
+        """Move the resources of the renamed applications to the stacks of their new names.
+
+        The rollout lists a rename until it is done, so the next controller finishes one that was interrupted.
+        """
+        moves = [Move("stack", old, new) for old, new in self.read().renaming.items()]
+        if not moves:
+            return
+        try:
+            with Locks(self._ledger, "playset rename", timeout=_LOCK_SECONDS) as locks:
+                locks.take({scope_lock(scope) for move in moves for scope in self._ledger.scopes(move.old)})
+                MovedLedger(self._ledger, moves).make_moves()
+        except LedgerError as error:
+            message = f"cannot rename {moves[0].old} to {moves[0].new} in the ledger: {summary(error)}"
+            raise PlaysetError.of("playset-state", message, help="sync again") from error
+        self.change(lambda rollout: replace(rollout, renaming={}))
 
     def _write(self, old: Rollout, new: Rollout) -> None:
         if new == old:
