@@ -12,6 +12,7 @@ import fnmatch
 import grp
 import os
 import pwd
+import re
 import shutil
 import stat
 import tarfile
@@ -151,7 +152,7 @@ class Tar:
         )
         listed = tar_options.parse_listing(out)
         if rc != 0 or not listed:  # not GNU tar, or invalid options, which `unpack` will report
-            return list(chosen.values())
+            return strip_names(chosen.values(), tar_options.stripped_components(self.options))
         renamed = []
         for offset, name, link in listed:
             member = chosen.get(offsets[bisect.bisect_right(offsets, offset) - 1])
@@ -163,6 +164,8 @@ class Tar:
 
     def unpack(self, names, excluded, args, top):
         """Unpack into the directory `top`; return tar's result."""
+        if (excluded or args["keep_newer"]) and "busybox" in self.module.run_command(["tar", "--version"])[1].lower():
+            return self._unpack_selection(self.select_members(names, excluded), args, top)
         arguments = ["--keep-newer-files"] if args["keep_newer"] else []
         arguments += self.options + ["--exclude=" + pattern for pattern in excluded]
         arguments += ["--"] + names if names else []
@@ -176,6 +179,33 @@ class Tar:
                 "cannot unpack %s: %s" % (args["src"], reason), cmd=shown_argv, rc=rc, stdout=out, stderr=err
             )
         return {"cmd": shown_argv, "rc": rc, "out": out, "err": err}
+
+    def _unpack_selection(self, members, args, top):
+        """Unpack `members` from a copy of the archive that holds no others, since BusyBox's tar cannot skip any."""
+        offsets = set()
+        for member in members:
+            existing = files.lstat(os.path.join(top, member.name)) if args["keep_newer"] else None
+            if existing is None or member.kind == "directory" or int(existing.st_mtime) < int(member.mtime):
+                offsets.add(member.offset)
+        if not offsets:
+            return {"cmd": [], "rc": 0, "out": "", "err": ""}
+        with tempfile.NamedTemporaryFile(prefix=".pyplay-") as selection:
+            with tarfile.open(self.path) as source, tarfile.open(selection.name, "w") as target:
+                for info in source:
+                    if info.offset in offsets:
+                        target.addfile(info, source.extractfile(info) if info.isreg() else None)
+            return Tar(self.module, selection.name).unpack([], [], dict(args, keep_newer=False), top)
+
+
+def strip_names(members, count):
+    """Return `members` under the names that they have without their first `count` directories."""
+    kept = []
+    for member in members:
+        parts = re.split("/+", member.name, maxsplit=count) if count else [member.name]
+        if len(parts) > count and parts[-1]:
+            member.name = parts[-1]
+            kept.append(member)
+    return kept
 
 
 class Zip:
@@ -398,8 +428,8 @@ def differs(member, destination, args):
     if member.checksum is not None:
         if destination.crc(member.name) != member.checksum:
             return True
-    elif int(file_stat.st_mtime) != int(member.mtime):
-        return True
+    elif int(file_stat.st_mtime) != int(member.mtime) and file_stat.st_mtime != round(member.mtime):
+        return True  # BusyBox ignores the exact time in a pax header, and sets the rounded one
     if args["mode"] is None and member.mode is not None and stat.S_IMODE(file_stat.st_mode) != apply_umask(member.mode):
         return True
     return os.geteuid() == 0 and _has_other_owner(member, file_stat, args)

@@ -38,6 +38,12 @@ def split_directory(options: list) -> tuple:
     return (directories[0], others) if len(directories) == 1 and directories[0] else ("", options)
 
 
+def stripped_components(options: list) -> int:
+    """Return the number of leading directories that --strip-components removes from each name."""
+    counts = re.findall(r"(?:^| )--strip[a-z-]*[= ](\d+)", " ".join(options))
+    return int(counts[-1]) if counts else 0
+
+
 def works_in_place(options: list) -> bool:
     """Whether the options make tar touch files that are not in the archive, so that `staging` cannot be used."""
     return any(_IN_PLACE.match(option) for option in options)

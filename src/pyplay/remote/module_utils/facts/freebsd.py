@@ -142,7 +142,7 @@ def _interfaces(text: str) -> dict:
         if not line[0].isspace():
             interface = _new_interface(line, fields)
             interfaces[interface["device"]] = interface
-        elif fields[0] == "ether":
+        elif fields[0] in ("ether", "lladdr", "address:"):
             interface["macaddress"], interface["type"] = fields[1], "ether"
         elif fields[0].startswith(("options=", "nd6")):
             interface["options"] = _flags_in(line)
@@ -179,8 +179,11 @@ def _flags_in(line: str) -> list:
 
 
 def _inet(fields: list) -> dict:
-    number = int(fields[fields.index("netmask") + 1], 16) if "netmask" in fields else 0xFFFFFFFF
-    address = struct.unpack("!I", socket.inet_aton(fields[1]))[0]
+    text, _, prefix = fields[2 if fields[1] == "alias" else 1].partition("/")  # NetBSD writes both of these
+    number = 0xFFFFFFFF << (32 - int(prefix or 32)) & 0xFFFFFFFF
+    if "netmask" in fields:  # hexadecimal or dotted
+        number = struct.unpack("!I", socket.inet_aton(fields[fields.index("netmask") + 1]))[0]
+    address = struct.unpack("!I", socket.inet_aton(text))[0]
 
     def format_address(value: int) -> str:
         return socket.inet_ntoa(struct.pack("!I", value))
@@ -191,7 +194,7 @@ def _inet(fields: list) -> dict:
         else format_address(address | ~number & 0xFFFFFFFF)
     )
     return {
-        "address": fields[1],
+        "address": text,
         "netmask": format_address(number),
         "network": format_address(address & number),
         "broadcast": broadcast,
