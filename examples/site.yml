@@ -25,6 +25,7 @@
       page_size:
         path: "{{ site_root }}/index.html"
       register: page
+      when: not ansible_check_mode  # on a fresh host, a check has written no page to measure
 
     - name: Keep a counter file with a module written in shell (library/ensure_line.sh)
       ensure_line:
@@ -35,6 +36,7 @@
       ansible.builtin.assert:
         that: page.size < 10_000
         quiet: true
+      when: page is not skipped
 
 - name: Compare notes
   hosts: all

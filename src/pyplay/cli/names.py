@@ -30,6 +30,7 @@ _TABLE = (  # columns: the command, its Ansible program, whether `cli.main` fork
     ("galaxy", "ansible-galaxy", False),
     ("graph", None, False),
     ("help", None, False),
+    ("init", None, False),
     ("install", None, False),
     ("inventory", "ansible-inventory", False),
     ("ledger", None, False),
@@ -52,7 +53,7 @@ COMMANDS = {name: f"pyplay.cli.commands.{name}" for name, _, _ in _TABLE}
 """Maps each subcommand to the module that defines its click `command`. The default subcommand is `playbook`."""
 
 _MAIN_GROUPS = {
-    "Run": ("playbook", "adhoc"),
+    "Run": ("playbook", "adhoc", "init"),
     "Plan and apply": ("plan", "show", "apply", "graph"),
     "Applied state": ("drift", "ledger", "undo", "destroy"),
     "Roll out": ("playset", "rollout"),

@@ -1,4 +1,3 @@
 - name: Publish the site
-  ansible.builtin.command: cp index.html published.html
-  args:
-    chdir: "{{ site_root }}"
+  ansible.builtin.command:
+    argv: [cp, "{{ site_root }}/index.html", "{{ site_root }}/published.html"]
