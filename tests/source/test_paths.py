@@ -20,9 +20,13 @@ def test_files_and_directories_are_distinguished(tmp_path: Path) -> None:
     assert (exists(str(tmp_path)), is_file(str(tmp_path)), is_dir(str(tmp_path))) == (True, False, True)
 
 
-@pytest.mark.parametrize("path", ["a.yml", "a/b.c/d", "a.tar.gz", ".hidden", ".hidden.yml", "a.", ""])
+@pytest.mark.parametrize("path", ["a.yml", "a/b.c/d", "a.tar.gz", ".hidden", ".hidden.yml", ""])
 def test_the_extension_is_what_pathlib_gives(path: str) -> None:
     assert suffix(path) == Path(path).suffix == suffix(Path(path))
+
+
+def test_a_trailing_dot_is_no_extension() -> None:
+    assert suffix("a.") == ""  # pathlib agrees only up to Python 3.13
 
 
 def test_files_and_pipes_can_be_read(tmp_path: Path) -> None:

@@ -16,13 +16,16 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
 _BUILT_IN: Mapping[str, tuple[Collection[str], str]] = {
-    "action": (ACTIONS, "pyplay doc {name}"),
-    "become": (BECOME_METHODS, "docs/connections.md"),
-    "cache": (("jsonfile", "memory"), "docs/coming-from-ansible.md"),
-    "callback": (STDOUT_REPORTERS | ADDITIONAL_REPORTERS, "docs/output.md"),
-    "connection": ({*KINDS.values(), *(engine.name for engine in ENGINES.values())}, "docs/connections.md"),
-    "strategy": (STRATEGIES, "docs/engine.md"),
-    "vars": (("host_group_vars",), "docs/variables-and-templates.md"),
+    "action": (ACTIONS, "see pyplay doc {name}"),
+    "become": (BECOME_METHODS, "select it with `become_method: {name}`"),
+    "cache": (("jsonfile", "memory"), "select it with the setting `fact_caching = {name}`"),
+    "callback": (STDOUT_REPORTERS | ADDITIONAL_REPORTERS, "name it in the setting `{setting}`"),
+    "connection": (
+        {*KINDS.values(), *(engine.name for engine in ENGINES.values())},
+        "select it with `connection: {name}` or the variable ansible_connection",
+    ),
+    "strategy": (STRATEGIES, "select it with `strategy: {name}` in a play"),
+    "vars": (("host_group_vars",), "it reads group_vars/ and host_vars/ beside the inventory and the playbook"),
 }
 
 
@@ -31,11 +34,13 @@ def builtin_entries(kind: str) -> dict[str, DocEntry]:
 
     Their options come from the table of settings.
     """
-    names, page = _BUILT_IN.get(kind, ((), ""))
-    return {
-        name: DocEntry(name, kind, f"Built in; see {page.format(name=name)}", options=_options(kind, name))
-        for name in sorted(names)
-    }
+    names, usage = _BUILT_IN.get(kind, ((), ""))
+    return {name: DocEntry(name, kind, _summary(name, usage), options=_options(kind, name)) for name in sorted(names)}
+
+
+def _summary(name: str, usage: str) -> str:
+    setting = "stdout_callback" if name in STDOUT_REPORTERS else "callbacks_enabled"
+    return f"Built in; {usage.format(name=name, setting=setting)}"
 
 
 def _options(kind: str, name: str) -> dict[str, dict[str, Any]]:

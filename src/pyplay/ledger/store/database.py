@@ -101,7 +101,10 @@ class Database(ABC):
             except self.ERRORS as error:
                 self._recover()
                 reason = str(error).strip().partition("\n")[0]
-                hint = "check the setting `ledger_url`; to restore a damaged ledger, see docs/ledger.md"
+                hint = (
+                    "check the setting `ledger_url`; if the ledger is damaged, move it away and restore a backup "
+                    "with `pyplay ledger push FILE`"
+                )
                 raise LedgerError.of("ledger", f"cannot use the ledger {self.shown}: {reason}", help=hint) from error
 
     def _open(self) -> Any:
