@@ -49,6 +49,13 @@ def nearest(word: str, known: Iterable[str]) -> str | None:
     return best[1] if best else None
 
 
+def shell_word(text: str) -> str:
+    """Quote `text` for use in a suggested command, which the user may paste into a shell."""
+    import shlex  # noqa: PLC0415  # only needed for hints
+
+    return shlex.quote(text)
+
+
 def did_you_mean(word: str, known: Iterable[str]) -> str:
     """Return `did you mean 'x'?` for the closest word in `known`, or "" if no word is close enough."""
     match = nearest(word, known)

@@ -7,11 +7,10 @@ first turned into a `RoleUse`, from which `RoleParser.make` builds the `Role`.
 from __future__ import annotations
 
 import os
-import shlex
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.cycles import cycle_notes, format_cycle
-from pyplay.diagnostics.suggest import nearest
+from pyplay.diagnostics.suggest import nearest, shell_word
 from pyplay.playbook import keywords
 from pyplay.playbook.addresses import AddressScope, file_step
 from pyplay.playbook.fields import describe
@@ -466,5 +465,5 @@ def _install_hint(name: str) -> str:
     """Suggest how to install a missing role. Galaxy roles are OWNER.NAME; collection roles have three parts."""
     if name.count(".") >= 2:
         return install_hint(name)
-    command = f" (pyplay install --role {shlex.quote(name)})" if name.count(".") == 1 else ""
+    command = f" (pyplay install --role {shell_word(name)})" if name.count(".") == 1 else ""
     return f"install it{command}, or add its directory to roles_path"

@@ -8,9 +8,9 @@ Source: the indexes of the collections' documentation.
 
 from __future__ import annotations
 
-import shlex
 from functools import cache
 
+from pyplay.diagnostics.suggest import shell_word
 from pyplay.source.prefixes import BUILTIN_PREFIX
 
 ACTION_GROUPS = {
@@ -46,7 +46,7 @@ def full_name(kind: str, name: str) -> str | None:
 def install_hint(name: str) -> str:
     """Return a hint on how to install the collection of the plugin or module with the full name `name`."""
     collection = ".".join(name.split(".")[:2])
-    return network_hint(name) or f"install the collection {collection}: pyplay install {shlex.quote(collection)}"
+    return network_hint(name) or f"install the collection {collection}: pyplay install {shell_word(collection)}"
 
 
 _NETWORK = frozenset({

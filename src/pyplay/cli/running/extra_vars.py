@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import shlex
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.diagnostics.suggest import shell_word
 from pyplay.source import outside
 from pyplay.source.combining import add_vars
 from pyplay.source.reserved import reserved_variables
@@ -94,7 +94,7 @@ def _parse(text: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
         diagnostic = Diagnostic(
             "extra-vars",
             f"-e {text} does not set a variable",
-            help=f"write -e {shlex.quote('@' + text)} to read that file" if outside.is_file(text) else _SYNTAX_HINT,
+            help=f"write -e {shell_word('@' + text)} to read that file" if outside.is_file(text) else _SYNTAX_HINT,
         )
         raise OptionsError([diagnostic])
     variables = {str(key): item for key, item in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # YAML gives any type

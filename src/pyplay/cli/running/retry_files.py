@@ -6,11 +6,11 @@ Source: the settings retry_files_enabled and retry_files_save_path; name and for
 from __future__ import annotations
 
 import os
-import shlex
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.diagnostics.suggest import shell_word
 from pyplay.inventory.patterns import split_pattern
 
 if TYPE_CHECKING:
@@ -47,7 +47,7 @@ class RetryFiles:
             hint = "set retry_files_save_path to another directory"
             self._warn(Diagnostic("retry-file", message, severity=Severity.WARNING, help=hint))
         else:
-            self._print_text(f"\tto retry, use: --limit {shlex.quote('@' + path)}\n")
+            self._print_text(f"\tto retry, use: --limit {shell_word('@' + path)}\n")
 
     def _path(self, playbook: str) -> str:
         directory, name = os.path.split(os.path.abspath(playbook))  # noqa: PTH100  # str paths

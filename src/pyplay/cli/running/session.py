@@ -7,7 +7,6 @@ replay them.
 from __future__ import annotations
 
 import os
-import shlex
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
@@ -19,6 +18,7 @@ from pyplay.cli.running.screen import Screen
 from pyplay.cli.vault_secrets import vault_secrets
 from pyplay.diagnostics.errors import AuthorError, InventoryError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.diagnostics.suggest import shell_word
 from pyplay.inventory.load import load_inventory
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select
@@ -340,7 +340,7 @@ class Session:
         if limit is None or select(self.inventory, "all", limit=limit, on_warning=self.warn):
             return
         message = "Specified inventory, host pattern and/or --limit leaves us with no hosts to target."
-        raise InventoryError.of("empty-limit", message, help=f"no host matches --limit {shlex.quote(limit)}")
+        raise InventoryError.of("empty-limit", message, help=f"no host matches --limit {shell_word(limit)}")
 
     def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Return `value` with its templates rendered against plain variables."""

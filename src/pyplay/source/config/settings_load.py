@@ -7,14 +7,13 @@ environment variable (`ANSIBLE_FORKS`), or a section and key (`[defaults] forks`
 from __future__ import annotations
 
 import os
-import shlex
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.deprecated import SETTINGS, deprecated
 from pyplay.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.diagnostics.suggest import did_you_mean, shell_word
 from pyplay.source import outside
 from pyplay.source.booleans import read_boolean
 from pyplay.source.config.setting import SettingKind
@@ -142,7 +141,7 @@ def _other_owner_warning(path: str, owner: str) -> Diagnostic:
         "foreign-config",
         f"{path} is controlled by another user, {owner}, who could use it to run commands as you",
         Origin(path),
-        help=f"if you trust the file, name it explicitly: ANSIBLE_CONFIG={shlex.quote(path)}",
+        help=f"if you trust the file, name it explicitly: ANSIBLE_CONFIG={shell_word(path)}",
         severity=Severity.WARNING,
     )
 
@@ -152,7 +151,7 @@ def _world_writable_warning(path: str, directory: str) -> Diagnostic:
         "unsafe-config",
         f"{path} is ignored: {'it' if path == directory else directory} is world-writable",
         Origin(path),
-        help=f"remove the write permission (chmod o-w {shlex.quote(directory)}), or name the file in ANSIBLE_CONFIG",
+        help=f"remove the write permission (chmod o-w {shell_word(directory)}), or name the file in ANSIBLE_CONFIG",
         severity=Severity.WARNING,
     )
 
