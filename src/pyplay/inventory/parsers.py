@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.encodings import HEAD_SIZE
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.inventory.fragment import Fragment
-from pyplay.inventory.ranges import HostRangeError, expand_host, is_ipv6, split_port
+from pyplay.inventory.fragment import Fragment, check_host_count
+from pyplay.inventory.ranges import HostRangeError, count_range_names, expand_host, is_ipv6, split_port
 from pyplay.source import outside
 from pyplay.source.decoding import HASH_COMMENT, require_utf8, stray_bytes, to_utf8
 from pyplay.source.paths import suffix
@@ -70,6 +70,7 @@ def _text(path: str, context: ParseContext) -> tuple[str, bool]:
     """Return the text at `path`, read once per load, and whether it was encrypted. Raises PlaybookError."""
     if path not in context.texts:
         context.texts[path] = read_text(outside.named_by_user(path), vault=context.vault)
+        check_host_count(count_range_names(context.texts[path][0]))  # adding that many hosts would take long
     return context.texts[path]
 
 

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 _SEPARATING_COMMA = late_pattern(r",(?![0-9]*\})")  # not the comma in a regex quantifier such as {1,2}
 _PARTS = late_pattern(r"(?:[^\s:\[\]]|\[[^\]]*\])+")
-_SUBSCRIPT = late_pattern(r"(.+)\[(?:(-?\d+)|(\d+)([:-])(\d*))\]\Z")
+_SUBSCRIPT = late_pattern(r"(.+)\[(?:(-?\d{1,18})|(\d{1,18})([:-])(\d{0,18}))\]\Z")
 _WILDCARDS = frozenset("?*[")
 
 

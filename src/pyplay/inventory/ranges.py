@@ -6,6 +6,8 @@ Source: Ansible user guide, "Adding ranges of hosts" and "Non-standard SSH ports
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
+from math import prod
 from typing import TYPE_CHECKING, overload
 
 from pyplay.source import limits
@@ -20,8 +22,10 @@ MAX_NAMES = 100_000
 _MAX_DIGITS = 18
 _LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"  # avoids importing `string`
 _RANGE = late_pattern(r"\[([^\[\]]*)\]")
-_BRACKETED = late_pattern(r"\[([^\[\]]+)\](?::(\d+))?\Z")
-_WITH_PORT = late_pattern(r"((?:[^:\[\]]|\[[^\[\]]*\])+):(\d+)\Z")
+_NUMERIC_END = late_pattern(r":\d+\]")
+_LINE_WITH_RANGE = late_pattern(r"""(?m)^[ \t"']*+([\w.-]*+\[\w*+:[\w.:\[\]-]++)""")
+_BRACKETED = late_pattern(r"\[([^\[\]]+)\](?::(\d{1,18}))?\Z")
+_WITH_PORT = late_pattern(r"((?:[^:\[\]]|\[[^\[\]]*\])+):(\d{1,18})\Z")
 
 
 class HostRangeError(ValueError):
@@ -92,6 +96,19 @@ def expand_range(text: str) -> list[str]:
     return [name + rest for name in names]
 
 
+def count_range_names(text: str) -> int:
+    """Return how many names the ranges at the start of the lines of `text` expand to, without expanding them.
+
+    A name that is repeated counts once, and one that `expand_range` would refuse not at all.
+    """
+    total = 0
+    for name in set(_LINE_WITH_RANGE.findall(text)) if _NUMERIC_END.search(text) else ():
+        with suppress(HostRangeError):
+            count = prod(len(_range_values(inner)) for inner in _RANGE.findall(name))
+            total += count if count <= MAX_NAMES else 0
+    return total
+
+
 def _range_values(inner: str) -> Sequence[str]:
     """Return the values of the range `begin:end` or `begin:end:step`."""
     bounds = inner.split(":")
@@ -113,7 +130,7 @@ def _range_values(inner: str) -> Sequence[str]:
 
 def _parse_step(text: str, inner: str) -> int:
     """Return the step of a range, 1 or more."""
-    if not text.isdecimal() or int(text) == 0:
+    if not text.isdecimal() or len(text) > _MAX_DIGITS or int(text) == 0:
         raise HostRangeError("the step of a host range must be a positive integer", f"[{inner}]")
     return int(text)
 

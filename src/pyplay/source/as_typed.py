@@ -28,8 +28,13 @@ def restore_text(document: Any, typed: Any, rule: TextRule) -> Any:
 
     `typed` is the same document, loaded with all numbers, dates and booleans as text.
     """
+    seen: set[tuple[int, Keys]] = set()  # aliases can lead to one container millions of times
 
     def restore(value: Any, text: Any, keys: Keys) -> Any:
+        if is_map(value) or is_list(value):
+            if (id(value), keys[-3:]) in seen:
+                return value
+            seen.add((id(value), keys[-3:]))
         if is_map(value) and is_map(text) and len(value) == len(text):
             for key, member_text in zip(value, text.values(), strict=True):
                 value[key] = restore(value[key], member_text, (*keys, str(key)))

@@ -1,13 +1,13 @@
 """Check YAML text for characters that an editor does not show: stray bytes (see `decoding`) and no-break spaces.
 
 A no-break space looks like a space, but to YAML it is a letter. Text pasted from a web page can therefore be valid and
-mean something else. Such a space is found by parsing the text a second time with ordinary spaces.
+mean something else. Such a space is found by parsing the text a second time, with ordinary spaces around
+the indentation and the keys.
 """
 
 from __future__ import annotations
 
 import re
-from itertools import zip_longest
 from typing import TYPE_CHECKING, Any
 
 import yaml
@@ -22,8 +22,12 @@ if TYPE_CHECKING:
 _LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _SPACE = f"[{decoding.NO_BREAK_SPACES}]"
 _PLACEHOLDER = "\U0010fffd"  # a private-use character; the parser refuses surrogates even in comments
-_IN_SYNTAX = re.compile(rf"^[ -]*(?:[\w.]+: *)?{_SPACE}", re.MULTILINE)
-_AROUND_VALUE = re.compile(rf"\A{_SPACE}|{_SPACE}(?=\Z|#|\w+=)")
+_LINE_SYNTAX = re.compile(
+    rf"""^[ {decoding.NO_BREAK_SPACES}-]*+(?:["']?[\w.-]++["']?:[ {decoding.NO_BREAK_SPACES}]*+)?""", re.MULTILINE
+)
+"""Matches the indentation, dashes and key of a line."""
+_AROUND_VALUE = re.compile(rf"\A(?:[\w.-]++:)?{_SPACE}|{_SPACE}(?=\Z|#|\w+=)")
+_MAX_WARNINGS = 20
 _HINT = "replace it with an ordinary space; if it is meant to be part of a value, quote the value"
 
 
@@ -45,9 +49,8 @@ def checked(text: str, start: Origin, on_warning: Callable[[Diagnostic], object]
 def _events(text: str) -> Iterator[Any]:
     """Yield the parser's events. If `text` is invalid, the last item is the error."""
     depth = 0
-    parse: Any = yaml.parse  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]
     try:
-        for event in parse(text, _LOADER):
+        for event in yaml.parse(text, _LOADER):
             depth += isinstance(event, yaml.CollectionStartEvent) - isinstance(event, yaml.CollectionEndEvent)
             if depth > limits.current.max_nesting:  # the loader reports it
                 return
@@ -71,37 +74,26 @@ def _without_stray_bytes(text: str, start: Origin) -> str:
 def _check_spaces(text: str, start: Origin) -> list[Diagnostic]:
     """Return the warnings about no-break spaces in `text`. Raises PlaybookError."""
     warnings: list[Diagnostic] = []
-    previous: Any = None
-    for event, expected in zip_longest(_events(text), _events(re.sub(_SPACE, " ", text))):
-        if isinstance(expected, yaml.YAMLError) or expected is None:  # ordinary spaces would not make it valid
-            if isinstance(event, yaml.YAMLError):
-                break
-            return warnings
-        if type(event) is not type(expected):
-            if _is_prose(event):
-                return warnings
+    cleaned = _LINE_SYNTAX.sub(lambda match: re.sub(_SPACE, " ", match[0]), text)
+    expected_events: Iterator[Any] = _events(cleaned) if cleaned != text else iter(())
+    position = 0
+    for event in _events(text):
+        expected = next(expected_events, None)
+        if isinstance(expected, yaml.Event) and type(event) is not type(expected):
+            line_start = text.rfind("\n", 0, position) + 1
+            changed = [offset for offset, character in enumerate(text) if character != cleaned[offset]]
+            origin = _origin(text, next((offset for offset in changed if offset >= line_start), changed[-1]), start)
             message = "this is a no-break space, which YAML does not treat as a space"
-            origin = _origin(text, _misplaced_space(text, previous), start)
             raise PlaybookError.of("no-break-space", message, origin, label="not an ordinary space", help=_HINT)
-        if isinstance(event, yaml.ScalarEvent) and not event.style and _AROUND_VALUE.search(event.value):
+        if isinstance(event, yaml.Event):
+            position = _offset(text, event)
+        unquoted = event.value if isinstance(event, yaml.ScalarEvent) and not event.style else ""
+        if len(warnings) < _MAX_WARNINGS and _AROUND_VALUE.search(unquoted):
             space = re.compile(_SPACE).search(text, _offset(text, event))
             origin = _origin(text, space.start() if space else 0, start)
             message = "this no-break space becomes part of the text around it"
             warnings.append(Diagnostic("no-break-space", message, origin, help=_HINT, severity=Severity.WARNING))
-        previous = event
     return warnings
-
-
-def _is_prose(event: Any) -> bool:
-    """Whether `event` is a text with a no-break space before a colon, which is how French is written."""
-    return isinstance(event, yaml.ScalarEvent) and re.match(rf"\w[^:]*{_SPACE}:", event.value) is not None
-
-
-def _misplaced_space(text: str, last_good_event: Any) -> int:
-    """Return the offset of the no-break space that most likely derailed the parser after `last_good_event`."""
-    offset = text.rfind("\n", 0, _offset(text, last_good_event)) + 1 if last_good_event else 0
-    match = _IN_SYNTAX.search(text, offset) or re.compile(_SPACE).search(text, offset) or re.search(_SPACE, text)
-    return match.end() - 1 if match else 0
 
 
 def _offset(text: str, event: Any) -> int:

@@ -13,22 +13,26 @@ PIECE_SIZE = 16
 
 
 class TooLargeError(jinja2.TemplateRuntimeError):
-    """A result exceeds the limit `name`. `subject` and `unit` complete the message."""
+    """A result exceeds the limit `name`."""
 
-    def __init__(self, name: str, subject: str, unit: str) -> None:
-        super().__init__(f"{subject} more than {getattr(limits.current, name):,} {unit} (the limit {name})")
+    def __init__(self, name: str, message: str) -> None:
+        super().__init__(f"{message} (the limit {name})")
         self.help = limits.how_to_raise(name)
 
 
 def output_too_large() -> TooLargeError:
     """Return the error for exceeding `max_template_output`."""
-    return TooLargeError("max_template_output", "the output has", "characters")
+    return TooLargeError(
+        "max_template_output", f"the output has more than {limits.current.max_template_output:,} characters"
+    )
 
 
 def check_combinations(count: int) -> None:
     """Raise TooLargeError if a list of `count` combinations is longer than a loop may be."""
     if count > limits.current.max_loop_items:
-        raise TooLargeError("max_loop_items", "there would be", "combinations")
+        raise TooLargeError(
+            "max_loop_items", f"there would be more than {limits.current.max_loop_items:,} combinations"
+        )
 
 
 def check_repetition(left: Any, right: Any) -> None:

@@ -24,7 +24,7 @@ from pyplay.source.text import Computed, TemplateKey, Trusted
 from pyplay.templating.atoms import ATOMS, AtomList, Placeholder
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
-from pyplay.templating.result_size import PIECE_SIZE, output_too_large
+from pyplay.templating.result_size import PIECE_SIZE, TooLargeError, output_too_large
 from pyplay.templating.sealed import DecryptedText, Sealed
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import MissingElse, Undefined
@@ -217,12 +217,13 @@ def concat(parts: Iterable[Any]) -> Any:
     """
     outputs: list[Any] = []
     room = limits.current.max_template_output
-    pieces_left = max(room // PIECE_SIZE, _FEW_PIECES)
+    max_pieces = max(room // PIECE_SIZE, _FEW_PIECES)
     for part in parts:
         outputs.append(part)
-        pieces_left -= 1
-        if pieces_left < 0 or (isinstance(part, str) and (room := room - len(part)) < 0):
+        if isinstance(part, str) and (room := room - len(part)) < 0:
             raise output_too_large()
+        if len(outputs) > max_pieces:
+            raise TooLargeError("max_template_output", f"the output has more than {max_pieces:,} pieces")
     if len(outputs) > 1:
         outputs = [part for part in outputs if part is not None] or outputs[:1]
     if not outputs:

@@ -24,7 +24,7 @@ from pyplay.inventory.load import load_inventory
 from pyplay.ledger.locks import is_dead
 from pyplay.ledger.projects import project_name, project_root
 from pyplay.playset.definition.parse import parse_playsets
-from pyplay.playset.definition.text_rules import in_playset_file
+from pyplay.playset.definition.text_rules import load_playset_file
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import Context
 from pyplay.playset.git import Repositories
@@ -41,7 +41,6 @@ from pyplay.report.shown import printable
 from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceList, SourceMap, Trusted
-from pyplay.source.yaml import load_file
 from pyplay.startup.portable import path_of_descriptor
 
 if TYPE_CHECKING:
@@ -111,13 +110,8 @@ class Project:
     def _read_playsets(self) -> list[Playset]:
         """Parse and check the playset file, and return the selected playsets."""
         try:
-            document = load_file(
-                outside.named_by_user(str(self.params["file"])),
-                vault=self.session.vault,
-                duplicates="error",
-                on_warning=self.session.warn,
-                as_text=in_playset_file,
-            )
+            path = outside.named_by_user(str(self.params["file"]))
+            document = load_playset_file(path, self.session.vault, self.session.warn)
         except PlaybookError as error:
             raise PlaysetError(error.diagnostics) from error
         playsets, names = parse_playsets(document, self.params["file"]), self.params.get("playset")
