@@ -179,15 +179,14 @@ def test_failed_hosts_run_no_handlers(stage: Any) -> None:
     assert stage.trace == ["x:ab", "bad:ab", "h:b"]
 
 
-def test_handlers_loaded_again_in_the_same_way_are_the_same(stage: Any) -> None:
-    b = stage.build
-    one, again = (b.handler("h", listen=("t",), origin=Origin("r/handlers/main.yml", 1)) for _ in range(2))
-    handlers = Handlers([Block(tasks=[one]), Block(tasks=[again])], lambda raw, task: raw)
-    assert handlers.find("t") == (one,)
-    assert handlers.newest(one) is again
-    handlers.add(Block(tasks=[other := b.handler("h", origin=one.origin, block_vars=({"x": 1},))]))
-    assert handlers.find("h") == (other,)
-    assert handlers.block.tasks == [one, other]
+def test_listeners_hide_each_other_by_name_and_those_without_one_all_run(stage: Any) -> None:
+    def loaded() -> list[Any]:
+        return [stage.build.handler(name, listen=("t",)) for name in ("h", "h", None)]
+
+    first, again = loaded(), loaded()
+    handlers = Handlers([Block(tasks=first), Block(tasks=again)], lambda raw, task: raw)
+    assert set(handlers.find("t")) == {again[0], first[2], again[2]}
+    assert handlers.find("h") == (again[0],)
 
 
 def test_a_handler_notified_before_its_role_is_used_again_runs_once_as_last_loaded(

@@ -7,14 +7,13 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
-from pyplay.engine.freeze import hashable_key
 from pyplay.engine.render import flattened
 from pyplay.engine.selection import walk
 from pyplay.playbook.model import Block
 from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Hashable, Iterable
+    from collections.abc import Callable, Iterable
 
     from pyplay.diagnostics.model import Origin
     from pyplay.playbook.model import Task
@@ -31,7 +30,8 @@ class Handlers:
     form `role : name`, with the role's short or full name.
 
     If several handlers have the same name, Ansible's rules apply. Within one block, the first handler wins. Across
-    blocks, the block that was loaded last wins, so a play's handlers override those of its roles.
+    blocks, the block that was loaded last wins, so a play's handlers override those of its roles. That holds for
+    listeners, too; those without a name all run.
 
     `render` renders handler names; topics are not rendered. `warn` is called at the first lookup, once for each handler
     whose name cannot be rendered.
@@ -46,10 +46,8 @@ class Handlers:
         self.block = Block(tasks=[])
         self._render, self._warn = render, warn
         self._unusable: list[Diagnostic] = []
-        self._first_copies: dict[Hashable, Task] = {}
-        self._newest: dict[int, Task] = {}
         self._names: dict[str, Task] = {}
-        self._topics: dict[str, dict[Origin, Task]] = {}  # if a handler is loaded again, the last copy wins
+        self._topics: dict[str, dict[str | Task, Task]] = {}  # each topic's listeners, by their names if they have any
         self._by_notification: dict[str, tuple[Task, ...]] = {}
         for block in blocks:
             self.add(block)
@@ -57,35 +55,23 @@ class Handlers:
     def add(self, block: Block) -> None:
         """Append a block of handlers. The handlers of a role that is included later therefore run later.
 
-        If a role is used again, its handlers are loaded again. The first copy keeps its place and receives the
-        notifications. The newest copy is the one that runs (see `newest`), because it has the newest variables.
+        Each use of a role adds its handlers again, with the variables of that use.
         """
-        tasks = [self._first_copy(task) for task in walk([block])]
-        present = set(map(id, self.block.tasks))
-        self.block.tasks.extend(task for task in tasks if id(task) not in present)
+        tasks = list(walk([block]))
+        self.block.tasks.extend(tasks)
         self._by_notification.clear()
         named: dict[str, Task] = {}
+        listeners: dict[tuple[str, str | Task], Task] = {}
         for task in tasks:
-            for name in self._names_of(task):
+            names = self._names_of(task)
+            for name in names:
                 named.setdefault(name, task)
             for topic in flattened(task.listen):
                 for name in _qualified_names(str(topic), task):
-                    self._topics.setdefault(name, {})[task.origin] = task
+                    listeners.setdefault((name, names[0] if names else task.name or task), task)
         self._names.update(named)
-
-    def _first_copy(self, task: Task) -> Task:
-        """Register `task` as the newest copy of its handler, and return the copy that was loaded first."""
-        first = self._first_copies.setdefault(_key(task), task)
-        if first is not task:
-            self._newest[first.id] = task
-        return first
-
-    def newest(self, task: Task) -> Task:
-        """Return the most recently loaded copy of the handler `task`.
-
-        That is `task` itself if it was loaded only once.
-        """
-        return self._newest.get(task.id, task)
+        for (topic, identity), task in listeners.items():
+            self._topics.setdefault(topic, {})[identity] = task
 
     def _names_of(self, task: Task) -> list[str]:
         rendered = self._render_name(task.name, task) if task.name is not None else None
@@ -148,8 +134,3 @@ def _qualified_names(name: str, task: Task) -> list[str]:
     if task.role is None:
         return [name]
     return [name, f"{task.role.name} : {name}", f"{task.role.fqcn} : {name}"]
-
-
-def _key(task: Task) -> Hashable:
-    """Return a handler's identity: its origin and the variables of its static imports."""
-    return task.origin, hashable_key(task.block_vars)

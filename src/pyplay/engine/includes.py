@@ -244,9 +244,9 @@ class Includes:
         return blocks
 
     def _add_role_handlers(self, role: Role) -> None:
-        for block in role_handlers(role):
-            self._batch.define([block])
-            self._batch.handlers.add(block)
+        if blocks := role_handlers(role):
+            self._batch.define(blocks)
+            self._results.add_handlers(blocks)
 
     def _report(self, task: Task, group: _IncludeGroup) -> None:
         context = self._batch.context

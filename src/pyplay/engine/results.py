@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.errors import AuthorError
     from pyplay.diagnostics.model import Origin
     from pyplay.engine.batch import Batch
-    from pyplay.playbook.model import Task
+    from pyplay.playbook.model import Block, Task
     from pyplay.workers.contract.executor import WorkerLost
     from pyplay.workers.contract.messages import IncludeCall, TaskResult
 
@@ -37,6 +37,8 @@ class Results:
         self.fatal: set[str] = set()
         self._resolved: dict[str, TaskResult] = {}  # the last include of each host, in case its target is missing
         self._notified: dict[tuple[Task, ...], list[str]] = {}
+        # By name and host, the results that have notified since the last flush.
+        self._notifiers: dict[str, dict[str, list[TaskResult]]] = {}
         self._hosts_with_new_values: dict[str, None] = {}  # their new variables may select different vars_files
 
     def take(
@@ -182,6 +184,7 @@ class Results:
         handlers = self._batch.handlers.find(name)
         if handlers:
             self._notified.setdefault(handlers, []).append(result.host)
+            self._remember_notifier(name, handlers, result)
             self._context.reporter.notified(task.id, result.host, handlers)
             self._context.observer.notified(result, handlers)
             return
@@ -191,11 +194,46 @@ class Results:
         for diagnostic in error.diagnostics:
             self._context.reporter.warn(diagnostic)
 
-    def apply_deferred(self) -> None:
-        """Deliver the collected handler notifications, and reload vars_files for the hosts whose variables changed."""
+    def _remember_notifier(self, name: str, handlers: Sequence[Task], result: TaskResult) -> None:
+        by_host = self._notifiers.setdefault(name, {})
+        earlier = by_host.get(result.host, []) if self._is_waiting(result.host, handlers) else []
+        earlier.append(result)
+        by_host[result.host] = earlier
+
+    def _is_waiting(self, host: str, handlers: Sequence[Task]) -> bool:
+        """Whether `host` has yet to reach the flush that runs `handlers`."""
+        state = self._batch.iterator.state(host)
+        return not state.in_handlers and state.pending_handlers.issuperset(handlers)
+
+    def add_handlers(self, blocks: Sequence[Block]) -> None:
+        """Add the handlers of an included role. Notifications that wait for a flush go to whatever they now match."""
+        handlers, iterator = self._batch.handlers, self._batch.iterator
+        self._deliver_notifications()
+        before = {name: handlers.find(name) for name in self._notifiers}
+        for block in blocks:
+            handlers.add(block)
+        moves = [
+            (host, old, handlers.find(name), results)
+            for name, old in before.items()
+            if handlers.find(name) != old
+            for host, results in self._notifiers[name].items()
+            if self._is_waiting(host, old)
+        ]
+        for host, old, new, results in moves:
+            for handler in {*old} - {*new}:
+                iterator.remove_pending((host,), handler)
+            iterator.notify((host,), new)
+            for result in results:
+                self._context.observer.notified(result, new)
+
+    def _deliver_notifications(self) -> None:
         for handlers, hosts in self._notified.items():
             self._batch.iterator.notify(hosts, handlers)
         self._notified.clear()
+
+    def apply_deferred(self) -> None:
+        """Deliver the collected handler notifications, and reload vars_files for the hosts whose variables changed."""
+        self._deliver_notifications()
         if self._hosts_with_new_values and self._batch.vars_files is not None:
             for host in self._batch.vars_files.read(self._hosts_with_new_values):
                 self._batch.halt(host)

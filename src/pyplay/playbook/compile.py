@@ -29,15 +29,11 @@ def compile_play(play: Play) -> list[Block]:
 def compile_handlers(play: Play) -> list[Block]:
     """Return the handlers of a play, in order.
 
-    The handlers of the roles in `roles` come first, then the play's own, and then the handlers of imported roles. If a
-    role is used twice with the same parameters, its handlers appear only once.
+    The handlers of the roles in `roles` come first, then the play's own, and then the handlers of imported roles.
     """
-    seen: set[object] = set()
     sections: tuple[list[Block], list[Block]] = ([], [])
     for role in play.roles:
-        if role.identity not in seen:
-            seen.add(role.identity)
-            sections[role.imported].extend(role_handlers(role))
+        sections[role.imported].extend(role_handlers(role))
     return [*sections[False], *play.handlers, *sections[True]]
 
 

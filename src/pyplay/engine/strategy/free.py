@@ -81,7 +81,6 @@ class Free(BaseStrategy):
             if task.kind is not TaskKind.META and self._is_throttled(task, host):
                 return None
             self.commit(task, {host: state})
-            task = self.batch.handlers.newest(task)
             if task.kind is TaskKind.META:
                 self._run_meta_on_host(task, host)
             elif self.confirm_step(task, host):

@@ -46,9 +46,8 @@ class Linear(BaseStrategy):
 
     def advance(self, task: Task, states: Mapping[str, HostState]) -> None:
         """Run `task` on the hosts that have reached it. `states` maps each host to its state after dispatch."""
-        newest = self.batch.handlers.newest(task)
-        self._run_round(newest, self.commit(task, states))
-        self.expand_includes(newest)
+        self._run_round(task, self.commit(task, states))
+        self.expand_includes(task)
 
     def _run_round(self, task: Task, hosts: Sequence[str]) -> None:
         if task.kind is TaskKind.META:
