@@ -137,8 +137,8 @@ class ModuleSearch:
     5. the `library` directories of the run's other roles;
     6. the collection to which the module is known to have moved, and then all installed collections.
 
-    `ansible.legacy.X` is looked up in steps 2 to 5. `ansible.builtin.X` is always the built-in module, and so is
-    `ansible.posix.X` if pyplay has it. Any other qualified name is looked up in its collection, following redirects.
+    `ansible.legacy.X` is looked up in steps 2 to 6, and `ansible.builtin.X` in steps 4 and 6. `ansible.posix.X` is the
+    built-in module if there is one. Any other qualified name is looked up in its collection, following redirects.
     """
 
     def __init__(
@@ -197,7 +197,7 @@ class ModuleSearch:
                 file = self._find_local(name, bare, (*roles, *self._roles))
             if file is not None:
                 return file
-        file = self._find_in_any_collection(bare) if name == bare else None
+        file = self._find_in_any_collection(bare)
         if file is None:
             raise self._unknown_module_error(name, bare, roles)
         return file

@@ -28,10 +28,13 @@ ACTION_GROUPS = {
 
 
 @cache
-def _collections_by_plugin(kind: str) -> dict[str, str]:
-    from pyplay.source.collection_names import KINDS  # noqa: PLC0415  # most runs use only built-in or full names
+def _full_names(kind: str) -> dict[str, str]:
+    from pyplay.source import collection_names as tables  # noqa: PLC0415  # most runs use only built-in or full names
 
-    return {name: collection for collection, names in KINDS.get(kind, {}).items() for name in names.split()}
+    names = {name: f"{home}.{name}" for home, words in tables.KINDS.get(kind, {}).items() for name in words.split()}
+    for home, words in tables.RENAMED_MODULES.items() if kind == "modules" else ():
+        names.update((old, f"{home}.{new}") for old, new in (word.split("=") for word in words.split()))
+    return names | {old: new for (its_kind, old), new in tables.RENAMED_OTHERS.items() if its_kind == kind}
 
 
 def full_name(kind: str, name: str) -> str | None:
@@ -39,8 +42,13 @@ def full_name(kind: str, name: str) -> str | None:
 
     `kind` is the type of plugin, such as "modules" or "filter".
     """
-    collection = _collections_by_plugin(kind).get(name)
-    return None if collection is None else f"{collection}.{name}"
+    if listed := _full_names(kind).get(name):
+        return listed
+    if kind == "modules" and name.startswith("os_"):
+        return f"openstack.cloud.{name.removeprefix('os_')}"
+    if kind == "modules" and name.startswith("gcp_") and name.endswith("_facts"):
+        return f"google.cloud.{name.removesuffix('_facts')}_info"
+    return None
 
 
 def install_hint(name: str) -> str:

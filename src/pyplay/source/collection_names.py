@@ -160,6 +160,7 @@ _CONNECTIONS = {
 }
 
 _CALLBACKS = {
+    "amazon.aws": "aws_resource_actions",
     "ansible.posix": "cgroup_perf_recap debug json profile_roles profile_tasks timer",
     "community.general": (
         "cgroup_memory_recap context_demo counter_enabled dense jabber log_plays logdna logentries logstash mail nrdp "
@@ -170,6 +171,41 @@ _CALLBACKS = {
 }
 
 _CACHES = {"community.general": "memcached pickle redis yaml", "community.mongodb": "mongodb"}
+
+RENAMED_MODULES = {
+    "cisco.aci": """
+        aci_intf_policy_fc=aci_interface_policy_fc aci_intf_policy_l2=aci_interface_policy_l2
+        aci_intf_policy_lldp=aci_interface_policy_lldp aci_intf_policy_mcp=aci_interface_policy_mcp
+        aci_intf_policy_port_channel=aci_interface_policy_port_channel
+        aci_intf_policy_port_security=aci_interface_policy_port_security
+    """,
+    "cisco.intersight": "intersight_facts=intersight_info",
+    "community.crypto": "openssl_certificate=x509_certificate openssl_certificate_info=x509_certificate_info",
+    "community.general": "osx_say=say github_webhook_facts=github_webhook_info gitlab_hooks=gitlab_hook",
+    "community.routeros": "routeros_command=command routeros_facts=facts",
+    "f5networks.f5_modules": """
+        bigip_iapplx_package=bigip_lx_package bigip_security_address_list=bigip_firewall_address_list
+        bigip_security_port_list=bigip_firewall_port_list bigip_traffic_group=bigip_device_traffic_group
+    """,
+    "openstack.cloud": """
+        os_client_config=config os_flavor_info=compute_flavor_info os_group=identity_group
+        os_group_info=identity_group_info os_ironic=baremetal_node os_ironic_inspect=baremetal_inspect
+        os_ironic_node=baremetal_node_action os_keystone_domain=identity_domain
+        os_keystone_domain_info=identity_domain_info os_keystone_endpoint=endpoint os_keystone_role=identity_role
+        os_keystone_service=catalog_service os_listener=lb_listener os_member=lb_member os_nova_flavor=compute_flavor
+        os_nova_host_aggregate=host_aggregate os_pool=lb_pool os_user=identity_user os_user_group=group_assignment
+        os_user_info=identity_user_info os_user_role=role_assignment os_zone=dns_zone
+    """,
+}
+"""Modules that got a new name when they moved, as `OLD=NEW`."""
+
+RENAMED_OTHERS = {
+    ("callback", "osx_say"): "community.general.say",
+    ("inventory", "cloudscale"): "cloudscale_ch.cloud.inventory",
+    ("inventory", "netbox"): "netbox.netbox.nb_inventory",
+    ("inventory", "tower"): "awx.awx.controller",
+    ("lookup", "nios"): "infoblox.nios_modules.nios_lookup",
+}
 
 KINDS = {
     "become": _BECOME,

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 import sys
+from contextlib import suppress
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Protocol
 
@@ -284,10 +285,21 @@ class Collections:
         return self._installed
 
     def full_names_of(self, kind: str, name: str) -> list[str]:
-        """Return the full names of all installed plugins of `kind` whose short name is `name`."""
-        return [
-            f"{collection.name}.{name}" for collection in self.installed().values() if name in collection.plugins(kind)
-        ]
+        """Return the full names of all installed plugins of `kind` whose short name is `name`.
+
+        If there are none, return those of the plugins that had this name, by the collections' redirects.
+        """
+        installed = self.installed().values()
+        names = [f"{collection.name}.{name}" for collection in installed if name in collection.plugins(kind)]
+        if names:
+            return names
+        by_target: dict[str, str] = {}
+        for collection in installed:
+            with suppress(PlaybookError):  # the plugin was removed, or the collection is broken
+                old_name = f"{collection.name}.{name}"
+                if collection.route(kind, name).redirect and (resolved := self.resolve(kind, old_name)):
+                    by_target.setdefault(resolved.name, old_name)
+        return list(by_target.values())
 
     def resolve(self, kind: str, name: str) -> ResolvedPlugin | None:
         """Follow the redirects of the full plugin name `name`.

@@ -17,7 +17,7 @@ from pyplay.diagnostics.model import Origin
 from pyplay.source import outside
 from pyplay.source.collection_homes import full_name
 from pyplay.source.collections import COLLECTIONS_PACKAGE, split_name
-from pyplay.source.prefixes import LEGACY_PREFIX
+from pyplay.source.prefixes import BUILTIN_PREFIX, LEGACY_PREFIX
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -133,6 +133,8 @@ class ClassPlugins:
         directories, and last the collection that `collection_homes` lists for the name.
         """
         name = name.removeprefix(LEGACY_PREFIX)
+        if name.startswith(BUILTIN_PREFIX):
+            name = full_name(kind, name.removeprefix(BUILTIN_PREFIX)) or name
         if split_name(name):
             return self._in_collection(kind, name)
         if "/" in name:

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError, TemplateError
 from pyplay.source.collection_homes import full_name
 from pyplay.source.collections import COLLECTIONS_PACKAGE, split_name
+from pyplay.source.prefixes import CORE_PREFIXES, short_name
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -37,6 +38,8 @@ class CollectionPlugins:
 
     def find(self, name: str) -> Function | None:
         """Return the plugin of this full name, following redirects, or None if there is none. Raises TemplateError."""
+        if name.startswith(CORE_PREFIXES) and "." not in short_name(name):  # it has moved to a collection
+            return self.find_short(short_name(name))
         parts = split_name(name)
         if parts is None:
             return None

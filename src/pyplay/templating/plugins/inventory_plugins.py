@@ -12,6 +12,7 @@ from pyplay.inventory.parsers import document
 from pyplay.source import outside
 from pyplay.source.collection_homes import full_name
 from pyplay.source.collections import COLLECTIONS_PACKAGE, split_name
+from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.shims.display import display_class
 from pyplay.templating.shims.documentation import CACHE_OPTIONS
@@ -134,7 +135,7 @@ class InventoryPlugins:
                 path = os.path.join(directory, f"{name}.py")  # noqa: PTH118  # str paths
                 if outside.is_file(path):
                     return self._load(name, path, "ansible.plugins.inventory", name)
-        full = name if split_name(name) else full_name("inventory", name)
+        full = full_name("inventory", short_name(name)) or (name if split_name(name) else None)
         resolved = self._collections.resolve("inventory", full) if full else None
         parts = split_name(resolved.name) if resolved is not None and resolved.path else None
         if resolved is None or parts is None:
