@@ -41,12 +41,14 @@ _COLLECTION_FILES: dict[str, str] = {
 
 
 def new_role(name: str, parent: Path, *, force: bool) -> Path:
-    """Write the files of a new role into `parent`/NAME; return that directory."""
+    """Write the files of a new role into `parent`/NAME; return that directory. `name` may be a path."""
+    directory = parent / name
+    name = name.rstrip("/").rpartition("/")[2]
     if not is_role_name(name):
         raise ContentError.of(
             "name", f"'{name}' is not a valid role name", help="use letters and digits, with _ . + - allowed inside"
         )
-    return _write(parent / name, _ROLE_FILES, {"name": name}, force=force)
+    return _write(directory, _ROLE_FILES, {"name": name}, force=force)
 
 
 def new_collection(name: str, parent: Path, *, force: bool) -> Path:

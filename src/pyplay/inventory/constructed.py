@@ -52,10 +52,18 @@ def parse_constructed(config: SourceMap, path: str, context: ParseContext) -> Fr
 def _variables(host: Host, config: SourceMap, context: ParseContext) -> dict[str, Any]:
     """Return the variables that expressions see for `host`.
 
-    `group_vars` and `host_vars` are included only if the option `use_vars_plugins` is set.
+    `group_vars` and `host_vars` are included only if the option `use_vars_plugins` is set. Cached facts are a
+    host's words, so they replace no variable of the inventory.
     """
     inventory = context.inventory
-    variables: dict[str, Any] = {"inventory_hostname": host.name, "inventory_hostname_short": short_hostname(host.name)}
+    variables: dict[str, Any] = {
+        **context.cached_facts(host.name),
+        "inventory_hostname": host.name,
+        "inventory_hostname_short": short_hostname(host.name),
+        "inventory_file": host.inventory_file,
+        "inventory_dir": host.inventory_dir,
+        "group_names": inventory.group_names(host),
+    }
     if flag(config, "use_vars_plugins", default=False):
         layers = host_layers(inventory, host)
     else:

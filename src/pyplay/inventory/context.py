@@ -27,6 +27,7 @@ class ParseContext:
         inventory: The inventory built from earlier sources. Parsers must not change it.
         find_plugin: Returns the parser of a third-party inventory plugin, given its name.
         fresh: Whether to bypass the caches of inventory plugins.
+        cached_facts: Returns the facts of a host that are in the fact cache.
         texts: The text of each file read so far, and whether the file was encrypted. Several parsers may try the
             same source, and a pipe can be read only once.
         documents: The parsed YAML of each file read so far.
@@ -40,6 +41,7 @@ class ParseContext:
     extra_vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
     find_plugin: Callable[[str], SourceParser | None] = field(default=lambda _name: None)
     fresh: bool = False
+    cached_facts: Callable[[str], Mapping[str, Any]] = field(default=lambda _host: {})
     texts: dict[str, tuple[str, bool]] = field(default_factory=dict[str, tuple[str, bool]])
     documents: dict[str, Any] = field(default_factory=dict[str, Any])
 

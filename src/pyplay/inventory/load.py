@@ -46,6 +46,7 @@ def load_inventory(
     extra_vars: Mapping[str, Any] | None = None,
     find_plugin: Callable[[str], SourceParser | None] | None = None,
     fresh: bool = False,
+    cached_facts: Callable[[str], Mapping[str, Any]] = lambda _host: {},
 ) -> Inventory:
     """Read `sources` in order and return the inventory. Values from later sources win.
 
@@ -56,6 +57,7 @@ def load_inventory(
     - `render` renders a template. Plugins that evaluate expressions need it.
     - `find_plugin` returns the parser of a third-party plugin, given its name.
     - If `fresh` is true, the caches of plugins are bypassed.
+    - `cached_facts` returns the facts of a host that are in the fact cache.
     """
     inventory = Inventory(
         precedence=settings.precedence,
@@ -72,6 +74,7 @@ def load_inventory(
         extra_vars or {},
         find_plugin or (lambda _name: None),
         fresh,
+        cached_facts,
     )
     loader = _InventoryLoader(context, basedir)
     for source in sources:

@@ -87,14 +87,16 @@ def find_role(
 ) -> tuple[str, str] | None:
     """Return the path and full name of the role `name`, or None if it is not found.
 
-    `sibling_dir` is the directory that contains the calling role. It is searched, too.
+    `sibling_dir` is the directory that contains the calling role. It is searched, too. As in ansible-core, links in the
+    path are resolved, unless the role is part of a collection.
     """
     for candidate in _role_candidates(workspace, name, context, sibling_dir):
         path, full = candidate
         if outside.is_dir(path):
             if owner := owner_of(path):
                 workspace.collections.find(owner)  # warns if the collection requires another version of ansible-core
-            return os.path.normpath(path), full
+                return os.path.normpath(path), full
+            return outside.realpath(path), full
     return None
 
 

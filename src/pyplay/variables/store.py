@@ -16,6 +16,7 @@ from pyplay.source.combining import add_vars
 from pyplay.source.shapes import is_map
 from pyplay.source.text import SourceMap
 from pyplay.variables.changes import change_inventory
+from pyplay.variables.facts import may_be_injected
 from pyplay.variables.log import Delta
 
 if TYPE_CHECKING:
@@ -58,6 +59,13 @@ def strip_fact_prefixes(facts: Mapping[str, Any]) -> dict[str, Any]:
         for name, value in facts.items()
         if not name.startswith(UNEXPECTED_PREFIX)
     }
+
+
+def cached_variables(cache: FactCache | PluginCache, host: str) -> dict[str, Any]:
+    """Return those cached facts of `host` that may become variables."""
+    cached = outside.constant(("facts", host), lambda: cache.load(host))
+    facts = _sanitize_cached(cached) if is_map(cached) else {}
+    return {name: value for name, value in facts.items() if may_be_injected(name)}
 
 
 def _sanitize_cached(cached: Mapping[str, Any]) -> dict[str, Any]:

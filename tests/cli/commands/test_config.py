@@ -42,7 +42,7 @@ def test_machine_readable_formats(pyplay: CommandLine, form: str) -> None:
     listed = yaml.safe_load(pyplay("config", "list", "-f", form).out)
     assert listed["DEFAULT_FORKS"]["default"] == Settings().forks
     assert {"section": "defaults", "key": "forks"} in listed["DEFAULT_FORKS"]["ini"]
-    assert len(listed) == len(BASE_SETTINGS)
+    assert len(listed.keys() - {"CONFIG_FILE"}) == len(BASE_SETTINGS)
     assert listed["GALAXY_TOKEN_PATH"]["without_effect"]
 
 

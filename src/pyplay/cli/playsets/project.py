@@ -209,7 +209,7 @@ class Project:
         return load_inventory(
             sources, session.settings.changed(inventory_any_unparsed_is_failed=True), basedir=str(Path.cwd()),
             vault=session.vault, on_warning=session.warn, render=session.render,
-            find_plugin=session.plugins.inventory_plugin,
+            find_plugin=session.plugins.inventory_plugin, cached_facts=session.cached_facts,
         )  # fmt: skip
 
     @cached_property

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.cli.options import running_program
 from pyplay.cli.running.variables import LazyVariables
 from pyplay.engine.listing import as_text, check_plays, list_plays
 
@@ -32,4 +33,5 @@ def _lines(session: Session, params: Mapping[str, Any], plays: Sequence[LoadedPl
         yield f"\nplaybook: {playbook}\n"
         if any(sections.values()):
             for listed in list_plays(playbook_plays, session.inventory, variables, session.options):
-                yield "\n" + as_text(listed, **sections, addresses=session.options.verbosity > 0)
+                addresses = session.options.verbosity > 0 and not running_program().is_ansible
+                yield "\n" + as_text(listed, **sections, addresses=addresses)

@@ -171,6 +171,7 @@ class Session:
             extra_vars=self.extra_vars,
             find_plugin=self.plugins.inventory_plugin,
             fresh=fresh,
+            cached_facts=self.cached_facts,
         )
         if self.vars_plugins is not None:
             self.vars_plugins.add_to(inventory)
@@ -232,11 +233,21 @@ class Session:
 
         return Store(self.inventory, cache=self.open_fact_cache(), merging=self.settings.hash_behaviour == "merge")
 
-    def open_fact_cache(self) -> FactCache | PluginCache | None:
-        """Return the fact cache, if there is one. With `--flush-cache`, the inventory's hosts are removed from it."""
+    @cached_property
+    def _fact_cache(self) -> FactCache | PluginCache | None:
         from pyplay.variables.fact_cache import fact_cache  # noqa: PLC0415  # listings have no facts
 
-        cache = fact_cache(self.settings, self.warn, self.plugins)
+        return fact_cache(self.settings, self.warn, self.plugins)
+
+    def cached_facts(self, host: str) -> Mapping[str, Any]:
+        """Return the facts of `host` that are in the fact cache, for inventory plugins."""
+        from pyplay.variables.store import cached_variables  # noqa: PLC0415  # listings have no facts
+
+        return {} if self._fact_cache is None else cached_variables(self._fact_cache, host)
+
+    def open_fact_cache(self) -> FactCache | PluginCache | None:
+        """Return the fact cache, if there is one. With `--flush-cache`, the inventory's hosts are removed from it."""
+        cache = self._fact_cache
         if cache is not None and self.options.flush_cache:
             for host in (*self.inventory.hosts, *LOCALHOST_NAMES):
                 cache.remove(host)

@@ -47,9 +47,10 @@ def _types(type_: str) -> tuple[str, ...]:
 
 def describe_settings(type_: str, plugins: Sequence[PluginOption]) -> dict[str, Any]:
     """Describe each setting of `type_`: its value type, default, and the ini keys and variables that set it."""
-    descriptions = (
-        {ansible_name(row): _describe_setting(row) for row in BASE_SETTINGS} if type_ in (BASE_TYPE, ALL) else {}
-    )
+    descriptions: dict[str, Any] = {}
+    if type_ in (BASE_TYPE, ALL):
+        descriptions = {ansible_name(row): _describe_setting(row) for row in BASE_SETTINGS}
+        descriptions["CONFIG_FILE"] = {"default": None, "type": "path"}  # `dump` has it, and tools look it up here
     options: dict[str, Any] = {}
     for option in plugins:
         if option.type in _types(type_):
