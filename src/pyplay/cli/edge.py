@@ -31,6 +31,7 @@ from pyplay.cli.names import (
 )
 from pyplay.cli.streams import silence
 from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError, PyplayError, TemplateError, WorkerError
+from pyplay.diagnostics.memory import free_memory, is_out_of_memory
 from pyplay.startup.click_library import click
 
 if TYPE_CHECKING:
@@ -141,6 +142,8 @@ def _exit_code_of(error: AuthorError) -> int:
 
 
 def _report_unexpected(error: Exception, name: str) -> int:
+    if is_out_of_memory(error):
+        free_memory(error)  # even the next import needs some
     from pyplay.diagnostics.bugs import describe_crash, is_out_of_resources  # noqa: PLC0415  # only if something broke
 
     message, help_ = describe_crash(error)

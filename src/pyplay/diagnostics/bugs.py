@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import errno
 
-from pyplay.diagnostics.memory import free_memory, largest_input
+from pyplay.diagnostics.memory import free_memory, is_out_of_memory, largest_input
 
 BUG_STATUS = 70
 OUT_OF_RESOURCES_STATUS = 71
@@ -22,7 +22,7 @@ _RESOURCE_ERRNOS = frozenset({errno.EAGAIN, errno.EMFILE, errno.ENFILE, errno.EN
 
 def is_out_of_resources(error: BaseException) -> bool:
     """Whether `error` means that the system has run out of processes, file descriptors or memory."""
-    return isinstance(error, MemoryError) or (isinstance(error, OSError) and error.errno in _RESOURCE_ERRNOS)
+    return is_out_of_memory(error) or (isinstance(error, OSError) and error.errno in _RESOURCE_ERRNOS)
 
 
 def describe_crash(error: BaseException, directory: str | None = None) -> tuple[str, str]:

@@ -26,6 +26,14 @@ def largest_input() -> str | None:
     return max(_large_inputs, key=_large_inputs.__getitem__, default=None)
 
 
+def is_out_of_memory(error: BaseException | None) -> bool:
+    """Whether `error` means that memory has run out.
+
+    CPython can lose a MemoryError while it unwinds the stack without memory, and then raises a SystemError.
+    """
+    return isinstance(error, MemoryError) or (isinstance(error, SystemError) and bool(_large_inputs))
+
+
 def free_memory(error: BaseException | None) -> None:
     """Free the reserve, and the half-built values that the frames of `error` hold."""
     _reserve.clear()

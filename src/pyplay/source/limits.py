@@ -7,15 +7,11 @@ Each limit is a setting of the same name. The defaults are about where a run nee
 from __future__ import annotations
 
 import sys
-from contextlib import contextmanager
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.memory import free_memory
+from pyplay.diagnostics.memory import free_memory, is_out_of_memory
 from pyplay.diagnostics.model import Origin
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
 
 EXCEEDED = "limit-exceeded"
 TOO_DEEP = "nested-too-deep"
@@ -69,12 +65,18 @@ def too_deep(origin: Origin) -> PlaybookError:
     return exceeded("max_nesting", message, origin, code=TOO_DEEP)
 
 
-@contextmanager
-def naming_file(path: str) -> Generator[None]:
-    """Turn running out of memory in the block into a PlaybookError that names the file `path`."""
-    try:
-        yield
-    except MemoryError as error:
-        free_memory(error)
-        message, hint = f"not enough memory to read {path}", "make the file smaller, or allow more memory (ulimit -v)"
-        raise PlaybookError.of(OUT_OF_MEMORY, message, Origin(path), help=hint) from None
+class naming_file:  # noqa: N801  # used like a function, as `contextlib.suppress` is
+    """A context manager that turns running out of memory into a PlaybookError that names the file `path`."""
+
+    def __init__(self, path: str) -> None:
+        self._path = path
+
+    def __enter__(self) -> None:
+        pass
+
+    def __exit__(self, _kind: object, error: BaseException | None, _traceback: object) -> None:
+        if is_out_of_memory(error):
+            free_memory(error)
+            hint = "make the file smaller, or allow more memory (ulimit -v)"
+            message = f"not enough memory to read {self._path}"
+            raise PlaybookError.of(OUT_OF_MEMORY, message, Origin(self._path), help=hint) from None
