@@ -17,7 +17,7 @@ calls of a lane run one at a time, in order. A *group* is the calls in a lane th
 Only CANCEL, or SIGTERM to the Runner, stops a running call: its process group gets SIGTERM, and SIGKILL `grace` seconds
 later. If the Runner itself is killed, `watchdog` stops the calls. If the controller is gone, the running calls run to
 their end, their output is discarded, and no other call starts. If the controller is only silent, the Runner waits for
-it. An idle Runner exits after `heartbeat` seconds of silence, and asks to be replaced.
+it. After `heartbeat` seconds of silence, an idle Runner asks to be replaced and exits.
 
 This file is loaded on every host of a run, so it imports very little. It must work on Python 3.6 and up.
 """

@@ -7,6 +7,7 @@ reads it from standard input and executes `remote.sources`, which imports the re
 from __future__ import annotations
 
 import marshal
+import re
 import zlib
 from functools import cache
 from hashlib import sha256
@@ -30,6 +31,8 @@ PARTS = (
     "runner.py",
 )
 ENTRY_FILENAME = "pyplay-runner"  # the file name of the initial code in tracebacks
+_INDENT = re.compile(rb"^(?:    )+")
+_OPTIONAL_SPACE = re.compile(rb"(?<=[,:=+<>-]) | (?=[=+<>!-])")
 OLD_MARSHAL = 4  # the marshal format that Python 3.6 can read
 
 
@@ -53,9 +56,18 @@ def runner_payload(*, compiled: bool = False) -> bytes:
     return payloads[compiled] if payloads else _source_payload(entry_source, sources)
 
 
+def compact(source: bytes) -> bytes:
+    """Return one of the Runner's files without docs and optional spaces, so that the payload fits one TCP window."""
+    lines = strip_docs(source).split(b"\n")
+    return b"\n".join(
+        line if b'"' in line or b"'" in line else _OPTIONAL_SPACE.sub(b"", line)
+        for line in (_INDENT.sub(lambda indent: b"\t" * (len(indent[0]) // 4), line) for line in lines)
+    )
+
+
 def _source_payload(entry_source: bytes, sources: dict[str, bytes]) -> bytes:
-    parts = {path: (strip_docs(source), False) for path, source in sources.items()}
-    return _pack(marshal.dumps((strip_docs(entry_source), _table(sources, parts)), OLD_MARSHAL), 9)
+    parts = {path: (compact(source), False) for path, source in sources.items()}
+    return _pack(marshal.dumps((compact(entry_source), _table(sources, parts)), OLD_MARSHAL), 9)
 
 
 def _bytecode_payload(entry_source: bytes, sources: dict[str, bytes]) -> bytes:
