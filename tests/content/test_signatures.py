@@ -72,5 +72,13 @@ def test_too_few_good_signatures_are_refused(
 def test_signatures_from_a_server_are_checked_and_errors_can_be_ignored(home: Path, tmp_path: Path) -> None:
     shutil.copytree(home / "unpacked", tmp_path / "unpacked")
     served = ((home / "good.asc").read_text(),)
-    unknown = SignatureOptions(home / "empty.kbx", "1", frozenset({"NO_PUBKEY", "ERRSIG"}))
-    verify_signatures("acme.app", tmp_path / "unpacked", (), served, keys=unknown, web=HttpWeb())
+
+    def verify(required: str, *ignored: str) -> None:
+        keys = SignatureOptions(home / "empty.kbx", required, frozenset(ignored))
+        verify_signatures("acme.app", tmp_path / "unpacked", (), served, keys=keys, web=HttpWeb())
+
+    unknown_key = ("NO_PUBKEY", "ERRSIG", "FAILURE")
+    verify("all", *unknown_key)
+    for required, ignored in (("all", ()), ("1", unknown_key), ("+1", unknown_key), ("+all", unknown_key)):
+        with pytest.raises(ContentError, match=r"0 valid signatures, but needs 1: .*NO_PUBKEY"):
+            verify(required, *ignored)

@@ -35,7 +35,7 @@ class SignatureOptions:
         keyring: The file with the trusted keys. Without it, nothing can be verified.
         required: How many signatures must be valid: a number or `all`. A leading `+` also rejects a collection that
             has no signatures.
-        ignored: The gpg status codes that do not count as failures.
+        ignored: The gpg status codes that do not count as failures. Such a signature is still not valid.
     """
 
     keyring: Path | None = None
@@ -69,11 +69,15 @@ def verify_signatures(
     with tempfile.TemporaryDirectory() as scratch:
         files = [_fetch_signature(place, Path(scratch, str(number)), web) for number, place in enumerate(locations)]
         files += [_write_signature(text, Path(scratch, f"served{number}")) for number, text in enumerate(served)]
-        failures = [_run_gpg(file, directory / MANIFEST, keys) for file in files]
-    valid_count = sum(not failure for failure in failures)
-    required_count = max(len(files), 1) if count == "all" else int(count)
+        outcomes = [_run_gpg(file, directory / MANIFEST, keys) for file in files]
+    valid_count = sum(not statuses for statuses in outcomes)
+    ignored_count = sum(bool(statuses) and statuses <= keys.ignored for statuses in outcomes)
+    required_count = len(files) - ignored_count if count == "all" else int(count)
+    required_count = max(required_count, int(keys.required.startswith("+")))
     if valid_count < required_count:
-        reason = "; ".join(sorted({failure for failure in failures if failure})) or "there are no more"
+        reason = (
+            "; ".join(sorted({", ".join(sorted(statuses)) for statuses in outcomes if statuses})) or "there are no more"
+        )
         message = f"{name} has {valid_count} valid signatures, but needs {required_count}: {reason}"
         raise ContentError.of("signatures", message, help="check that the keyring contains its author's key")
 
@@ -94,8 +98,8 @@ def _write_signature(signature: str, target: Path) -> Path:
     return target
 
 
-def _run_gpg(signature: Path, manifest: Path, keys: SignatureOptions) -> str:
-    """Verify one signature. Return "" if it is valid, otherwise gpg's status codes."""
+def _run_gpg(signature: Path, manifest: Path, keys: SignatureOptions) -> set[str]:
+    """Verify one signature, and return gpg's status codes for what is wrong with it. A valid one has none."""
     argv = ["gpg", "--batch", "--no-tty", "--status-fd=1", "--no-auto-key-retrieve", "--no-default-keyring"]
     argv += [f"--keyring={keys.keyring}", "--verify", "--", str(signature), str(manifest)]
     try:
@@ -104,7 +108,5 @@ def _run_gpg(signature: Path, manifest: Path, keys: SignatureOptions) -> str:
         message = "checking signatures needs gpg, which is not installed"
         raise ContentError.of("no-gpg", message, help="install gnupg, or set disable_gpg_verify") from error
     statuses = {line.split(" ")[1] for line in completed.stdout.decode(errors="replace").splitlines() if " " in line}
-    bad = (statuses & _FAILURE_STATUSES) - keys.ignored
-    if bad:
-        return ", ".join(sorted(bad))
-    return "" if "GOODSIG" in statuses or statuses & keys.ignored else "gpg rejected it"
+    is_good = "GOODSIG" in statuses and not completed.returncode
+    return statuses & _FAILURE_STATUSES or (set() if is_good else {"gpg rejected it"})
