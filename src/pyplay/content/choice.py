@@ -62,4 +62,6 @@ def select_content(
         fetched += staged
         entries += [*(item.locked for item in staged), *kept_entries]
     strict = options.frozen or options.locked
-    return Selection(fetched, merge_with_lock(entries, locks, strict=strict, upgrade=options.upgrade))
+    return Selection(
+        fetched, merge_with_lock(entries, locks, strict=strict, upgrade=options.upgrade, shared=options.shared_lock)
+    )

@@ -119,7 +119,7 @@ class CollectionFetcher:
         source, root = self._context.source_of(requirement), Path(requirement.location)
         if requirement.type is SourceType.GIT:
             clone = self._new_path("clone")
-            source += COMMIT_SEPARATOR + self._context.clone(requirement, commit, clone)
+            source += COMMIT_SEPARATOR + self._context.clone(requirement, commit, clone)[0]
             root = clone / requirement.subdirectory
             if not root.resolve().is_relative_to(clone.resolve()):
                 raise ContentError.of(

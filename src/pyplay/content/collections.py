@@ -179,6 +179,9 @@ class CollectionSelector:
         ]
         if options.frozen:
             _check_locked(needs, locked)
+        # With --frozen, the lock stands in for the dependencies, unless it also has those of other requirements files.
+        takes_all = options.frozen and not options.shared_lock
+        if takes_all:
             needs += [
                 VersionRequirement(name, locked[name], "the lock")
                 for name, entry in self._locked.items()
@@ -190,7 +193,7 @@ class CollectionSelector:
         installed = (
             {} if options.upgrade else {name: collection.version for name, collection in self._installed.items()}
         )
-        prefer, with_dependencies = installed | locked, options.dependencies and not options.frozen
+        prefer, with_dependencies = installed | locked, options.dependencies and not takes_all
 
         def solve(pinned: frozenset[str]) -> dict[str, str]:
             index = _Index(located, self._installed, self._context.sources, pinned)

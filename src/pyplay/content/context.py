@@ -44,7 +44,8 @@ class InstallOptions:
     """The command line options for choosing and fetching content.
 
     If `frozen` is true, exactly the versions in the lock file are used, and dependencies are not looked up again. If
-    `locked` is true, versions are chosen as usual, but the result must match the lock file.
+    `locked` is true, versions are chosen as usual, but the result must match the lock file. `shared_lock` means that
+    the lock file also has the pins of other requirements files.
     """
 
     force: bool = False
@@ -54,7 +55,21 @@ class InstallOptions:
     offline: bool = False
     frozen: bool = False
     locked: bool = False
+    shared_lock: bool = False
     keys: SignatureOptions = SignatureOptions()
+
+
+@dataclass(frozen=True, slots=True)
+class Commit:
+    """Where a role stands in the history of its source.
+
+    `branch` is the version that was asked for, or "". `depth` is the number of commits up to this one, and 0 outside a
+    repository. `is_tip` is false for a commit that the lock has chosen.
+    """
+
+    branch: str
+    depth: int
+    is_tip: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,6 +86,7 @@ class StagedContent:
     dependencies: Mapping[str, str] = MappingProxyType({})
     signatures: tuple[str, ...] = ()
     served_as: str = ""
+    commit: Commit | None = None
 
 
 class ArchiveStore(Protocol):
@@ -106,7 +122,7 @@ class FetchContext:
     def warn_if_edited(self, entry: LockEntry, installed_hash: str) -> None:
         """Warn if the installed files do not match `entry`, which is about to be written to the lock file."""
         if installed_hash not in entry.hashes:
-            self.print_line(f"warning: the installed {entry} differs from its source; the next install will replace it")
+            self.print_line(f"warning: the installed {entry} differs from its source; only --force will replace it")
 
     def source_of(self, requirement: Requirement) -> str:
         """Return the location of `requirement` in the form used in the lock.
@@ -167,8 +183,8 @@ class FetchContext:
             message = f"{requirement.location} cannot be read: {error.strerror}"
             raise ContentError.of("no-file", message, requirement.origin, help="correct the path") from error
 
-    def clone(self, requirement: Requirement, commit: str, target: Path) -> str:
-        """Clone the repository of `requirement` into `target`, and return the id of the commit that is checked out.
+    def clone(self, requirement: Requirement, commit: str, target: Path) -> tuple[str, int]:
+        """Clone the repository of `requirement` into `target`. Return the commit's id and the size of its history.
 
         If `commit` is empty, the requirement's version is checked out.
         """

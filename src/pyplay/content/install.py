@@ -1,27 +1,33 @@
 """Install in steps: choose versions, unpack them, and only then move them into place.
 
-A failure at any step leaves the existing installation intact.
+A failure at any step leaves the existing installation intact. So does content that somebody has edited or put there by
+hand, unless the install is forced.
 """
 
 from __future__ import annotations
 
-from contextlib import ExitStack
+import tempfile
+from contextlib import ExitStack, suppress
+from functools import partial
+from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.content import installed
 from pyplay.content.choice import select_content
 from pyplay.content.errors import ContentError
-from pyplay.content.names import ContentKind
+from pyplay.content.lock import INSTALLED
+from pyplay.content.names import ContentKind, Requirement, SourceType
+from pyplay.content.ownership import collection_loss, role_loss
 from pyplay.content.place import publish_all, stage
-from pyplay.content.roles import write_info
+from pyplay.content.roles import RoleSelector, write_info
+from pyplay.diagnostics.model import Diagnostic
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from pathlib import Path
+    from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.content.context import FetchContext, StagedContent
     from pyplay.content.lock import LockEntries, LockEntry
-    from pyplay.content.names import Requirement
 
 
 class Installer:
@@ -54,6 +60,7 @@ class Installer:
                 self._context, requirements, locks, {kind: stages[root] for kind, root in roots.items()}, present
             )
             targets = {staged.directory: self._prepare(staged) for staged in choice.fetched}
+            self._check_losses(choice.fetched, targets, partial(self._is_published, requirements, locks, present))
             publish_all(targets)
         for staged in choice.fetched:
             self._on_installed(staged.locked, targets[staged.directory])
@@ -64,9 +71,54 @@ class Installer:
         entry = staged.locked
         if entry.kind is ContentKind.COLLECTION:
             return self._roots[entry.kind].joinpath(installed.COLLECTIONS_DIRECTORY, *entry.name.split("."))
-        target = self._roots[entry.kind] / entry.name
-        if target.exists() and not (target / installed.ROLE_INFO_FILE).exists() and not self._context.options.force:
-            message = f"{target} already exists and was not installed by pyplay"
-            raise ContentError.of("not-ours", message, help="use --force to replace it, or -p to install elsewhere")
-        write_info(staged.directory, entry.version)
-        return target
+        write_info(staged.directory, entry)
+        return self._roots[entry.kind] / entry.name
+
+    def _check_losses(
+        self,
+        fetched: Sequence[StagedContent],
+        targets: Mapping[Path, Path],
+        is_published: Callable[[StagedContent, str], bool],
+    ) -> None:
+        """Raise ContentError if replacing any of the `targets` would lose something. With --force, only say so."""
+        errors: list[Diagnostic] = []
+        for staged in fetched:
+            target = targets[staged.directory]
+            if target.is_symlink() or not target.exists() or (target.is_dir() and not any(target.iterdir())):
+                continue  # `publish` refuses a link
+            if staged.locked.kind is ContentKind.COLLECTION:
+                loss = collection_loss(target)
+            else:
+                loss = role_loss(target, partial(is_published, staged))
+            if loss and self._context.options.force:
+                self._context.print_line(f"replacing {target}, which {loss}")
+            elif loss:
+                hint = "nothing was installed: move it away, use --force to replace it, or use -p to install elsewhere"
+                errors.append(Diagnostic("not-ours", f"{target} already exists and {loss}", help=hint))
+        if errors:
+            raise ContentError(errors)
+
+    def _is_published(
+        self,
+        requirements: Sequence[Requirement],
+        locks: LockEntries,
+        present: Sequence[installed.InstalledContent],
+        staged: StagedContent,
+        content_hash: str,
+    ) -> bool:
+        """Whether files with `content_hash` are the role `staged`, its locked version, or its installed version."""
+        key = staged.locked.kind, staged.locked.name
+        known = [staged.locked, *([locks[key]] if key in locks and locks[key].source != INSTALLED else [])]
+        if any(content_hash in entry.hashes for entry in known):
+            return True
+        version = next((content.version for content in present if (content.kind, content.name) == key), "")
+        requirement = next((each for each in requirements if (each.kind, each.name) == key), None)
+        if requirement is None and staged.served_as:  # a dependency
+            requirement = Requirement(*key, SourceType.GALAXY, staged.served_as)
+        if requirement is None or not version or self._context.options.force:
+            return False
+        context = replace(self._context, options=replace(self._context.options, dependencies=False, frozen=False))
+        with suppress(ContentError), tempfile.TemporaryDirectory() as scratch:
+            fetched, _ = RoleSelector(context, Path(scratch), {}, {}).choose([replace(requirement, version=version)])
+            return content_hash in fetched[0].locked.hashes
+        return False

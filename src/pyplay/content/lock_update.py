@@ -15,15 +15,20 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
 
 
-def merge_with_lock(chosen: Sequence[LockEntry], locks: LockEntries, *, strict: bool, upgrade: bool) -> list[LockEntry]:
+def merge_with_lock(
+    chosen: Sequence[LockEntry], locks: LockEntries, *, strict: bool, upgrade: bool, shared: bool = False
+) -> list[LockEntry]:
     """Return the entries of the new lock. Where the content is unchanged, the old entry's hashes are kept too.
 
     Raises ContentError if the content of a locked version has changed. If `strict` is true, any difference is an error.
+    If the lock is `shared` with other requirements files, the entries that were not chosen stay.
     """
     entries = [
         _merge_entry(entry, locks.get((entry.kind, entry.name)), strict=strict, upgrade=upgrade) for entry in chosen
     ]
     unused = sorted(locks.keys() - {(entry.kind, entry.name) for entry in chosen})
+    if shared:
+        return entries + [locks[key] for key in unused]
     if strict and unused:
         raise lock_mismatch_error(f"the lock has the {locks[unused[0]]}, which nothing requires")
     return entries

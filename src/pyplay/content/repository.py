@@ -14,8 +14,8 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
-def clone(scm: str, url: str, version: str, target: Path) -> str:
-    """Clone `url` into the new directory `target`, and return the id of the commit that is checked out.
+def clone(scm: str, url: str, version: str, target: Path) -> tuple[str, int]:
+    """Clone `url` into the new directory `target`. Return the commit that is checked out, and the size of its history.
 
     `scm` is `git` or `hg`. `version` is a branch, tag or commit. Only the working files remain in `target`.
 
@@ -28,20 +28,21 @@ def clone(scm: str, url: str, version: str, target: Path) -> str:
     return commit
 
 
-def _clone_git(url: str, version: str, target: Path) -> str:
+def _clone_git(url: str, version: str, target: Path) -> tuple[str, int]:
     git = ["git", "-C", str(target)]
     _run(["git", "clone", "--quiet", "--", url, str(target)], url)
     if version:
         _run([*git, "checkout", "--quiet", version, "--"], url)
     if (target / ".gitmodules").is_file():
         _run([*git, "submodule", "update", "--quiet", "--init", "--recursive"], url)
-    return _run([*git, "rev-parse", "HEAD"], url)
+    return _run([*git, "rev-parse", "HEAD"], url), int(_run([*git, "rev-list", "--count", "HEAD", "--"], url))
 
 
-def _clone_hg(url: str, version: str, target: Path) -> str:
+def _clone_hg(url: str, version: str, target: Path) -> tuple[str, int]:
     revision = [f"--updaterev={version}"] if version else []
     _run(["hg", "--noninteractive", "clone", "--quiet", *revision, "--", url, str(target)], url)
-    return _run(["hg", "--cwd", str(target), "log", "--rev=.", "--template={node}"], url)
+    history = _run(["hg", "--cwd", str(target), "log", "--rev=::.", "--template={node} "], url).split()
+    return history[-1] if history else "", len(history)
 
 
 def _run(argv: list[str], url: str) -> str:

@@ -8,13 +8,14 @@ import shutil
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.content.context import StagedContent, check_listed_hashes, map_in_threads
+from pyplay.content.context import Commit, StagedContent, check_listed_hashes, map_in_threads
 from pyplay.content.errors import ContentError, NotFoundError
 from pyplay.content.installed import ROLE_INFO_FILE
 from pyplay.content.lock import COMMIT_SEPARATOR, INSTALLED, NO_VERSION, LockEntry
 from pyplay.content.lock_update import lock_mismatch_error
 from pyplay.content.metadata import remove_bytecode, role_dependencies, role_root, sha256_of, tree_hash
 from pyplay.content.names import ContentKind, Requirement, SourceType
+from pyplay.content.ownership import HASH_KEY
 from pyplay.content.requirements import validate_requirement
 from pyplay.content.unpack import unpack
 from pyplay.startup.dataclass import replace
@@ -137,8 +138,9 @@ class RoleSelector:
         if locked and (archive := self._context.fetch_mirrored(locked, target, position)):
             return _stage_role(requirement.name, locked.version, locked.source, directory, archive)
         version, source, archive = requirement.version, self._context.source_of(requirement), None
+        depth = 0
         if requirement.type is SourceType.GIT:
-            commit = self._context.clone(requirement, locked.commit if locked else "", directory)
+            commit, depth = self._context.clone(requirement, locked.commit if locked else "", directory)
             version, source = version or commit, source + COMMIT_SEPARATOR + commit
         elif requirement.type is SourceType.DIR:
             shutil.copytree(
@@ -151,7 +153,8 @@ class RoleSelector:
                 else None
             )
             archive = stored or self._context.get(requirement, target, position)
-        return _stage_role(requirement.name, version, source, directory, archive)
+        staged = _stage_role(requirement.name, version, source, directory, archive)
+        return replace(staged, commit=Commit(requirement.version, depth, is_tip=not (locked and locked.commit)))
 
     def _fetch_from_server(
         self, requirement: Requirement, target: Path, directory: Path, position: tuple[int, int]
@@ -176,8 +179,8 @@ def _stage_role(name: str, version: str, source: str, directory: Path, archive: 
     return StagedContent(LockEntry(ContentKind.ROLE, name, version or NO_VERSION, source, hashes), root, archive)
 
 
-def write_info(root: Path, version: str) -> None:
-    """Record the installed version and date in the role at `root`, as `ansible-galaxy` does."""
+def write_info(root: Path, entry: LockEntry) -> None:
+    """Record the version and date in the role at `root`, as `ansible-galaxy` does, and the hash of its files."""
     now = dt.datetime.now(dt.UTC).strftime("%a %d %b %Y %H:%M:%S")
     path = root / ROLE_INFO_FILE
     if path.is_symlink() or path.parent.is_symlink() or path.is_dir() or path.parent.is_file():
@@ -185,5 +188,5 @@ def write_info(root: Path, version: str) -> None:
             "hostile-archive", f"{ROLE_INFO_FILE} is not a regular file in this role", help="report this to its author"
         )
     path.parent.mkdir(exist_ok=True)
-    quoted = json.dumps("" if version == NO_VERSION else version)
-    path.write_text(f"install_date: '{now}'\nversion: {quoted}\n", encoding="utf-8")
+    quoted = json.dumps("" if entry.version == NO_VERSION else entry.version)
+    path.write_text(f"{HASH_KEY}: {entry.content_hash}\ninstall_date: '{now}'\nversion: {quoted}\n", encoding="utf-8")

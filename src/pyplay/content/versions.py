@@ -19,6 +19,8 @@ _SEMVER = re.compile(
 )
 _SHORT_VERSION = re.compile(r"[0-9]+(?:\.[0-9]+)?", re.ASCII)
 _TAG = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]{0,127}", re.ASCII)
+_RELEASE = re.compile(r"v?[0-9]{1,20}(?:\.[0-9]+)*(?:\+.*)?", re.ASCII)
+_PRE_RELEASE = re.compile(r"v?[0-9]+(?:\.[0-9]+)+(?:-.+|\.?(?:a|b|rc|alpha|beta|dev|pre)[0-9.]*)", re.ASCII)
 _CLAUSE = re.compile(r"\s*(==|!=|>=|<=|=|>|<)?\s*(\S+)\s*")
 _COMPARE: dict[str, Callable[[Any, Any], bool]] = {
     "==": operator.eq,
@@ -111,6 +113,16 @@ def is_tag(text: str) -> bool:
     The mirror stores a version in `VERSION.json`, so `text` must be a safe file name, and must not be `index`.
     """
     return text != "index" and _TAG.fullmatch(text) is not None
+
+
+def is_release(tag: str) -> bool:
+    """Whether `tag` is the number of a release, such as `1.2.3` or `v2.1`."""
+    return _RELEASE.fullmatch(tag) is not None
+
+
+def is_numbered(tag: str) -> bool:
+    """Whether `tag` is the number of a release or a pre-release, rather than a branch, a commit or another name."""
+    return is_release(tag) or _PRE_RELEASE.fullmatch(tag) is not None
 
 
 def tag_order(tag: str) -> tuple[Any, ...]:

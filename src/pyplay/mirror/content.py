@@ -9,27 +9,40 @@ from __future__ import annotations
 
 import shutil
 import tempfile
+from contextlib import nullcontext
+from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from pyplay.content.choice import select_content
 from pyplay.content.errors import ContentError
-from pyplay.content.metadata import requires_ansible, sha256_of
+from pyplay.content.metadata import requires_ansible, role_dependencies, role_root, sha256_of
 from pyplay.content.mirror_names import mirror_name, mirror_versions
-from pyplay.content.names import DEFAULT_HOST, ContentAddress, ContentKind, address_of
+from pyplay.content.names import DEFAULT_HOST, ContentAddress, ContentKind, SourceType, address_of, is_collection_name
 from pyplay.content.pack import pack_role
 from pyplay.content.site import Archive, documents, role_documents
-from pyplay.content.versions import is_tag, tag_order
+from pyplay.content.unpack import unpack
+from pyplay.content.versions import is_numbered, is_tag, tag_order
 from pyplay.mirror.content_source import PLATFORM, directory_of
 from pyplay.mirror.documents import Package, index_document, packages_document, read_index, read_packages
+from pyplay.mirror.history import History, place_of, read_history
 from pyplay.mirror.layout import CONTENT
-from pyplay.mirror.staging import copy_file, download_path, lock_mirror, read_document, remove_downloads, write_document
+from pyplay.mirror.retention import Catalogue, newest
+from pyplay.mirror.staging import (
+    copy_file,
+    download_path,
+    lock_mirror,
+    read_document,
+    remove_downloads,
+    remove_files,
+    write_document,
+)
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from pyplay.content.context import FetchContext, StagedContent
     from pyplay.content.lock import LockEntries, LockEntry
@@ -124,41 +137,76 @@ class ContentMirror:
                     "changed-archive", message, help="existing locks have the old hashes: keep only one of them"
                 )
             write_document(directory / f"{version}.json", document)
-        _add_to_index(directory / "index.json", versions)
+        _add_to_index(directory / "index.json", versions, _read_history(index))
 
-    def prune(self, keep: int, print_line: Callable[[str], None]) -> None:
-        """Remove all but the newest `keep` versions of each role and collection.
+    def prune(self, keep: int, print_line: Callable[[str], None], *, dry_run: bool = False) -> list[int]:
+        """Remove the old versions of each role and collection, and return the size of each in bytes.
 
-        A version is removed from the indexes before its files are deleted, so that no index has a broken link.
+        `retention` decides what stays. A version is removed from the indexes before its files are deleted, so that no
+        index has a broken link.
         """
-        with lock_mirror(self.root):
-            removed: list[tuple[Path, str]] = []
-            for index in self.indexes():
-                versions = sorted(_read_versions(index), key=tag_order)
-                old = versions[: max(0, len(versions) - keep)]
-                if old:
-                    write_document(index, index_document(versions[len(old) :]))
-                    removed += [(index, version) for version in old]
-            self._write_galaxy(self.base_url)
-            for index, version in removed:
-                self._remove(index, version)
-                print_line(f"removed {index.parent.relative_to(self.root / CONTENT)} {version}")
+        with nullcontext() if dry_run else lock_mirror(self.root):
+            kept = {index: versions for kind in ContentKind for index, versions in self._kept(kind, keep, print_line)}
+            old = [
+                (index, version) for index in kept for version in _read_versions(index) if version not in kept[index]
+            ]
+            if not dry_run:
+                for index in dict(old):
+                    write_document(index, index_document(sorted(kept[index], key=tag_order), _read_history(index)))
+                self._write_galaxy(self.base_url)
+            sizes: list[int] = []
+            for index, version in old:
+                sizes.append(self._remove(index, version, dry_run=dry_run))
+                print_line(f"{'would remove' if dry_run else 'removed'} {self._label(index)} {version}")
+        return sizes
 
-    def _remove(self, index: Path, version: str) -> None:
+    def _kept(self, kind: ContentKind, keep: int, print_line: Callable[[str], None]) -> Iterator[tuple[Path, set[str]]]:
+        """Yield the versions to keep of each index of a `kind`, and explain those that exceed `keep`."""
+        own = {index: newest(_read_versions(index), keep, _read_history(index)) for index in self._indexes_of(kind)}
+        needed = self._catalogue(kind).needed_by((_name(index), version) for index in own for version in own[index])
+        for index, versions in own.items():
+            unordered = {version for version in versions if not is_numbered(version)} - _read_history(index).keys()
+            if len(unordered) > keep:
+                print_line(f"keeping {len(unordered)} versions of {self._label(index)}: their order is not recorded")
+            for version in _read_versions(index):
+                if dependent := needed.get((_name(index), version)):
+                    print_line(f"keeping {self._label(index)} {version}: {dependent} needs it")
+                    versions.add(version)
+            yield index, versions
+
+    def _catalogue(self, kind: ContentKind) -> Catalogue:
+        """Return all versions of a `kind` by name. A dependency names no host, so hosts are not told apart."""
+        paths: dict[str, dict[str, Path]] = {}
+        histories: dict[str, History] = {}
+        for index in self._indexes_of(kind):
+            paths.setdefault(_name(index), {}).update({v: index.with_name(f"{v}.json") for v in _read_versions(index)})
+            histories.setdefault(_name(index), {}).update(_read_history(index))
+        read = _role_dependencies if kind is ContentKind.ROLE else _collection_dependencies
+
+        @cache
+        def dependencies(name: str, version: str) -> Mapping[str, str]:
+            return read(paths[name][version])
+
+        return Catalogue(kind, {name: list(versions) for name, versions in paths.items()}, histories, dependencies)
+
+    def _label(self, index: Path) -> Path:
+        return index.parent.relative_to(self.root / CONTENT)
+
+    def _remove(self, index: Path, version: str, *, dry_run: bool) -> int:
         path = index.with_name(f"{version}.json")
         kind, _, namespace, name = index.parts[-5:-1]
         other_hosts = set(index.parents[3].glob(f"*/{namespace}/{name}/{path.name}")) - {path}
-        if kind == "collections" and not other_hosts:
+        if kind == "collections" and not other_hosts and not dry_run:
             document = self.root / CONTENT / f"api/v3/collections/{namespace}/{name}/versions/{version}"
             shutil.rmtree(document, ignore_errors=True)
-        archive, _ = _read_package(path)
-        path.unlink()
-        archive.unlink(missing_ok=True)
+        return remove_files([path, _read_package(path)[0]], dry_run=dry_run)
+
+    def _indexes_of(self, kind: ContentKind) -> list[Path]:
+        return sorted((self.root / CONTENT).glob(f"{kind}s/*/*/*/index.json"))
 
     def indexes(self) -> list[Path]:
         """Return the indexes of all roles and collections."""
-        root = self.root / CONTENT
-        return [path for kind in ContentKind for path in sorted(root.glob(f"{kind}s/*/*/*/index.json"))]
+        return [path for kind in ContentKind for path in self._indexes_of(kind)]
 
     def _write_galaxy(self, url: str) -> None:
         """Write the Galaxy API documents for a mirror that is served at `url`. Do nothing if `url` is empty."""
@@ -188,6 +236,10 @@ class ContentMirror:
                 yield from self._find_problems_in(path)
             except ContentError as error:
                 yield str(error)
+
+    def missing_dependencies(self) -> list[str]:
+        """Return a message for each dependency that the mirror cannot meet. Raises ContentError if it is damaged."""
+        return [problem for kind in ContentKind for problem in self._catalogue(kind).missing_dependencies()]
 
     def _find_problems_in(self, index: Path) -> Iterator[str]:
         for version in _read_versions(index):
@@ -222,7 +274,8 @@ class ContentMirror:
                     "requires_ansible": requires_ansible(staged.directory),
                 }
             write_document(directory / f"{version}.json", document)
-        _add_to_index(directory / "index.json", [version])
+        index, commit = directory / "index.json", None if is_numbered(version) else staged.commit
+        _add_to_index(index, [version], {version: place_of(version, commit, _read_history(index))} if commit else {})
         return f"{entry.kind} {address} {version}" if is_new else ""
 
     def _choose_version(self, entry: LockEntry, address: ContentAddress) -> str:
@@ -260,9 +313,37 @@ def _read_versions(index: Path) -> list[str]:
     return read_index(read_document(index), str(index), any_version=index.parts[-5] == "roles")
 
 
-def _add_to_index(index: Path, versions: Sequence[str]) -> None:
-    before = _read_versions(index) if index.is_file() else []
-    write_document(index, index_document(sorted({*before, *versions}, key=tag_order)))
+def _read_history(index: Path) -> History:
+    return read_history(read_document(index)) if index.is_file() and _read_versions(index) else {}
+
+
+def _name(index: Path) -> str:
+    return ".".join(index.parts[-3:-1])
+
+
+def _collection_dependencies(path: Path) -> dict[str, str]:
+    """Return the range for each collection that the `VERSION.json` at `path` needs by name."""
+    document = read_document(path)
+    needs = document.get("dependencies") if is_map(document) else None
+    return {name: str(text) for name, text in needs.items() if is_collection_name(name)} if is_map(needs) else {}
+
+
+def _role_dependencies(path: Path) -> dict[str, str]:
+    """Return the version, or "" for any, of each role that the role of the `VERSION.json` at `path` needs."""
+    with tempfile.TemporaryDirectory() as scratch:
+        unpack(_read_package(path)[0], Path(scratch, "role"))
+        needs = role_dependencies(role_root(Path(scratch, "role")))
+    return {
+        mirror_name(need.location if need.type is SourceType.GALAXY and need.location else need.name): (
+            need.version if is_tag(need.version) else ""
+        )
+        for need in needs
+    }
+
+
+def _add_to_index(index: Path, versions: Sequence[str], places: History) -> None:
+    before, history = _read_versions(index) if index.is_file() else [], _read_history(index) | places
+    write_document(index, index_document(sorted({*before, *versions}, key=tag_order), history))
 
 
 def _read_package(path: Path) -> tuple[Path, tuple[str, ...]]:

@@ -17,8 +17,8 @@ from pyplay.content.metadata import sha256_of
 from pyplay.content.names import ContentKind
 from pyplay.content.network.urls import display_url, resolve_link
 from pyplay.content.server import Release
-from pyplay.content.versions import newest_role
 from pyplay.mirror.documents import read_index, read_packages
+from pyplay.mirror.history import default_version, read_history
 from pyplay.mirror.layout import CONTENT
 from pyplay.mirror.network import NetworkMirror
 from pyplay.source.shapes import is_list, is_map
@@ -47,7 +47,7 @@ class MirrorServer:
 
     def versions(self, address: ContentAddress) -> list[str]:
         """Return the versions of a collection that the mirror lists."""
-        return self._versions(ContentKind.COLLECTION, address)
+        return self._index(ContentKind.COLLECTION, address)[0]
 
     def release(self, address: ContentAddress, version: str) -> Release:
         """Return the metadata of one version of a collection."""
@@ -55,13 +55,13 @@ class MirrorServer:
 
     def role(self, address: ContentAddress, version: str) -> Release:
         """Return `version` of a role, or its newest version if `version` is ""."""
-        versions = self._versions(ContentKind.ROLE, address)
+        versions, document = self._index(ContentKind.ROLE, address)
         if version and version not in versions:
             message = f"{self.url} has no version {version} of the role {address}"
             raise NotFoundError.of("not-found", message, help=f"available versions: {', '.join(versions) or 'none'}")
         if not versions:
             raise NotFoundError.of("not-found", f"{self.url} has no version of the role {address}")
-        return self._release(ContentKind.ROLE, address, version or newest_role(versions))
+        return self._release(ContentKind.ROLE, address, version or default_version(versions, read_history(document)))
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
         """Download the archive to `target`.
@@ -80,10 +80,11 @@ class MirrorServer:
                 "wrong-hash", message, help="report this to the mirror's maintainer; nothing was installed"
             )
 
-    def _versions(self, kind: ContentKind, address: ContentAddress) -> list[str]:
+    def _index(self, kind: ContentKind, address: ContentAddress) -> tuple[list[str], Any]:
+        """Return the versions that an `index.json` lists, and the document."""
         url = urljoin(self.url, f"{directory_of(kind, address)}/index.json")
         document, document_url = self._web.json(url)
-        return read_index(document, document_url, any_version=kind is ContentKind.ROLE)
+        return read_index(document, document_url, any_version=kind is ContentKind.ROLE), document
 
     def _release(self, kind: ContentKind, address: ContentAddress, version: str) -> Release:
         url = urljoin(self.url, f"{directory_of(kind, address)}/{quote(version, safe='+')}.json")

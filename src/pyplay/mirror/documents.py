@@ -19,6 +19,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
     from pathlib import Path
 
+    from pyplay.mirror.history import History
+
 
 @dataclass(frozen=True, slots=True)
 class Package:
@@ -73,9 +75,10 @@ def _parse_package(entry: Any, platform: str, location: str) -> Package:
     return Package(url, tuple(hashes))
 
 
-def index_document(versions: Iterable[str]) -> dict[str, Any]:
-    """Return the content of an `index.json` that lists `versions`."""
-    return {"versions": {version: {} for version in versions}}
+def index_document(versions: Iterable[str], history: History | None = None) -> dict[str, Any]:
+    """Return the content of an `index.json` that lists `versions`. Only a role has a `history`."""
+    places = {version: place._asdict() for version, place in (history or {}).items()}
+    return {"versions": {version: places.get(version, {}) for version in versions}}
 
 
 def packages_document(packages: Mapping[str, Package]) -> dict[str, Any]:

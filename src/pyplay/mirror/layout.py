@@ -6,6 +6,7 @@ no broken links: first an archive, then its `VERSION.json`, and then `index.json
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from typing import TYPE_CHECKING
 from urllib.parse import quote
 
@@ -16,7 +17,8 @@ from pyplay.mirror.archives import check_names, has_directories, read_entries
 from pyplay.mirror.constraints import version_sort_key
 from pyplay.mirror.documents import Package, index_document, packages_document, read_index, read_packages
 from pyplay.mirror.hashes import archive_hashes, check_hashes, hashes_conflict
-from pyplay.mirror.staging import copy_file, lock_mirror, move_file, read_document, write_document
+from pyplay.mirror.retention import newest
+from pyplay.mirror.staging import copy_file, lock_mirror, move_file, read_document, remove_files, write_document
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -112,26 +114,25 @@ class MirrorLayout:
         if after != before:
             write_document(self._directory(address) / "index.json", index_document(after))
 
-    def prune(self, keep: int, print_line: Callable[[str], None]) -> None:
-        """Remove all but the newest `keep` versions of each provider.
+    def prune(self, keep: int, print_line: Callable[[str], None], *, dry_run: bool = False) -> list[int]:
+        """Remove the old versions of each provider (see `retention.newest`), and return the size of each in bytes.
 
         A version is removed from the index before its files are deleted, so that the index has no broken link.
         """
-        with lock_mirror(self.root):
+        sizes: list[int] = []
+        with nullcontext() if dry_run else lock_mirror(self.root):
             for address in self.addresses():
-                versions = self.versions(address)
-                directory = self._directory(address)
-                removed = versions[: max(0, len(versions) - keep)]
-                if not removed:
-                    continue
-                write_document(directory / "index.json", index_document(versions[len(removed) :]))
-                for version in removed:
+                versions, directory = self.versions(address), self._directory(address)
+                kept = newest(versions, keep, {})
+                if len(kept) < len(versions) and not dry_run:
+                    write_document(directory / "index.json", index_document(_sort_versions(kept)))
+                for version in (version for version in versions if version not in kept):
                     archives = [self.archive(address, package) for package in self.packages(address, version).values()]
-                    (directory / f"{version}.json").unlink(missing_ok=True)
-                    for path in archives:
-                        if path is not None:
-                            path.unlink(missing_ok=True)
-                    print_line(f"removed {address} {version}")
+                    sizes.append(
+                        remove_files([directory / f"{version}.json", *filter(None, archives)], dry_run=dry_run)
+                    )
+                    print_line(f"{'would remove' if dry_run else 'removed'} {address} {version}")
+        return sizes
 
     def find_problems(self) -> list[str]:
         """Return a message for each invalid document, and for each archive that is missing, unlisted or damaged."""

@@ -29,11 +29,11 @@ class ProviderLock:
     """The provider entries of a lock.
 
     If `upgrade` is true, the locked versions are not preferred. An archive must still match the lock if it has an entry
-    there.
+    there. If the lock is `shared` with other requirements files, entries that are not required stay.
     """
 
-    def __init__(self, entries: Iterable[LockedProvider] = (), *, upgrade: bool = False) -> None:
-        self._upgrade = upgrade
+    def __init__(self, entries: Iterable[LockedProvider] = (), *, upgrade: bool = False, shared: bool = False) -> None:
+        self._upgrade, self._shared = upgrade, shared
         self._entries: dict[str, dict[str, dict[str, LockedProvider]]] = {}
         for entry in entries:
             self._entries.setdefault(entry.address, {}).setdefault(entry.version, {})[entry.platform] = entry
@@ -79,6 +79,8 @@ class ProviderLock:
                 raise _lock_mismatch_error(
                     f"the lock does not have the provider {requirement.address} {missing_part}", requirement.origin
                 )
+        if self._shared:
+            return
         used = {
             (entry.address, entry.version) for requirement in requirements for entry in self._entries_for(requirement)
         }
@@ -98,7 +100,13 @@ class ProviderLock:
         Otherwise the entries are read from the mirror that `mirror_of` returns. If that is None, the old entries are
         kept after all.
         """
-        entries: dict[str, LockedProvider] = {}
+        old = (
+            entry
+            for versions in self._entries.values()
+            for archives in versions.values()
+            for entry in archives.values()
+        )
+        entries = {str(entry): entry for entry in old if self._shared}
         for requirement in requirements:
             mirror = mirror_of(requirement) if refresh or self._upgrade or self._describe_missing(requirement) else None
             entries |= {

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.content.errors import ContentError
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Generator, Iterable
 
 _LOCK_FILE, _STAGE_PREFIX, _DOWNLOADS_PREFIX = ".pyplay-mirror.lock", ".pyplay-stage-", ".pyplay-downloads"
 
@@ -47,6 +47,16 @@ def download_path(root: Path, group: str, source: str, name: str) -> Path:
     directory = root / f"{_DOWNLOADS_PREFIX}-{group}"
     directory.mkdir(mode=0o700, exist_ok=True)
     return directory / f"{hashlib.sha256(source.encode()).hexdigest()[:16]}-{name}"
+
+
+def remove_files(paths: Iterable[Path], *, dry_run: bool) -> int:
+    """Remove those of `paths` that exist, in order, unless this is a `dry_run`. Return their size in bytes."""
+    size = 0
+    for path in (path for path in paths if path.is_file()):
+        size += path.stat().st_size
+        if not dry_run:
+            path.unlink()
+    return size
 
 
 def remove_downloads(root: Path, group: str) -> None:

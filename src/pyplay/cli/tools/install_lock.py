@@ -2,16 +2,24 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from pyplay.cli import options as o
+from pyplay.cli.tools.install_environment import print_warning
 from pyplay.content.lock import NAME, Lock, read_lock
+from pyplay.content.requirement_files import other_requirements_files
+from pyplay.mirror.requirements import read_all
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.content.names import Requirement
+    from pyplay.mirror.requirements import ProviderRequirement
 
 UPGRADE = o.option("-U", "--upgrade", is_flag=True, help="Use the newest matching versions instead of the locked ones.")
 LOCK_OPTIONS = (
@@ -20,6 +28,49 @@ LOCK_OPTIONS = (
     o.option("--locked", is_flag=True, help="Fail if the requirements and the lock file disagree."),
     o.option("--no-lock", is_flag=True, help="Do not read or write the lock file."),
 )
+
+
+@dataclass(frozen=True, slots=True)
+class RequirementSet:
+    """What the given requirements files of one directory ask for, and the lock that they share.
+
+    `path` is None, and `lock` is empty, if no lock is used. `others` are the directory's other requirements files. If
+    there are any, the lock keeps the pins that this set does not need.
+    """
+
+    content: Sequence[Requirement]
+    providers: Sequence[ProviderRequirement] = ()
+    path: Path | None = None
+    lock: Lock = Lock({})
+    others: Sequence[Path] = ()
+
+    @property
+    def written_line(self) -> str:
+        """The message for a lock that has changed."""
+        names = ", ".join(other.name for other in self.others)
+        return f"wrote {self.path}" + f", and kept the pins that {names} may need" * bool(names)
+
+
+def read_sets(flags: Mapping[str, Any]) -> list[RequirementSet]:
+    """Read the files of `-r` and their locks, with one set for each directory. Raises ContentError."""
+    strict, uses_lock = flags.get("frozen") or flags.get("locked"), flags["requirements"] and not flags.get("no_lock")
+    if strict and not uses_lock:
+        raise click.UsageError("--frozen and --locked need -r, and a lock file beside the requirements file")
+    if flags.get("frozen") and flags["upgrade"]:
+        raise click.UsageError("--frozen and --upgrade are mutually exclusive")
+    by_lock: dict[Path, list[Path]] = {}
+    for file in map(Path, dict.fromkeys(flags["requirements"])):
+        by_lock.setdefault(Path(os.path.abspath(file.parent), NAME), []).append(file)  # noqa: PTH100  # keeps links
+    sets: list[RequirementSet] = []
+    for path, files in by_lock.items():
+        parts = [read_all(file, print_warning) for file in files]
+        content, providers = [item for part in parts for item in part[0]], [item for part in parts for item in part[1]]
+        if uses_lock:
+            lock = read_lock(path, required=bool(strict))
+            sets.append(RequirementSet(content, providers, path, lock, other_requirements_files(files)))
+        else:
+            sets.append(RequirementSet(content, providers))
+    return sets
 
 
 def lock_path(requirements: str) -> Path:

@@ -1,0 +1,60 @@
+"""Tell installed content that can be fetched again from content that holds somebody's work."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.content.errors import ContentError
+from pyplay.content.installed import ROLE_INFO_FILE
+from pyplay.content.metadata import FILES, MANIFEST, check_files, tree_hash
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.source.shapes import is_map
+from pyplay.source.yaml import load_file
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from pathlib import Path
+
+HASH_KEY = "content_hash"
+"""The key in a role's `.galaxy_install_info` for the hash of the files that were installed."""
+_NOT_OURS = "was not installed by pyplay"
+_MAX_LISTED = 3
+
+
+def collection_loss(directory: Path) -> str:
+    """Return why replacing the collection in `directory` would lose something, or "" if it would not."""
+    if reason := _checkout(directory):
+        return reason
+    if not (directory / MANIFEST).is_file() or not (directory / FILES).is_file():
+        return _NOT_OURS
+    try:
+        changes = check_files(directory)
+    except ContentError:
+        changes = [f"{MANIFEST} or {FILES} is damaged"]
+    more = f" and {len(changes) - _MAX_LISTED} more" if len(changes) > _MAX_LISTED else ""
+    return f"has been edited: {', '.join(changes[:_MAX_LISTED])}{more}" if changes else ""
+
+
+def role_loss(directory: Path, is_published: Callable[[str], bool]) -> str:
+    """Return why replacing the role in `directory` would lose something, or "" if it would not.
+
+    `is_published` says whether files with a given hash can be fetched again. It is asked if they are not the recorded
+    ones. Neither ansible-galaxy nor pyplay 0.1 records any.
+    """
+    if reason := _checkout(directory):
+        return reason
+    if not (directory / ROLE_INFO_FILE).is_file():
+        return _NOT_OURS
+    try:
+        info = load_file(directory / ROLE_INFO_FILE)
+    except AuthorError:
+        info = None
+    recorded = info.get(HASH_KEY) if is_map(info) else None
+    present = tree_hash(directory, leave_out=ROLE_INFO_FILE.as_posix())
+    if present == recorded or is_published(present):
+        return ""
+    return "has been edited" if recorded else "differs from its source, and may have been edited"
+
+
+def _checkout(directory: Path) -> str:
+    return next((f"is a {scm} checkout" for scm in ("git", "hg") if (directory / f".{scm}").exists()), "")
