@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+import re
+from typing import TYPE_CHECKING, Any
 
 from pyplay.content.errors import ContentError
 from pyplay.content.installed import ROLE_INFO_FILE
 from pyplay.content.metadata import FILES, MANIFEST, check_files, tree_hash
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.source.shapes import is_map
+from pyplay.source.shapes import is_list, is_map
 from pyplay.source.yaml import load_file
 
 if TYPE_CHECKING:
@@ -19,6 +20,7 @@ HASH_KEY = "content_hash"
 """The key in a role's `.galaxy_install_info` for the hash of the files that were installed."""
 _NOT_OURS = "was not installed by pyplay"
 _MAX_LISTED = 3
+_ARCHIVE = re.compile(r"[\w.+-]+\.tar\.gz")
 
 
 def collection_loss(directory: Path) -> str:
@@ -58,3 +60,21 @@ def role_loss(directory: Path, is_published: Callable[[str], bool]) -> str:
 
 def _checkout(directory: Path) -> str:
     return next((f"is a {scm} checkout" for scm in ("git", "hg") if (directory / f".{scm}").exists()), "")
+
+
+def check_download_list(path: Path) -> None:
+    """Raise ContentError if `path` holds anything but a list of downloaded archives, which a download may replace."""
+    if not path.exists():
+        return
+    try:
+        data = load_file(path)
+    except AuthorError:
+        data = None
+    entries = data.get("collections") if is_map(data) and len(data) == 1 else None
+    if not is_list(entries) or not all(map(_is_downloaded, entries)):
+        message = f"{path} already exists and was not written by a download"
+        raise ContentError.of("not-ours", message, help="choose another directory with -p")
+
+
+def _is_downloaded(entry: Any) -> bool:
+    return is_map(entry) and entry.keys() == {"name", "version"} and _ARCHIVE.fullmatch(str(entry["name"])) is not None
