@@ -79,8 +79,15 @@ def test_a_range_that_is_too_large_fails_the_run(tmp_path):
 @pytest.mark.parametrize("line", ["a{n}: &a{n} [{ten}]", "a{n}: &a{n} {{<<: *a{before}, k{n}: [{ten}]}}"])
 def test_a_billion_laughs_are_refused_by_default(line):
     lines = [line.format(n=n, before=n - 1, ten=f"*a{n - 1}," * 10) for n in range(1, 11)]
-    with pytest.raises(AuthorError, match=r"aliases in a\.yml expand to more than 20,000,000"):
+    with pytest.raises(AuthorError, match=r"aliases in a\.yml expand to more than 100,000,000"):
         load_text("\n".join(["a0: &a0 {x: 1}", *lines]), "a.yml")
+
+
+def test_merged_keys_count_more_than_an_alias(set_limits):
+    set_limits(max_alias_values=10)
+    assert load_text("- &a {x: 1, y: 2}\n- {z: *a}", "a.yml")
+    with pytest.raises(AuthorError, match="max_alias_values"):
+        load_text("- &a {x: 1, y: 2}\n- {<<: *a}", "a.yml")
 
 
 def test_running_out_of_memory_later_names_the_largest_file(tmp_path, monkeypatch):

@@ -28,7 +28,7 @@ class Limits(NamedTuple):
 
     max_file_size: int = 256 << 20
     max_yaml_values: int = 9_000_000
-    max_alias_values: int = 20_000_000
+    max_alias_values: int = 100_000_000
     max_nesting: int = 250
     max_hosts: int = 5_000_000
     max_template_output: int = 512 << 20

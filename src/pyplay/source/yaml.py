@@ -493,6 +493,7 @@ class _Builder:
         )
         if not all(isinstance(item, SourceMap) for item in maps):
             raise self._error("bad-merge", "'<<' takes a mapping or a list of mappings", event, length=2)
+        self.aliases.add_merge(sum(map(len, maps)), self._origin(event))
         return maps
 
     @staticmethod

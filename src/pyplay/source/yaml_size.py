@@ -9,8 +9,9 @@ from pyplay.source import limits
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Collection
 
+_VALUES_PER_COPY = 3  # unlike an alias, a merged key takes memory at once
 _CHARACTERS_PER_VALUE = 64  # a long string counts as several values
 
 
@@ -43,9 +44,16 @@ class AliasMeter:
     def add(self, value: Any, depth: int, origin: Origin) -> None:
         """Count an alias of `value` at `origin`, which is inside `depth` containers. Raises PlaybookError."""
         size, height = self._measure(value)
-        self._total += size
         if depth + height > limits.current.max_nesting:
             raise limits.too_deep(origin)
+        self._count(size, origin)
+
+    def add_merge(self, keys: int, origin: Origin) -> None:
+        """Count the `keys` that the merge key (`<<`) at `origin` copies. Raises PlaybookError."""
+        self._count(keys * _VALUES_PER_COPY, origin)
+
+    def _count(self, size: int, origin: Origin) -> None:
+        self._total += size
         if self._total > limits.current.max_alias_values:
             message = f"the aliases in {origin.path} expand to more than {{limit}} values"
             raise limits.exceeded("max_alias_values", message, origin)
@@ -57,10 +65,13 @@ class AliasMeter:
         if not (is_map(value) or is_list(value)):
             return 1, 0
         if id(value) not in self._measured:
-            members: Iterable[Any] = (*value, *value.values()) if is_map(value) else value
-            size, height = 1, 0
+            members: Collection[Any] = (*value, *value.values()) if is_map(value) else value
+            size, height = 1 + len(members), 0
             for member in members:
-                member_size, member_height = self._measure(member)
-                size, height = size + member_size, max(height, member_height)
+                if isinstance(member, str):  # the usual members, measured without a call
+                    size += len(member) // _CHARACTERS_PER_VALUE
+                elif not isinstance(member, int):
+                    member_size, member_height = self._measure(member)
+                    size, height = size + member_size - 1, max(height, member_height)
             self._measured[id(value)] = size, height + 1, value
         return self._measured[id(value)][:2]
