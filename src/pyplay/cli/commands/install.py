@@ -4,26 +4,28 @@ from __future__ import annotations
 
 import sys
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_environment import current_environment, print_warning
-from pyplay.cli.tools.install_lock import LOCK_OPTIONS, open_lock
+from pyplay.cli.tools.install_environment import current_environment
+from pyplay.cli.tools.install_lock import LOCK_OPTIONS, RequirementSet, read_sets
 from pyplay.content import installed
 from pyplay.content.context import FetchContext, InstallOptions
 from pyplay.content.install import Installer
 from pyplay.content.lock import write_lock
 from pyplay.content.metadata import read_collection
-from pyplay.content.names import ContentKind, Requirement
+from pyplay.content.names import ContentKind
 from pyplay.content.pack import build_collection
 from pyplay.content.requirements import parse_collection, parse_role, validate_requirement
 from pyplay.diagnostics.render import escape
 from pyplay.mirror.provider_lock import ProviderLock
-from pyplay.mirror.requirements import ProviderRequirement, read_all
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
 
 HELP = {"help_option_names": ["-h", "--help"]}
 DEFAULT_SUBCOMMAND = "add"
@@ -56,7 +58,7 @@ def command() -> None:
 
 
 @command.command(DEFAULT_SUBCOMMAND, cls=o.Command, context_settings=HELP)
-@o.option("-r", "--requirements", metavar="FILE", help="The requirements file: roles and collections.")
+@o.option("-r", "--requirements", multiple=True, metavar="FILE", help="A file with roles and collections; repeatable.")
 @_ROLE
 @_PATH
 @o.option("-s", "--server", metavar="URL", help="Use only this Galaxy server (a URL, or a name in server_list).")
@@ -70,9 +72,17 @@ def command() -> None:
 @_NAMES
 def add(names: tuple[str, ...], **flags: Any) -> int:
     """Install NAME, NAME:RANGE, a URL, a path, or the entries of a requirements file."""
+    if bool(names) == bool(flags["requirements"]):
+        raise click.UsageError("give either names or -r FILE, not both")
+    parse = parse_role if flags["role"] else parse_collection
+    for wanted in read_sets(flags) or [RequirementSet([validate_requirement(parse(name, Path())) for name in names])]:
+        _install(wanted, flags)
+    return 0
+
+
+def _install(wanted: RequirementSet, flags: Mapping[str, Any]) -> None:
     environment, strict = current_environment(), flags["frozen"] or flags["locked"]
-    requirements, providers = _read_requirements(names, flags["requirements"], role=flags["role"])
-    path, lock = open_lock(flags)
+    providers, path, lock = wanted.providers, wanted.path, wanted.lock
     options = InstallOptions(
         force=flags["force"],
         upgrade=flags["upgrade"],
@@ -81,13 +91,15 @@ def add(names: tuple[str, ...], **flags: Any) -> int:
         offline=flags["offline"],
         frozen=flags["frozen"],
         locked=flags["locked"],
+        shared_lock=bool(wanted.others),
         keys=environment.signature_options(flags["keyring"], disabled=flags["disable_gpg_verify"]),
     )
     sources = environment.sources(flags["server"], offline=options.offline, print_line=_print_line)
     context = FetchContext(
         sources, environment.web(), options, make_download_reporter(_print_line), path.parent if path else None
     )
-    provider_lock, locked_providers = ProviderLock(lock.providers, upgrade=options.upgrade), lock.providers
+    provider_lock = ProviderLock(lock.providers, upgrade=options.upgrade, shared=options.shared_lock)
+    locked_providers = lock.providers
     if options.locked:
         provider_lock.check_requirements(providers)
     elif path and not strict:
@@ -101,21 +113,9 @@ def add(names: tuple[str, ...], **flags: Any) -> int:
         search=environment.collections() if not flags["path"] else [],
         on_installed=lambda locked, target: _print_line(f"{locked.name} {locked.version} -> {target}"),
     )
-    entries = installer.install(requirements, lock.content)
+    entries = installer.install(wanted.content, lock.content)
     if path and not strict and write_lock(path, [*entries, *locked_providers]):
-        _print_line(f"wrote {path}")
-    return 0
-
-
-def _read_requirements(
-    names: tuple[str, ...], file: str | None, *, role: bool
-) -> tuple[list[Requirement], list[ProviderRequirement]]:
-    if bool(names) == bool(file):
-        raise click.UsageError("give either names or -r FILE, not both")
-    if file:
-        return read_all(Path(file), print_warning)
-    parse = parse_role if role else parse_collection
-    return [validate_requirement(parse(name, Path())) for name in names], []
+        _print_line(wanted.written_line)
 
 
 @command.command("list", cls=o.Command, context_settings=HELP)

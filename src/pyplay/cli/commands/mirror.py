@@ -13,11 +13,11 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.tools.download_progress import make_download_reporter
-from pyplay.cli.tools.install_environment import current_environment, print_warning
-from pyplay.cli.tools.install_lock import LOCK_OPTIONS, UPGRADE, lock_path, open_lock
+from pyplay.cli.tools.install_environment import current_environment
+from pyplay.cli.tools.install_lock import LOCK_OPTIONS, UPGRADE, RequirementSet, read_sets
 from pyplay.content.choice import select_content
 from pyplay.content.context import FetchContext, InstallOptions
-from pyplay.content.lock import Lock, read_lock, write_lock
+from pyplay.content.lock import write_lock
 from pyplay.content.names import ContentKind
 from pyplay.content.sources import ConfiguredSource, Sources
 from pyplay.diagnostics.errors import OptionsError
@@ -28,13 +28,13 @@ from pyplay.mirror.layout import CONTENT, MirrorLayout, find_zips, verified_arch
 from pyplay.mirror.network import base_url
 from pyplay.mirror.nginx import DEFAULT_PREFIX, write_snippet
 from pyplay.mirror.provider_lock import ProviderLock
-from pyplay.mirror.requirements import read_all
 from pyplay.mirror.serve import MirrorHttpServer, make_tls_context
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
 _BASE_URL = re.compile(r"https://[^/]+[A-Za-z0-9._~/-]*")
+_REQUIREMENTS_HELP = "A file with roles, collections and providers; repeatable."
 _HELP = {"help_option_names": ["-h", "--help"]}
 
 
@@ -56,7 +56,7 @@ def command() -> None:
 
 
 @command.command(cls=o.Command, context_settings=_HELP)
-@o.option("-r", "--requirements", metavar="FILE", help="The requirements file: roles, collections, providers.")
+@o.option("-r", "--requirements", multiple=True, metavar="FILE", help=_REQUIREMENTS_HELP)
 @o.option("--from", "from_", metavar="DIR", help="Directory with provider zips in HOSTNAME/NAMESPACE/TYPE/.")
 @o.option(
     "--as",
@@ -80,14 +80,14 @@ def build(directory: str, **flags: Any) -> int:
         raise click.UsageError(
             "--base-url must be https://HOST/PATH/, with only letters, digits and . _ ~ - in the path"
         )
-    lock_file, lock = open_lock(flags)
+    sets = read_sets(flags)
     content = ContentMirror(root)
     if url:
         content.move_to(base_url(url))
     if flags["from_"]:
         MirrorLayout(root).publish(find_zips(_existing_directory(flags["from_"]), flags["as_"]), _print_line)
-    if flags["requirements"]:
-        _publish(content, lock_file, lock, flags)
+    for wanted in sets:
+        _publish(content, wanted, flags)
     url = base_url(content.base_url) if content.base_url else f"https://HOST{DEFAULT_PREFIX}"
     _print_line(f"\nTerraform, pyplay: network_mirror {url}")
     if content.indexes():
@@ -98,17 +98,19 @@ def build(directory: str, **flags: Any) -> int:
     return 0
 
 
-def _publish(content: ContentMirror, lock_file: Path | None, lock: Lock, flags: Mapping[str, Any]) -> None:
-    environment, (requirements, providers) = current_environment(), read_all(Path(flags["requirements"]), print_warning)
+def _publish(content: ContentMirror, wanted: RequirementSet, flags: Mapping[str, Any]) -> None:
+    environment, lock_file, lock = current_environment(), wanted.path, wanted.lock
+    requirements, providers = wanted.content, wanted.providers
     options = InstallOptions(
         upgrade=flags["upgrade"],
         dependencies=not flags["no_deps"],
         pre=flags["pre"],
         frozen=flags["frozen"],
         locked=flags["locked"],
+        shared_lock=bool(wanted.others),
         keys=environment.signature_options(None, disabled=False),
     )
-    provider_lock = ProviderLock(lock.providers, upgrade=options.upgrade)
+    provider_lock = ProviderLock(lock.providers, upgrade=options.upgrade, shared=options.shared_lock)
     if options.frozen or options.locked:
         provider_lock.check_requirements(providers)
     elif (lock.content or lock.providers) and not options.upgrade:
@@ -131,28 +133,31 @@ def _publish(content: ContentMirror, lock_file: Path | None, lock: Lock, flags: 
 
 
 @command.command("lock", cls=o.Command, context_settings=_HELP)
-@o.option(
-    "-r", "--requirements", metavar="FILE", required=True, help="The requirements file: roles, collections, providers."
-)
+@o.option("-r", "--requirements", multiple=True, metavar="FILE", required=True, help=_REQUIREMENTS_HELP)
 @UPGRADE
 @o.shared(o.COMMON)
 @click.argument("mirror")
-def lock_(mirror: str, *, requirements: str, upgrade: bool, **_flags: Any) -> int:
+def lock_(mirror: str, **flags: Any) -> int:
     """Write pyplay.lock for all platforms, and install nothing. MIRROR is a directory or URL."""
-    environment, path = current_environment(), lock_path(requirements)
-    content_requirements, providers = read_all(Path(requirements), print_warning)
-    server, lock = environment.mirror(mirror), read_lock(path)
-    provider_lock = ProviderLock(lock.providers, upgrade=upgrade)
-    locked_providers = provider_lock.updated(providers, lambda _: server.providers, refresh=True)
+    for wanted in read_sets(flags):
+        if wanted.path:
+            _write_lock(mirror, wanted, wanted.path, upgrade=flags["upgrade"])
+    return 0
+
+
+def _write_lock(mirror: str, wanted: RequirementSet, path: Path, *, upgrade: bool) -> None:
+    environment, lock, shared = current_environment(), wanted.lock, bool(wanted.others)
+    server = environment.mirror(mirror)
+    provider_lock = ProviderLock(lock.providers, upgrade=upgrade, shared=shared)
+    locked_providers = provider_lock.updated(wanted.providers, lambda _: server.providers, refresh=True)
     sources = Sources([ConfiguredSource(server)], make_server=environment.server, offline=False, print_line=_print_line)
-    options = InstallOptions(upgrade=upgrade, keys=environment.signature_options(None, disabled=False))
+    keys = environment.signature_options(None, disabled=False)
+    options = InstallOptions(upgrade=upgrade, shared_lock=shared, keys=keys)
     context = FetchContext(sources, environment.web(), options, make_download_reporter(_print_line), path.parent)
     with tempfile.TemporaryDirectory() as scratch:
-        entries = select_content(
-            context, content_requirements, lock.content, dict.fromkeys(ContentKind, Path(scratch))
-        ).entries
-    _print_line(f"wrote {path}" if write_lock(path, [*entries, *locked_providers]) else f"{path} is up to date")
-    return 0
+        scratches = dict.fromkeys(ContentKind, Path(scratch))
+        entries = select_content(context, wanted.content, lock.content, scratches).entries
+    _print_line(wanted.written_line if write_lock(path, [*entries, *locked_providers]) else f"{path} is up to date")
 
 
 @command.command(cls=o.Command, context_settings=_HELP)
@@ -174,9 +179,10 @@ def merge(directory: str, others: tuple[str, ...], **_flags: Any) -> int:
 @o.shared(o.COMMON)
 @click.argument("directory")
 def verify(directory: str, **_flags: Any) -> int:
-    """Check the mirror's JSON files, and check every archive against its hashes."""
+    """Check the mirror's JSON files, the hashes of every archive, and that no dependency is missing."""
     root = _existing_directory(directory)
     problems = [*MirrorLayout(root).find_problems(), *ContentMirror(root).find_problems()]
+    problems = problems or ContentMirror(root).missing_dependencies()
     for problem in problems:
         _print_line(problem)
     if not problems:
@@ -202,13 +208,16 @@ def list_(directory: str, **_flags: Any) -> int:
 @o.option(
     "--keep", type=click.IntRange(min=1), required=True, metavar="N", help="Number of versions of each package to keep."
 )
+@o.option("--dry-run", is_flag=True, help="Show what would be removed, and change nothing.")
 @o.shared(o.COMMON)
 @click.argument("directory")
-def prune(directory: str, *, keep: int, **_flags: Any) -> int:
-    """Remove all but the newest versions of each provider, role and collection."""
+def prune(directory: str, *, keep: int, dry_run: bool, **_flags: Any) -> int:
+    """Remove old versions of each provider, role and collection, unless a version that stays needs them."""
     root = _existing_directory(directory)
-    MirrorLayout(root).prune(keep, _print_line)
-    ContentMirror(root).prune(keep, _print_line)
+    sizes = MirrorLayout(root).prune(keep, _print_line, dry_run=dry_run)
+    sizes += ContentMirror(root).prune(keep, _print_line, dry_run=dry_run)
+    versions = f"{len(sizes)} version{'s' * (len(sizes) != 1)}"
+    _print_line(f"{'Would remove' if dry_run else 'Removed'} {versions}, {sum(sizes):,} bytes.")
     return 0
 
 
