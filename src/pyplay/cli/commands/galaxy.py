@@ -25,6 +25,7 @@ from pyplay.content.errors import ContentError
 from pyplay.content.install import Installer
 from pyplay.content.metadata import read_collection
 from pyplay.content.names import ContentKind, Requirement
+from pyplay.content.ownership import check_download_list
 from pyplay.content.pack import build_collection
 from pyplay.content.requirements import parse_collection, parse_role, read_requirements, validate_requirement
 from pyplay.content.signatures import SignatureOptions, verify_signatures
@@ -270,6 +271,7 @@ def download(names: tuple[str, ...], **flags: Any) -> int:
     """Download collections and their dependencies, with a requirements.yml that installs them from there."""
     requirements = _read_collections(names, flags)
     target = Path(flags["path"]).expanduser().absolute()
+    check_download_list(target / "requirements.yml")
     target.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
         selector = CollectionSelector(_fetch_context(_environment(flags), flags), Path(scratch), {}, {})
