@@ -104,7 +104,9 @@ def test_worker_code_is_loaded_only_in_the_zygote(tmp_path: Path) -> None:
     names = set(done.stdout.split())
     assert "pyplay.workers.processes.pool" in names, done.stderr
     heavy = {"asyncio", "ssl", "asyncssh", "ctypes", "zipfile", "subprocess", "configparser", "csv", "jinja2", "json"}
-    assert not packages(names) & (heavy | {"ipaddress", "urllib", "shlex", "random", "tempfile"})
+    if hasattr(os, "memfd_create"):  # otherwise a temporary file takes its place
+        heavy |= {"random", "tempfile"}
+    assert not packages(names) & (heavy | {"ipaddress", "urllib", "shlex"})
     assert not names & {
         "pyplay.workers.processes.worker",
         "pyplay.shipping.build",

@@ -104,7 +104,7 @@ def test_answers(call: CallResult, expected: dict[str, Any]) -> None:
         ),
         pytest.param(CallResult(-9, b"", b""), "the module was killed by signal 9", id="signal"),
         pytest.param(
-            CallResult(0, b'{"a": ' + b"[" * 20000 + b"]" * 20000 + b"}", b""),
+            CallResult(0, b'{"a": ' + b"[" * 10**6 + b"]" * 10**6 + b"}", b""),
             "the module exited with status 0 and returned no result",
             id="too deep",
         ),
