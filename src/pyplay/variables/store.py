@@ -16,7 +16,6 @@ from pyplay.source.combining import add_vars
 from pyplay.source.shapes import is_map
 from pyplay.source.text import SourceMap
 from pyplay.variables.changes import change_inventory
-from pyplay.variables.facts import may_be_injected
 from pyplay.variables.log import Delta
 
 if TYPE_CHECKING:
@@ -61,11 +60,10 @@ def strip_fact_prefixes(facts: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
-def cached_variables(cache: FactCache | PluginCache, host: str) -> dict[str, Any]:
-    """Return those cached facts of `host` that may become variables."""
+def load_cached(cache: FactCache | PluginCache, host: str) -> dict[str, Any]:
+    """Return the facts of `host` that are in `cache`."""
     cached = outside.constant(("facts", host), lambda: cache.load(host))
-    facts = _sanitize_cached(cached) if is_map(cached) else {}
-    return {name: value for name, value in facts.items() if may_be_injected(name)}
+    return _sanitize_cached(cached) if cached and is_map(cached) else {}
 
 
 def _sanitize_cached(cached: Mapping[str, Any]) -> dict[str, Any]:
@@ -202,9 +200,7 @@ class Store:
         with self._lock:
             if host in self._cache_loaded:
                 return
-            cached = outside.constant(("facts", host), lambda: cache.load(host))
-            if cached and is_map(cached):
-                cached = _sanitize_cached(cached)
+            if cached := load_cached(cache, host):
                 fresh = self._layers["facts"].get(host, _EMPTY)
                 _unmark(cached, fresh)
                 cached.update(fresh)

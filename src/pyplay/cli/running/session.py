@@ -241,9 +241,11 @@ class Session:
 
     def cached_facts(self, host: str) -> Mapping[str, Any]:
         """Return the facts of `host` that are in the fact cache, for inventory plugins."""
-        from pyplay.variables.store import cached_variables  # noqa: PLC0415  # listings have no facts
+        from pyplay.variables.facts import may_be_injected  # noqa: PLC0415  # listings have no facts
+        from pyplay.variables.store import load_cached  # noqa: PLC0415
 
-        return {} if self._fact_cache is None else cached_variables(self._fact_cache, host)
+        facts = {} if self._fact_cache is None else load_cached(self._fact_cache, host)
+        return {name: value for name, value in facts.items() if may_be_injected(name)}
 
     def open_fact_cache(self) -> FactCache | PluginCache | None:
         """Return the fact cache, if there is one. With `--flush-cache`, the inventory's hosts are removed from it."""
