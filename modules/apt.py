@@ -174,23 +174,28 @@ class RcPolicy:
     def __init__(self, status):
         """Store the exit status for the policy script; None leaves the policy unchanged."""
         self.status = status
-        self.saved = None
+        self.saved = self.PATH + ".pyplay-saved"
 
     def __enter__(self):
         if self.status is not None:
-            if os.path.exists(self.PATH):
-                self.saved = (files.read_bytes(self.PATH), os.stat(self.PATH).st_mode & 0o7777)
+            # The host's own policy may be a link, and must outlast a kill. A saved one is from a run that was killed.
+            if os.path.lexists(self.PATH) and not os.path.lexists(self.saved):
+                os.rename(self.PATH, self.saved)
             text = "#!/bin/sh\nexit %d\n" % self.status
-            files.replace_content(self.PATH, text.encode(), files.WantedAttributes(mode=0o755))
+            try:
+                files.replace_content(self.PATH, text.encode(), files.WantedAttributes(mode=0o755))
+            except BaseException:
+                self.__exit__()
+                raise
         return self
 
     def __exit__(self, *exc_info):
         if self.status is None:
             return
-        if self.saved is None:
+        if os.path.lexists(self.saved):
+            os.rename(self.saved, self.PATH)
+        elif os.path.lexists(self.PATH):
             os.unlink(self.PATH)
-        else:
-            files.replace_content(self.PATH, self.saved[0], files.WantedAttributes(mode=self.saved[1]))
 
 
 def update_cache(task):

@@ -82,10 +82,17 @@ class JsonCache:
             raise
 
     def remove(self, key: str) -> None:
-        """Forget the value of `key`."""
-        for schema_prefix in (SCHEMA_PREFIX, ""):
-            with suppress(OSError):
-                os.unlink(self._path(key, schema_prefix))
+        """Forget the value of `key`.
+
+        The older form of its file has no prefix. It is removed only if it holds JSON, since the directory may have
+        another file that is named after a host.
+        """
+        with suppress(OSError):
+            os.unlink(self._path(key, SCHEMA_PREFIX))
+        path = self._path(key, "")
+        with suppress(OSError, ValueError), open(path, encoding="utf-8", opener=_open_without_following) as stream:
+            json.load(stream)
+            os.unlink(path)
 
     def _path(self, key: str, schema_prefix: str) -> str:
         return os.path.join(self.directory, self._prefix + schema_prefix + short_key(key).replace(os.sep, "_"))

@@ -71,21 +71,3 @@ def read_sets(flags: Mapping[str, Any]) -> list[RequirementSet]:
         else:
             sets.append(RequirementSet(content, providers))
     return sets
-
-
-def lock_path(requirements: str) -> Path:
-    """Return the path of the lock that belongs to a requirements file."""
-    return Path(requirements).absolute().with_name(NAME)
-
-
-def open_lock(flags: Mapping[str, Any]) -> tuple[Path | None, Lock]:
-    """Return the lock file's path and content, or None and an empty lock if the options disable the lock."""
-    strict, uses_lock = flags["frozen"] or flags["locked"], flags["requirements"] and not flags["no_lock"]
-    if strict and not uses_lock:
-        raise click.UsageError("--frozen and --locked need -r, and a lock file beside the requirements file")
-    if flags["frozen"] and flags["upgrade"]:
-        raise click.UsageError("--frozen and --upgrade are mutually exclusive")
-    if not uses_lock:
-        return None, Lock({})
-    path = lock_path(flags["requirements"])
-    return path, read_lock(path, required=strict)
