@@ -36,6 +36,7 @@ VALUES = {
     "HostKeyAlias": ("fleet", '"other"'),
     "ProxyJump": ("none", "bastion", "me@bastion:2022"),
     "ProxyCommand": ("none", "nc bastion 22"),
+    "ServerAliveInterval": ("7", "1m30", "1H5s", "2m"),
     "ConnectionAttempts": ("2", "5"),
 }
 
@@ -93,6 +94,7 @@ def resolved_by_us(path, host):
         "hostkeyalias": [target.key_name] if "hostkeyalias" in given else [],
         "proxyjump": jumps,
         "proxycommand": [target.proxy_command] if target.proxy_command else [],
+        "serveraliveinterval": [f"{target.keepalive:.0f}" if "serveraliveinterval" in given else "0"],
         "connectionattempts": [str(target.attempts)],
     }
 

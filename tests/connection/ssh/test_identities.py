@@ -136,6 +136,7 @@ def site(keys, tmp_path):
         pytest.param("IdentityFile {k}/ok_plain\nCertificateFile {k}/missing", "built in", id="missing certificate"),
         pytest.param('IdentityFile {k}/"a b"/it\\\'s#1', "built in", id="quotes and escapes"),
         pytest.param("IdentityFile {k}/ok_agent.pub\nIdentityAgent {k}/a\\ b/socket", "built in", id="escaped space"),
+        pytest.param("IdentityFile {k}/ok_plain\nRekeyLimit 1G # why", "built in", id="comment after a limit"),
         pytest.param("IdentityFile {k}/ok_bound.pub", "ssh", id="agent key bound to destinations"),
     ],
 )  # fmt: skip

@@ -297,7 +297,7 @@ class _TargetBuilder:
             signatures=self.text("pubkeyacceptedalgorithms"),
             ca_algorithms=self.text("casignaturealgorithms"),
             rsa_size=int(self.number("requiredrsasize", 0)),
-            rekey=values.get("rekeylimit"),
+            rekey=self.text("rekeylimit"),
             control_path=self._control_path(),
             environment=self._environment(),
         )
@@ -401,13 +401,6 @@ def _parse_jump(text: str, place: str) -> Jump:
 def _parse_seconds(text: str) -> float:
     """Parse a time in ssh's format, such as `90`, `1m30s` or `2h`, into seconds. Raises ValueError."""
     units = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}
-    if text[-1:].lower() not in units:
+    if not re.fullmatch(r"(?:\d+[smhdw])+\d*", text.lower()):
         return float(text)
-    total, digits = 0.0, ""
-    for letter in text.lower():
-        if letter in units:
-            total += float(digits) * units[letter]
-            digits = ""
-        else:
-            digits += letter
-    return total
+    return sum(int(count) * units[unit or "s"] for count, unit in re.findall(r"(\d+)(\D?)", text.lower()))
