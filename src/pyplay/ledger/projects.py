@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
     from pathlib import Path
 
+_ROOT_NAMES = ("ansible.cfg", ".git")
 _MAX_PROJECTS = 100  # for each stack; a CI system without git may give every job a new path
 
 
@@ -33,7 +34,12 @@ def project_root(directory: Path) -> Path:
     This is the nearest directory, starting with `directory` itself, that has an `ansible.cfg` or a `.git`. If no
     directory has one, `directory` is returned.
     """
-    return _nearest_with(directory, "ansible.cfg", ".git") or directory
+    return _nearest_with(directory, *_ROOT_NAMES) or directory
+
+
+def is_project_root(directory: Path) -> bool:
+    """Whether `directory` has an `ansible.cfg` or a `.git`."""
+    return _nearest_with(directory, *_ROOT_NAMES) == directory
 
 
 def _nearest_with(directory: Path, *names: str) -> Path | None:

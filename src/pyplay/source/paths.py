@@ -13,6 +13,19 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from pathlib import Path
 
+LEDGER_PATH = ".pyplay/ledger.db"
+"""Where a project keeps its ledger, unless a setting names another place."""
+
+
+def directories_with_ledger() -> list[str]:
+    """Return the working directory and those above it, nearest first, as far as they have a ledger."""
+    try:
+        parts = os.getcwd().rstrip("/").split("/")  # noqa: PTH109  # pathlib is slow to import
+    except OSError:
+        return []
+    directories = ("/".join(parts[:length]) + "/" for length in range(len(parts), 0, -1))
+    return [directory for directory in directories if is_file(directory + LEDGER_PATH)]
+
 
 def exists(path: str | Path) -> bool:
     """Whether there is anything at `path`. Unlike Path.exists, never raises OSError."""

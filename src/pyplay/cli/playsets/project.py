@@ -15,12 +15,13 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 from urllib.parse import quote
 
-from pyplay.cli.planning.ledger.opening import open_ledger, project_directory
+from pyplay.cli.planning.ledger.opening import open_ledger
 from pyplay.cli.playsets.options import SECRET_FILES, values_of
 from pyplay.cli.running.session import Session
 from pyplay.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.load import load_inventory
+from pyplay.ledger.location import project_directory
 from pyplay.ledger.locks import is_dead
 from pyplay.ledger.projects import project_name, project_root
 from pyplay.playset.definition.parse import parse_playsets

@@ -9,9 +9,11 @@ from __future__ import annotations
 
 import gc
 from contextlib import nullcontext
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.running.variables import LazyVariables, preload_vars_plugins
+from pyplay.source.paths import directories_with_ledger
 from pyplay.startup.dataclass import replace
 from pyplay.variables.codec import Codec
 from pyplay.variables.log import LogWriter
@@ -67,7 +69,7 @@ def run_playbooks(
         tasks=loader.tasks,
         interactive=terminal.interactive,
         progress=session.screen.is_live or session.settings.show_per_host_start,
-        mode=mode,
+        mode=mode or (None if ledger_tracker else _plain_mode(session)),
         ledger_view=ledger_tracker and ledger_tracker.ledger_view,
         vars_plugins=session.vars_plugins,
     )
@@ -90,6 +92,16 @@ def run_playbooks(
         pool.close()
         log.close()
         session.screen.close()
+
+
+def _plain_mode(session: Session) -> Callable[[], RunMode] | None:
+    """Return the mode of a run that records nothing. It is None unless a ledger may protect resources."""
+    settings = session.settings
+    if settings.ledger == "never" or not (settings.ledger_url or directories_with_ledger()):
+        return None
+    from pyplay.workers.planning.late_mode import guard_mode  # noqa: PLC0415  # only beside a ledger
+
+    return partial(guard_mode, tuple(session.args.playbooks or ()))
 
 
 def _check_settings(session: Session) -> None:

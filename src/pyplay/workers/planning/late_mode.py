@@ -1,6 +1,6 @@
-"""Create the `PlanMode` lazily, so that the controller need not import the workers' code.
+"""Create modes lazily, so that the controller need not import the workers' code.
 
-The controller sends the function `plan_mode` to the zygote, which is the process that forks the workers. The zygote
+The controller sends one of these functions to the zygote, which is the process that forks the workers. The zygote
 calls the function.
 """
 
@@ -9,6 +9,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from pyplay.workers.task.task_run import RunMode
 
 
@@ -17,3 +19,10 @@ def plan_mode(journal: str, *, only_shown: bool) -> RunMode:
     from pyplay.workers.planning.plan_mode import PlanMode  # noqa: PLC0415  # must not be imported in the controller
 
     return PlanMode(journal, only_shown=only_shown)
+
+
+def guard_mode(playbooks: Sequence[str]) -> RunMode:
+    """Return a `GuardMode`."""
+    from pyplay.workers.planning.guard_mode import GuardMode  # noqa: PLC0415  # must not be imported in the controller
+
+    return GuardMode(playbooks)

@@ -5,24 +5,23 @@ A *workspace* is an independent namespace in the ledger. A *stack* groups the re
 
 from __future__ import annotations
 
-import os
 import shlex
 from contextlib import ExitStack
-from functools import partial
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.running.session import Session
 from pyplay.diagnostics.errors import OptionsError, PlaybookError
-from pyplay.ledger.errors import LedgerError
-from pyplay.ledger.key import LedgerKey
+from pyplay.ledger.location import (
+    default_stack,
+    ledger_key,
+    ledger_location,
+    root_of,
+)
 from pyplay.ledger.locks import Locks
-from pyplay.ledger.projects import check_project, project_name, project_root
+from pyplay.ledger.projects import check_project, project_name
 from pyplay.ledger.store.connect import connect
 from pyplay.report.names import ReporterChoice
 from pyplay.report.shown import printable
-from pyplay.source.ownership import other_owner
-from pyplay.source.sealing import Key, ensure_key
 from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.ledger.moves", "pyplay.ledger.store.moved"):  # few playbooks have `moved`
@@ -35,8 +34,6 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.moves import Move
     from pyplay.ledger.store.sql import SqlLedger
-
-DEFAULT_PATH = ".pyplay/ledger.db"
 
 
 def quiet_session(params: Mapping[str, Any]) -> Session:
@@ -57,7 +54,9 @@ def open_ledger(session: Session) -> SqlLedger:
     if not uses_ledger(session):
         hint = "set `ledger = apply` under [pyplay], or PYPLAY_LEDGER=apply"
         raise OptionsError.of("no-ledger", "this needs the ledger, but the setting `ledger` is `never`", help=hint)
-    ledger = connect(_ledger_location(session), session.args.workspace or session.settings.workspace, _key(session))
+    settings = session.settings
+    location, key = ledger_location(settings), ledger_key(settings, session.vault)
+    ledger = connect(location, session.args.workspace or settings.workspace, key)
     with ExitStack() as on_error:
         on_error.callback(ledger.close)
         moves = _moves(session) if session.args.playbooks else ()
@@ -88,29 +87,12 @@ def _moves(session: Session) -> list[Move]:
     return moves
 
 
-def project_directory() -> Path:
-    """Search upward from the current directory for a ledger that the user owns, and return the directory that has it.
-
-    If no such ledger exists, return the current directory.
-    """
-    cwd = Path.cwd()
-    candidates = (directory for directory in (cwd, *cwd.parents) if os.path.isfile(directory / DEFAULT_PATH))  # noqa: PTH113  # never raises
-    return next((directory for directory in candidates if not _foreign_owner(directory)), cwd)
-
-
 def stack_of(session: Session) -> str:
     """Return the name of the stack.
 
     Unless `--stack` or a setting gives it, the name is made from the playbooks' paths.
     """
-    if explicit_name := session.args.stack or session.settings.stack:
-        return explicit_name
-    root = _root_of(session)
-    return "+".join(os.path.relpath(path, root) for path in session.args.playbooks or ())
-
-
-def _root_of(session: Session) -> Path:
-    return project_root(Path.cwd()) if session.settings.ledger_url else project_directory()
+    return session.args.stack or default_stack(session.settings, session.args.playbooks or ())
 
 
 def project_of(session: Session) -> str:
@@ -118,7 +100,7 @@ def project_of(session: Session) -> str:
 
     It is recorded even in a local ledger, because that ledger may be shared with other projects later.
     """
-    return project_name(_root_of(session))
+    return project_name(root_of(session.settings))
 
 
 def check_stack(session: Session, ledger: Ledger, stack: str, project: str) -> None:
@@ -138,37 +120,3 @@ def locks_of(session: Session, ledger: Ledger, operation: str) -> Locks:
     """Return the lock manager for `operation`. It waits for a busy lock for up to `--lock-timeout` seconds."""
     timeout = session.args.lock_timeout or 0
     return Locks(ledger, operation, timeout=timeout, on_wait=lambda text: session.screen.remark(printable(text)))
-
-
-def _ledger_location(session: Session) -> str:
-    settings = session.settings
-    if settings.ledger_url and "://" in settings.ledger_url:
-        return settings.ledger_url
-    if settings.ledger_url:
-        in_file = settings.config_file and "PYPLAY_LEDGER_URL" not in settings.origins.get("ledger_url", "")
-        base = Path(settings.config_file or "").parent if in_file else Path.cwd()
-        return str(base / os.path.expanduser(settings.ledger_url))  # noqa: PTH111  # never raises
-    project = project_directory()
-    # Another user's ledger is not trusted, because a ledger holds module calls that will run on hosts.
-    if owner := _foreign_owner(project):
-        message = f"the ledger {project / DEFAULT_PATH} belongs to another user, {owner}"
-        raise LedgerError.of("ledger", message, help="if you trust it, set `ledger_url` to its path")
-    return str(project / DEFAULT_PATH)
-
-
-def _foreign_owner(project: Path) -> str | None:
-    path = project / DEFAULT_PATH
-    return other_owner(str(path.parent), os.environ) or other_owner(str(path), os.environ)
-
-
-def _key(session: Session) -> LedgerKey:
-    label = session.settings.ledger_vault_id
-    if not label:
-        return LedgerKey(partial(ensure_key, dict(os.environ)))
-    return LedgerKey(partial(_derive_key, session.vault.pick(label).password, label))
-
-
-def _derive_key(password: bytes, label: str) -> Key:
-    import hashlib  # noqa: PLC0415  # few ledgers take their key from a vault password
-
-    return Key(hashlib.scrypt(password, salt=f"pyplay ledger {label}".encode(), n=1 << 14, r=8, p=1))
