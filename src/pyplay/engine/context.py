@@ -111,6 +111,9 @@ class Observer:
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Called when a play starts, with the hosts that it matched."""
 
+    def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
+        """Called before the first task is sent to a batch of `hosts`."""
+
     def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
         """Called after each play, with all hosts of the run that have failed or are unreachable."""
 
@@ -128,6 +131,11 @@ class Observer:
         """Return the subset of `hosts` on which the meta task runs."""
         del iterator, task
         return hosts
+
+    def meta_failure(self, variables: Variables, play: Play, task: Task, host: str) -> TaskResult | None:
+        """Return a result with which `host` fails at the meta task before its conditions decide, or None."""
+        del variables, play, task, host
+        return None
 
     def meta_reached(
         self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]

@@ -111,6 +111,8 @@ def run_meta(
     if task.when and name in UNCONDITIONAL:
         batch.context.reporter.warn(_ignored_when_warning(name, task))
         announce(task, hosts[0])
+    elif task.when and not (hosts := _without_failing(batch, results, task, hosts, announce, name=name)):
+        return
     if name in BATCH_ACTIONS:
         if name in UNCONDITIONAL or _filter_by_when(batch, results, task, hosts[:1], announce):
             BATCH_ACTIONS[name](batch, task, hosts)
@@ -136,6 +138,28 @@ def _action_name(value: object, origin: Origin) -> str:
 def _ignored_when_warning(name: str, task: Task) -> Diagnostic:
     message = f"meta {name} ignores 'when' and always runs"
     return Diagnostic("meta-when", message, origin_of(task.when[0]) or task.origin, severity=Severity.WARNING)
+
+
+def _without_failing(
+    batch: Batch,
+    results: Results,
+    task: Task,
+    hosts: Sequence[str],
+    announce: Callable[[Task, str], None],
+    *,
+    name: str,
+) -> Sequence[str]:
+    """Fail the hosts on which the observer objects to the conditions of the meta task `name`, and return the others."""
+    remaining: list[str] = []
+    for group in [hosts] if name in BATCH_ACTIONS else ([host] for host in hosts):
+        failure = batch.context.observer.meta_failure(batch.context.variables, batch.play, task, group[0])
+        if failure is None:
+            remaining += group
+            continue
+        for host in group:
+            announce(task, host)
+            results.take(task, replace(failure, host=host, private=batch.is_no_log(task, host)))
+    return remaining
 
 
 def _filter_by_when(

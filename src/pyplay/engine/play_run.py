@@ -175,7 +175,9 @@ class PlayRun:
             if check is not None:
                 self._put_first(batch, check, batch.hosts)
             self._gather_first(batch, renderer)
-            self._strategy(renderer)(batch).run()
+            strategy = self._strategy(renderer)
+            self.context.observer.batch_began(self.context, self.play, batch.iterator, batch.hosts)
+            strategy(batch).run()
         failed = active_count - len(without(batch.hosts, self.context.failed_hosts.out_of_run))
         return not batch.aborted and (batch.ended or failed < batch.size)
 

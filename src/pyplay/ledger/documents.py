@@ -21,10 +21,13 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Batch, Ledger
 
 RUN = "run"
-"""One document per run, with `stack`, `operation`, `who` and `began`.
+"""One document per run, with `stack`, `operation`, `who` and `began`. It may name its `project` and `directory`.
 
 When the run ends, it also gets `ended` and the counts `seen` and `changed`.
 """
+
+APPLIED = "applied"
+"""One document per saved plan that was applied, named by its fingerprint, with the `run`, `who` and `began`."""
 
 MACHINE = "machine"
 """One document per scope, with the machine's `id`, `host_key`, `anchors` and `bindings`. See `pyplay.ledger.machines`.
@@ -54,9 +57,10 @@ def timed_name() -> str:
     return f"{moment}-{int(fraction * 0x1000):03x}{os.urandom(2).hex()}"
 
 
-def new_run(stack: str, operation: str) -> Document:
+def new_run(stack: str, operation: str, **more: str) -> Document:
     """Return the document for a run that begins now."""
-    return Document(RUN, timed_name(), {"stack": stack, "operation": operation, "who": who_am_i(), "began": now()})
+    body = {"stack": stack, "operation": operation, "who": who_am_i(), "began": now(), **more}
+    return Document(RUN, timed_name(), body)
 
 
 def update(ledger: Ledger, read_and_change: Callable[[], Batch]) -> None:

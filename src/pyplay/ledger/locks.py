@@ -29,6 +29,7 @@ LEASE = 120.0
 """The seconds after which an unresponsive controller's locks expire."""
 
 _POLL_SECONDS = 0.2
+_SUSPENDED_SECONDS = 1.0  # if the renewing thread misses its turns for this long, the process was suspended
 _MAX_LISTED = 3  # lock names in a message
 
 
@@ -78,6 +79,9 @@ class Locks:
         )
         self.lost = False
         self._held: set[str] = set()
+        self._awake_at = 0.0  # by the wall clock, which also counts the time that a laptop sleeps
+        self._was_suspended = False
+        self._mutex = threading.Lock()
         self._ended = threading.Event()
         self._renewer = threading.Thread(target=self._renew, daemon=True)
 
@@ -96,6 +100,31 @@ class Locks:
         wanted = set(names) - self._held
         if not wanted:
             return
+        self._wait_for(wanted)
+        if not self._held:
+            self._awake_at = time.time()
+            self._renewer.start()
+        self._held |= wanted
+
+    def retake_if_suspended(self) -> bool:
+        """If the process was suspended since the last call, take all its locks again and return True.
+
+        Raises LockedError if another command has taken one of them meanwhile.
+        """
+        if not self._held or not self._note_suspension():
+            return False
+        with self._mutex:
+            self._was_suspended = self.lost = False
+            self._ledger.renew(self.holder.id, self._lease)
+            self._wait_for(self._held)
+            self._awake_at = time.time()
+        return True
+
+    def _note_suspension(self) -> bool:
+        self._was_suspended |= time.time() - self._awake_at > _SUSPENDED_SECONDS
+        return self._was_suspended
+
+    def _wait_for(self, wanted: Collection[str]) -> None:
         deadline, announced = time.monotonic() + self._timeout, False
         while others := self._try_lock(wanted):
             if time.monotonic() >= deadline:
@@ -109,9 +138,6 @@ class Locks:
                 self._on_wait(f"Waiting up to {self._timeout:g} s: {describe(others)}")
                 announced = True
             time.sleep(_POLL_SECONDS)
-        if not self._held:
-            self._renewer.start()
-        self._held |= wanted
 
     def _try_lock(self, names: Collection[str]) -> Mapping[str, Holder]:
         others = self._ledger.lock(names, self.holder, self._lease)
@@ -121,9 +147,15 @@ class Locks:
         return self._ledger.lock(names, self.holder, self._lease) if dead else others
 
     def _renew(self) -> None:
-        while not self._ended.wait(self._lease / 8):
-            with contextlib.suppress(LedgerError):  # the next attempt may get through
-                self.lost |= not self._ledger.renew(self.holder.id, self._lease)
+        renewed_at = time.time()
+        while not self._ended.wait(min(_POLL_SECONDS, self._lease / 8)):
+            with self._mutex:
+                self._note_suspension()
+                self._awake_at = time.time()
+                if abs(self._awake_at - renewed_at) >= self._lease / 8:
+                    renewed_at = self._awake_at
+                    with contextlib.suppress(LedgerError):  # the next attempt may get through
+                        self.lost |= not self._ledger.renew(self.holder.id, self._lease)
 
 
 def describe(locks: Mapping[str, Holder]) -> str:

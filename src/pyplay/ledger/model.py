@@ -26,6 +26,9 @@ CONTROLLER = "localhost"
 IDENTITY = "(identity)"
 """The marker in `Entry.secret` for a resource whose name is secret."""
 
+SECRET_TEXT, PLAIN_TEXT = "(secret text)", "(plain text)"
+"""The markers in `Entry.secret` that say whether a file with a secret digest was given text that must not be shown."""
+
 SELECTOR = "(selector)"
 """The marker in `Entry.secret` for a name that is partly secret: only the part after `#`, a line's digest."""
 
@@ -193,6 +196,11 @@ class Entry:
     def is_hidden(self) -> bool:
         """Whether the resource's identity is secret."""
         return IDENTITY in self.secret or SELECTOR in self.secret
+
+    @property
+    def may_show_text(self) -> bool:
+        """Whether nothing that pyplay wrote to this file, or this part of one, is known or suspected to be secret."""
+        return SECRET_TEXT not in self.secret and (PLAIN_TEXT in self.secret or "content" not in self.secret)
 
     @property
     def is_named(self) -> bool:

@@ -54,6 +54,16 @@ class Approvals:
             steps = _find(self._run_once_index, address, item)
         return sorted(steps, key=lambda step: step.address != address)
 
+    def own_steps(self, host: str, address: str, item: int) -> Sequence[Step]:
+        """Like `candidates`, but if some steps have exactly this `address`, return only those."""
+        steps = self.candidates(host, address, item)
+        return [step for step in steps if step.address == address] or steps
+
+    def knew_variable(self, address: str, name: str) -> bool:
+        """Whether the plan is certain to have known the value to which the task at `address` sets `name`."""
+        unknown = self._plan.unknown_variables
+        return unknown is not None and name not in unknown.get(stable_address(address), ())
+
     def allows_unplanned(self, host: str, play: str) -> bool:
         """Whether `host` may run a play although it has no steps in that play. `play` is the play's address.
 

@@ -23,7 +23,7 @@ from pyplay.resources.model import Change
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping
+    from collections.abc import Collection, Container, Iterator, Mapping
 
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Entry, Key
@@ -143,6 +143,24 @@ def stale_reasons(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iter
             entries, [key for key, *_ in _uses(plan, scope, hosts[scope])]
         ):
             yield f"resources on {scope} have been recorded again, and --no-refresh would not check them"
+
+
+def changes_by_others(plan: Plan, ledger: Ledger, run: str, reported: Container[Key]) -> Iterator[str]:
+    """Like `stale_reasons`, in the middle of the apply named `run`, which has itself `reported` some resources."""
+    if plan.ledger is None:
+        return
+    if plan.ledger.lineage not in ("", ledger.lineage()):
+        yield "the ledger has been replaced"
+    for scope, hosts in hosts_by_scope(plan).items():
+        entries, changing = ledger.entries(scope), plan.ledger.versions[scope].changing
+        for key in dict.fromkeys(key for key, *_ in _uses(plan, scope, hosts)):
+            entry = entries.get(key)
+            if entry is not None and entry.run > run:
+                yield f"{entry.shown} has been changed by run {entry.run}"
+            elif key in reported or key.id not in changing or (entry is not None and entry.run == run):
+                continue
+            elif _version(entries, key) != changing[key.id]:
+                yield f"a {key.kind} on {scope} has been recorded again"
 
 
 def _version(entries: Mapping[Key, Entry], key: Key) -> int:

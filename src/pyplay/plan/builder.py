@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict, deque
 from typing import TYPE_CHECKING
 
+from pyplay.plan.approvals import stable_address
 from pyplay.plan.model import HostPlan, HostStatus, Plan, Step
 from pyplay.startup.dataclass import replace
 
@@ -27,6 +28,7 @@ class PlanBuilder:
         self._plays: defaultdict[str, list[str]] = defaultdict(list)
         self._statuses: Mapping[str, HostStatus] = {}
         self._undecided: dict[str, str] = {}
+        self._unknown_variables: defaultdict[str, set[str]] = defaultdict(set)
         self._variants: defaultdict[tuple[str, int], deque[Step]] = defaultdict(lambda: deque(maxlen=_MAX_VARIANTS))
 
     def add_play(self, address: str, hosts: Iterable[str]) -> None:
@@ -55,13 +57,19 @@ class PlanBuilder:
             variants.appendleft(step)
         self._steps[host].append(shared or step)
 
+    def add_unknown_variable(self, address: str, name: str) -> None:
+        """Record that the task at `address` sets the variable `name` to a value that is not fully known."""
+        self._unknown_variables[stable_address(address)].add(str.__str__(name))
+
     def set_statuses(self, statuses: Mapping[str, HostStatus]) -> None:
         """Record the hosts that have dropped out of the plan."""
         self._statuses = statuses
 
     def build(self, locations: Mapping[str, str] | None = None) -> Plan:
         """Return the plan. Hosts that have the same value in `locations` are treated as the same machine."""
-        contested = self._contested_tasks(locations or {})
+        names = Counter((locations or {}).values())
+        aliases = {name: location for name, location in (locations or {}).items() if names[location] > 1}
+        contested = self._contested_tasks(aliases)
         hosts = {
             host: HostPlan(
                 steps=tuple(
@@ -72,16 +80,17 @@ class PlanBuilder:
             )
             for host, steps in self._steps.items()
         }
-        return Plan(hosts=hosts, undecided_plays=self._undecided)
+        unknown = {address: tuple(sorted(names)) for address, names in self._unknown_variables.items()}
+        return Plan(hosts=hosts, undecided_plays=self._undecided, unknown_variables=unknown, locations=aliases)
 
     def _contested_tasks(self, locations: Mapping[str, str]) -> set[tuple[str, str, str]]:
         """Return (host, scope, address) for the tasks in which several hosts change the same resource.
 
         This happens when hosts share a machine or a delegate. The result then depends on which host gets there first.
+        `locations` holds the names that share their machine with another.
         """
         shared = {step.scope for steps in self._steps.values() for step in steps if step.scope}
-        names = Counter(locations.values())
-        shared.update(name for name, location in locations.items() if names[location] > 1)
+        shared.update(locations)
         users: defaultdict[tuple[str, str, ResourceId | str], set[tuple[str, str]]] = defaultdict(set)
         changed: set[tuple[str, str, ResourceId | str]] = set()
         for host, steps in self._steps.items() if shared else ():

@@ -4,16 +4,34 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.plan.losses import added_lines
 from pyplay.resources.model import DIGESTS
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.plan.model import Call
     from pyplay.resources.model import Resource
 
 _MAX_COMPARED, _MAX_SHOWN, _WIDTH = 2_000, 20, 200  # lines compared, lines shown, characters per line
+
+CONTRADICTION = "contradiction"
+"""The result key that lists how a stopped host differs from the plan."""
+
+
+def halting_result(lines: Sequence[str]) -> dict[str, Any]:
+    """Return the result of the task at which a host stops. `lines` say how it differs from the plan."""
+    message = (
+        "The host no longer matches the plan, so this task and the remaining ones are not applied. Make a new plan."
+    )
+    return {"failed": True, "changed": False, "msg": message, CONTRADICTION: list(lines)}
+
+
+def has_same_state(approved: Call, observed: Sequence[Resource]) -> bool:
+    """Whether the host is as the plan found it, so that a mismatch must come from what the task asks for."""
+    planned = {resource.id: resource.before for resource in approved.resources}
+    return all(planned.get(resource.id, resource.before) == resource.before for resource in observed)
 
 
 def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: bool) -> list[str]:
@@ -21,6 +39,8 @@ def describe_mismatch(approved: Call, observed: Sequence[Resource], *, settled: 
 
     `settled` is true if no earlier task could affect the prediction. Only then is the state before the change compared.
     """
+    if added := [line for resource in observed for line in added_lines(resource)]:
+        return added
     planned, actual = ({resource.id: resource for resource in side} for side in (approved.resources, observed))
     lines: list[str] = []
     for key in planned | actual:
@@ -54,17 +74,20 @@ def _texts(diffs: Sequence[Any], side: str) -> list[str]:
     return [diff[side] for diff in diffs if is_map(diff) and isinstance(diff.get(side), str)]
 
 
+def state_differences(planned: Mapping[str, Any], actual: Mapping[str, Any]) -> list[str]:
+    """Return a line for each attribute that both states of a resource have, with different values."""
+    return [
+        f"{name} has changed since the plan" if name in DIGESTS else f"{name} was {old} in the plan, but is now {new}"
+        for name, old, new in _differing_values(planned, actual)
+    ]
+
+
 def _differences(planned: Resource, actual: Resource, *, settled: bool) -> list[str]:
     lines: list[str] = []
     if settled and planned.change is not actual.change:
         lines.append(f"the planned change is '{planned.change}', but the host needs '{actual.change}'")
     if settled and planned.before is not None and actual.before is not None:
-        lines += [
-            f"{name} has changed since the plan"
-            if name in DIGESTS
-            else f"{name} was {old} in the plan, but is now {new}"
-            for name, old, new in _differing_values(planned.before, actual.before)
-        ]
+        lines += state_differences(planned.before, actual.before)
     if not lines and planned.after is not None and actual.after is not None:
         lines += [
             f"{name} would not get the planned value"

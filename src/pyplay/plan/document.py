@@ -14,6 +14,7 @@ from pyplay.plan.former_secrets import without_former_secrets
 from pyplay.plan.model import HostPlan, HostStatus, Plan, Step, Verdict
 from pyplay.plan.removals.document import orphans_document, removal_document
 from pyplay.plan.values import Pending
+from pyplay.resources.contents import COUNTS
 from pyplay.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 from pyplay.startup.dataclass import replace
 
@@ -24,7 +25,7 @@ FORMAT_VERSION = 1
 TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")
 HIDDEN = "(hidden by no_log)"
 
-_SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
+SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
 """The options that say what a task acts on, such as a path. Other options may be secret, so are not shown."""
 
 
@@ -43,7 +44,7 @@ def document_of(
         listed, totals = [step for step in host.steps if not (brief and _is_idle(step))], _totals(host) if brief else {}
         for step in listed:
             if id(step) not in entries_by_step:
-                entry = _step(step, hide, diff_text)
+                entry = _step(step, hide, diff_text, has_ledger=plan.ledger is not None)
                 entries_by_step[id(step)] = numbers.setdefault(repr(entry), len(numbers)), entry
         key = host.status, (*totals.values(), *(entries_by_step[id(step)][0] for step in listed))
         if key not in groups:
@@ -67,7 +68,9 @@ def _is_idle(step: Step) -> bool:
     return step.settled and step.verdict in (Verdict.NONE, Verdict.READ) and step.replacement is None
 
 
-def _step(step: Step, hide: Callable[[Any], Any], diff_text: Callable[[Any], str]) -> dict[str, Any]:
+def _step(
+    step: Step, hide: Callable[[Any], Any], diff_text: Callable[[Any], str], *, has_ledger: bool
+) -> dict[str, Any]:
     resources = [resource for resource in step.resources if resource.change is not Change.READ]
     if step.replacement is not None:
         resources = [replace(resource, change=step.change_of(resource)) for resource in resources]
@@ -90,7 +93,9 @@ def _step(step: Step, hide: Callable[[Any], Any], diff_text: Callable[[Any], str
         "harmless": step.harmless,
         "handler": step.handler,
         "open_ended": step.open_ended,
-        "resources": [_resource(resource, None if step.private else hide) for resource in resources],
+        "resources": [
+            _resource(resource, None if step.private else hide, has_ledger=has_ledger) for resource in resources
+        ],
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": "" if step.private or not diffs else diff_text(list(map(without_former_secrets, hide(diffs)))),
     }
@@ -105,7 +110,7 @@ def _replacement(replacement: Replacement, hide: Callable[[Any], Any], *, privat
     }
 
 
-def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str, Any]:
+def _resource(resource: Resource, hide: Callable[[Any], Any] | None, *, has_ledger: bool) -> dict[str, Any]:
     """Describe a resource and the attributes that change. If `hide` is None (`no_log`), omit all names and values."""
     entry: dict[str, Any] = {
         "kind": resource.id.kind,
@@ -116,6 +121,8 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str
         "implied": resource.implied,
         "attributes": [],
     }
+    if resource.id.kind == "path" and resource.change is Change.REMOVE:
+        entry["loss"] = _loss(resource, has_ledger=has_ledger)
     if hide is None:
         return entry
     before, after = resource.before or {}, resource.after or {}
@@ -135,9 +142,17 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str
     return entry | {"id": hide(resource.id.identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
 
 
+def _loss(path: Resource, *, has_ledger: bool) -> dict[str, Any]:
+    """Describe what goes when `path` is removed. `pyplay undo` restores a link, and a file whose content was saved."""
+    kind = (path.before or {}).get("type")
+    is_saved = kind == "link" or (kind == "file" and bool(path.kept.get("content")))
+    contents = path.contents and {name: path.contents[name] for name in (*COUNTS, "complete") if name in path.contents}
+    return {"type": kind, "undoable": has_ledger and is_saved, "contents": contents or None}
+
+
 def _subject(arguments: Mapping[str, Any]) -> str:
     """Return a short description of what a task acts on, such as `nginx (present)`."""
-    value: Any = next((arguments[name] for name in _SUBJECTS if arguments.get(name)), "")
+    value: Any = next((arguments[name] for name in SUBJECTS if arguments.get(name)), "")
     values: list[Any] = value if value.__class__ is list else [value]
     if values == [""]:  # such as apt with update_cache
         return ", ".join(name for name, flag in arguments.items() if flag is True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
 import os
 import pwd
 from typing import TYPE_CHECKING, Any
@@ -46,7 +47,8 @@ def read_proposal(path: str, key: Key | None) -> Proposal:
 
     Its `document` is empty, because an apply does not display the plan.
     """
-    return _decode_entry(path, read_archive(path, key, ("plan",))[0])
+    (data,) = read_archive(path, key, ("plan",))
+    return replace(_decode_entry(path, data), fingerprint=hashlib.sha256(data).hexdigest()[:32])
 
 
 def read_document(path: str, key: Key | None) -> Mapping[str, Any]:

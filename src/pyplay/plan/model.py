@@ -210,6 +210,9 @@ class Plan:
         orphans: What happens to the recorded resources that no task manages any more.
         owed: By host, the handlers that an earlier apply notified but did not run.
         undecided_plays: For each play whose hosts are not known, its address and the reason.
+        unknown_variables: By the address of a `set_fact`, the variables whose values the plan did not know on some
+            host. None in a plan file that does not record them.
+        locations: The inventory names that share their SSH address with another, each with a digest of that address.
     """
 
     hosts: Mapping[str, HostPlan]
@@ -217,6 +220,8 @@ class Plan:
     orphans: Orphans = field(default_factory=Orphans)
     owed: Mapping[str, Mapping[str, str]] = field(default_factory=dict[str, Any])
     undecided_plays: Mapping[str, str] = field(default_factory=dict[str, str])
+    unknown_variables: Mapping[str, tuple[str, ...]] | None = None
+    locations: Mapping[str, str] = field(default_factory=dict[str, str])
 
     @property
     def is_complete(self) -> bool:

@@ -22,9 +22,11 @@ class Proposal:
         document: The plan as displayed, without secrets.
         options: The command-line options that the plan was made with, by parameter name. They contain no password.
         snapshot: The files and other inputs that the plan read on the controller.
+        fingerprint: If the proposal was read from a file, a digest that is the same for all copies of that file.
     """
 
     plan: Plan
     document: Mapping[str, Any]
     options: Mapping[str, Any]
     snapshot: Snapshot
+    fingerprint: str = ""

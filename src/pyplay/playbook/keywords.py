@@ -279,7 +279,7 @@ SYNONYMS: Mapping[str, Mapping[str, str]] = {PLAY: {"user": "remote_user"}, ROLE
 LOOP_CONTROL = ("loop_var", "index_var", "label", "pause", "extended", "extended_allitems", "break_when")
 LIFECYCLE = (
     "prevent_destroy", "destroy", "create_before_destroy", "replace_triggered_by", "ignore_changes", "precondition",
-    "postcondition", "action_trigger",
+    "postcondition", "action_trigger", "force_destroy",
 )  # fmt: skip
 VARS_PROMPT = ("name", "prompt", "private", "encrypt", "confirm", "default", "salt", "salt_size", "unsafe")
 LOOP_PREFIX = "with_"

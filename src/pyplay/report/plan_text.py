@@ -18,8 +18,9 @@ from itertools import chain, groupby
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
-from pyplay.report.removals_text import removal_lines, totals_text, write_removals
-from pyplay.report.shown import one_line, printable
+from pyplay.report.removals_text import diff_lines, removal_lines, totals_text, write_removals
+from pyplay.report.shown import one_line
+from pyplay.resources.contents import describe_contents
 from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
@@ -138,6 +139,8 @@ class PlanText:
             yield self._format_line(
                 kind, name + (", may change" if change == "none" and not settled else ""), task_label
             )
+            if loss := resource.get("loss"):
+                yield _detail_line(_format_loss(loss))
             yield from (
                 _detail_line(_format_attribute(attribute))
                 for attribute in resource["attributes"]
@@ -148,7 +151,7 @@ class PlanText:
             yield self._format_line(
                 verdict, subject + (", may change" if verdict == "none" and not settled else ""), task_label
             )
-        yield from self._diff_lines(step["diff"])
+        yield from diff_lines(self._output, step["diff"])
         if step["replacement"]:
             yield from self._replacement_lines(step["replacement"])
         if verdict == "failure":
@@ -165,15 +168,6 @@ class PlanText:
                 "right before it:" if replacement["removes_first"] else "after all tasks have succeeded:"
             )
             yield from (" " * 6 + line for line in removal_lines(self._output, replacement["removals"]))
-
-    def _diff_lines(self, text: str) -> Iterator[str]:
-        lines = text.rstrip("\n").split("\n") if text.strip() else []
-        if sum(line.startswith("--- before") for line in lines) == 1 and lines[0].startswith("--- before"):
-            lines = lines[2:]  # drop the diff's header: the step's line already names the file
-        for line in lines:
-            yield _INDENT + self._output.painted(
-                printable(line), f"diff{line[0]}" if line[:1] in ("+", "-", "@") else ""
-            )
 
     def _format_line(self, kind: str, subject: str, task_label: str = "") -> str:
         sign, colour, _ = _SIGNS[kind]
@@ -226,6 +220,11 @@ def _advice_lines(document: JsonObject) -> Iterator[str]:
     if names:
         tasks = one_line(", ".join(names))
         yield f"For a more complete plan, let plans run {tasks}: set `check_mode: false` and `changed_when: false`."
+
+
+def _format_loss(loss: JsonObject) -> str:
+    what = describe_contents(loss["contents"]) if loss["contents"] else f"a {loss['type']}"
+    return f"{what}; {'can' if loss['undoable'] else 'cannot'} be undone"
 
 
 def _format_attribute(attribute: JsonObject) -> str:

@@ -10,7 +10,7 @@ import json
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.shown import one_line
+from pyplay.report.shown import one_line, printable
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -71,10 +71,20 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
         yield f"{subject}  [{'came with: ' if removal['implied'] else ''}{one_line(removal['task'])}]"
         details = (*map(_format_attribute, removal["attributes"]), removal["reason"])
         yield from (" " * 8 + one_line(detail) for detail in details if detail)
+        yield from diff_lines(output, removal.get("diff", ""))
         yield from _action_lines(output, removal, "after_destroy")
     for task, count in implied_counts.items():
         if count > _MAX_IMPLIED_PATHS:
             yield one_line(f"    - {count - _MAX_IMPLIED_PATHS} more paths; -v lists them  [came with: {task}]")
+
+
+def diff_lines(output: Output, text: str) -> Iterator[str]:
+    """Yield the lines of a unified diff, indented to stand below the line of its resource."""
+    lines = text.rstrip("\n").split("\n") if text.strip() else []
+    if sum(line.startswith("--- before") for line in lines) == 1 and lines[0].startswith("--- before"):
+        lines = lines[2:]  # drop the diff's header: the resource's line already names the file
+    for line in lines:
+        yield " " * 8 + output.painted(printable(line), f"diff{line[0]}" if line[:1] in ("+", "-", "@") else "")
 
 
 def _action_lines(output: Output, removal: Mapping[str, Any], event: str) -> Iterator[str]:

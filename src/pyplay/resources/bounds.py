@@ -61,7 +61,8 @@ def cost_of_keeping(resources: Sequence[Resource]) -> int:
     """Estimate the bytes that plans and the ledger need for `resources`. They count towards `max_host_data`."""
     deep = (size for size in map(_ancestor_bytes, _paths(resources)) if size > _RESOURCE_COST)
     links = sum(len(source.identity) + _OVERHEAD for source in sources_of_implied(resources))
-    return _RESOURCE_COST * len(resources) + sum(deep) + links * sum(resource.implied for resource in resources)
+    names = sum(len(resource.contents.get("names", "")) for resource in resources if resource.contents)
+    return _RESOURCE_COST * len(resources) + sum(deep) + names + links * sum(resource.implied for resource in resources)
 
 
 def sources_of_implied(resources: Sequence[Resource]) -> tuple[ResourceId, ...]:

@@ -9,6 +9,7 @@ from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.resources.bounds import exceeded_bound
+from pyplay.resources.contents import validate_contents
 from pyplay.resources.kept import altered_attributes, validate_undo_data
 from pyplay.resources.model import Change, Resource, ResourceId
 from pyplay.source.shapes import is_list, is_map
@@ -84,6 +85,7 @@ def _resource(entry: Any) -> Resource:
         opaque=bool(entry.get("opaque")),
         implied=bool(entry.get("implied")),
         kept=validate_undo_data(entry.get("kept")) | altered_attributes(before, after),
+        contents=validate_contents(entry["contents"]) if "contents" in entry else None,
         **lists,
     )
 

@@ -75,6 +75,7 @@ class Resource:
         implied: Whether the task affects the resource without naming it, like a parent directory or a package's
             dependency. Only the call that changes such a resource reports it.
         kept: The data needed to undo the change (see `kept.py`). It is secret, and is never compared with a plan.
+        contents: For a directory that a plan removes, what it holds (see `contents.py`).
     """
 
     id: ResourceId
@@ -95,6 +96,7 @@ class Resource:
     cause: str = ""
     implied: bool = False
     kept: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    contents: Mapping[str, Any] | None = None
 
     @property
     def changes(self) -> bool:

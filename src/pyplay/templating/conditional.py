@@ -26,6 +26,7 @@ from pyplay.templating.atoms import Placeholder
 from pyplay.templating.omit import OMIT
 from pyplay.templating.sealed import Sealed
 from pyplay.templating.undefined import Undefined, UndefinedUse
+from pyplay.templating.views import VIEW, View
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
@@ -49,9 +50,14 @@ def check(templar: Renderer, value: Any) -> ConditionResult:
     if value is None or value is True:
         return ConditionResult(holds=True)
     conditions = cast("list[Any]", value) if isinstance(value, (list, tuple)) else [value]
-    for condition in conditions:
-        if not holds(templar, condition):
-            return ConditionResult(holds=False, condition=condition)
+    view = VIEW.get()
+    before = VIEW.set(View.FRESH if view is View.STORED else view)
+    try:
+        for condition in conditions:
+            if not holds(templar, condition):
+                return ConditionResult(holds=False, condition=condition)
+    finally:
+        VIEW.reset(before)
     return ConditionResult(holds=True)
 
 

@@ -23,7 +23,10 @@ from pyplay.variables import codec
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-LAYERS = ("facts", "set_facts", "include_vars", "vars_files", "prompts", "play", "play_start", "inventory", "reset")
+LAYERS = (
+    "facts", "set_facts", "include_vars", "vars_files", "prompts", "play", "play_start", "inventory", "reset",
+    "versions",
+)  # fmt: skip
 """The kinds of change that the log records.
 
 - `facts`, `set_facts` (which includes registered results), `include_vars`, `vars_files`: variables of one host. They
@@ -32,6 +35,7 @@ LAYERS = ("facts", "set_facts", "include_vars", "vars_files", "prompts", "play",
 - `play_start`: clears the previous play's `vars_files`, `prompts` and `play`.
 - `inventory`: a change to hosts or groups (see `changes`).
 - `reset`: clears some layers of one host. The keys of the values name the layers.
+- `versions`: in an apply, the other versions of one host's variables (see `versions`).
 """
 
 _LAYER_NUMBERS = {layer: number for number, layer in enumerate(LAYERS)}

@@ -15,8 +15,10 @@ from pyplay.source import outside
 from pyplay.source.combining import add_vars
 from pyplay.source.shapes import is_map
 from pyplay.source.text import SourceMap
+from pyplay.templating.views import VIEW, View
 from pyplay.variables.changes import change_inventory
 from pyplay.variables.log import Delta
+from pyplay.variables.versions import VERSIONS, Versions, current, in_view
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -26,9 +28,10 @@ if TYPE_CHECKING:
     from pyplay.variables.fact_cache import FactCache
     from pyplay.variables.log import LogEntry, LogReader
 
-HOST_LAYERS = ("facts", "set_facts", "include_vars", "vars_files")
+HOST_LAYERS = ("facts", "set_facts", "include_vars", "vars_files", VERSIONS)
 PLAY_LAYERS = ("play", "prompts")
 
+_VERSIONED_LAYERS = ("facts", "set_facts")
 _EMPTY: Mapping[str, Any] = {}
 
 
@@ -108,6 +111,8 @@ class Store:
         self._layers: dict[str, dict[str, dict[str, Any]]] = {layer: {} for layer in (*HOST_LAYERS, *PLAY_LAYERS)}
         self._pending: dict[tuple[str, str], list[LogEntry]] = {}
         self._unprefixed_facts: dict[str, dict[str, Any]] = {}
+        self._viewed: dict[str, dict[tuple[View, str], Mapping[str, Any]]] = {}  # by host, then by view and layer
+        self._versions: dict[str, list[Versions]] = {}  # by host
         self.used: set[str] = set()  # the layers that have been written to
         self.changed_by_add_host: dict[str, set[str]] = {}  # by host that already existed: its new variables
         self._lock = threading.RLock()  # templates render in threads; only one of them may decode pending entries
@@ -159,20 +164,48 @@ class Store:
             _unmark(hosts[host], values)
         add_vars(hosts[host], values, merging=merging)
         self.used.add(layer)
+        self._drop_views(host)
         if layer == "facts":
             self._unprefixed_facts.pop(host, None)
 
     def _forget(self, layer: str, host: str) -> None:
         self._layers[layer].pop(host, None)
         self._pending.pop((layer, host), None)
+        self._drop_views(host)
         if layer == "facts":
             self._unprefixed_facts.pop(host, None)
             self._cache_loaded.add(host)
+
+    def _drop_views(self, host: str) -> None:
+        self._viewed.pop(host, None)
+        self._versions.pop(host, None)
 
     # reading
 
     def layer(self, layer: str, host: str) -> Mapping[str, Any]:
         """Return the values of `host` in `layer`; do not modify them. Values of the whole play have the host ""."""
+        if VERSIONS in self.used and (view := VIEW.get()) is not View.STORED and layer in _VERSIONED_LAYERS:
+            return self._in_view(view, layer, host)
+        return self._stored(layer, host)
+
+    def versions(self, host: str) -> list[Versions]:
+        """Return the variables of `host` that have other versions than the stored one."""
+        with self._lock:
+            layers = {layer: self._stored(layer, host) for layer in _VERSIONED_LAYERS}
+            versions = self._stored(VERSIONS, host)
+            if host not in self._versions:
+                self._versions[host] = [each for pair in layers.items() for each in current(versions, *pair)]
+            return self._versions[host]
+
+    def _in_view(self, view: View, layer: str, host: str) -> Mapping[str, Any]:
+        with self._lock:
+            versions, values = self.versions(host), self._stored(layer, host)
+            viewed = self._viewed.setdefault(host, {})
+            if (view, layer) not in viewed:
+                viewed[view, layer] = in_view(view, [each for each in versions if each.layer == layer], values)
+            return viewed[view, layer]
+
+    def _stored(self, layer: str, host: str) -> Mapping[str, Any]:
         if self._pending and (layer, host) in self._pending:
             self._decode(layer, host)
         if self.cache is not None and layer == "facts" and host not in self._cache_loaded:
@@ -187,6 +220,8 @@ class Store:
         """Return the value of the variable `ansible_facts` for `host`."""
         with self._lock:
             facts = self.layer("facts", host)
+            if VERSIONS in self.used and facts is not self._stored("facts", host):
+                return strip_fact_prefixes(facts)
             without_prefix = self._unprefixed_facts.get(host)
             if without_prefix is None:
                 without_prefix = self._unprefixed_facts[host] = strip_fact_prefixes(facts)

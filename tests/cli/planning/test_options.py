@@ -18,7 +18,8 @@ def write(pyplay: Any, *tasks: Any, **play: Any) -> None:
 @pytest.mark.parametrize(
     ("before", "option", "code", "content"),
     [
-        pytest.param([{"command": "true"}], "-f1", 0, "ours", id="unsettled"),
+        pytest.param([{"command": "true"}], "-f1", 6, "by hand", id="unsettled"),
+        pytest.param([{"command": "true"}], "--no-refresh", 6, "by hand", id="unsettled and not refreshed"),
         pytest.param([{"command": "true"}], "--strict", 6, "by hand", id="unsettled and strict"),
         pytest.param([], "-f1", 6, "by hand", id="settled"),
         pytest.param([], "--no-refresh", 0, "by hand", id="settled and not refreshed"),

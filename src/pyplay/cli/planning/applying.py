@@ -15,11 +15,12 @@ from pyplay.cli.planning.removing.remover import Remover
 from pyplay.cli.running.run import run_playbooks
 from pyplay.engine.planning.applier import Applier
 from pyplay.engine.planning.owed import OwedHandlers
+from pyplay.plan.contradictions import CONTRADICTION
 from pyplay.plan.model import HostStatus, Plan
 from pyplay.report.plan_text import pluralize
 from pyplay.report.shown import one_line
 from pyplay.resources.model import Change
-from pyplay.workers.planning.apply_mode import CONTRADICTION, ApplyMode, ApplyOptions
+from pyplay.workers.planning.apply_mode import ApplyMode, ApplyOptions
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -49,14 +50,18 @@ def apply_plan(
     zygote: Zygote | None = None,
     *,
     locks: Locks | None = None,
+    fingerprint: str = "",
 ) -> int:
-    """Run the playbooks, check each task against `plan`, and return the exit code. Raises AuthorError as a run does."""
-    applier = Applier(plan)
+    """Run the playbooks, check each task against `plan`, and return the exit code. Raises AuthorError as a run does.
+
+    A plan from a file has a `fingerprint`, by which the ledger lets it be applied only once.
+    """
+    applier = Applier(plan, session.store, no_refresh=options.no_refresh)
     # A task that replaces a resource must wait for the results of earlier tasks, so tasks cannot be sent ahead of time.
     if any(replacement.removes_first or replacement.watches for _, _, replacement in plan.replacements):
         session.disable_look_ahead()
-    with record_apply(session, plan, locks) as recording:
-        mode, ledger_tracker = ApplyMode(plan, options), recording and recording.recorder
+    with record_apply(session, plan, locks, fingerprint) as recording:
+        mode, ledger_tracker = ApplyMode(plan, options, session.loader.tasks.values()), recording and recording.recorder
         owed = OwedHandlers(applier, plan.owed, recording and recording.ledger, recording.stack if recording else "")
         try:
             code = run_playbooks(
@@ -66,6 +71,8 @@ def apply_plan(
             owed.write()
         if recording is not None and code != INTERRUPTED:
             recording.conclude()
+            if not applier.has_acted and (code or not plan.has_work):
+                recording.release_plan()
         if recording is not None and recording.recorder.changed:
             session.screen.write_note(f"Recorded as run {recording.run}.\n")
         session.screen.write_note(
@@ -84,7 +91,7 @@ def apply_plan(
 def _summary_lines(applier: Applier) -> Iterator[str]:
     for host, result in applier.contradicted.items():
         yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
-        last = result.result["results"][-1] if result.looped else result.result
+        last = result.result.get("results", [result.result])[-1]
         yield from (f"  {line}" for line in (["(hidden by no_log)"] if result.private else last[CONTRADICTION]))
     for host, planned in applier.plan.hosts.items():
         if planned.status is HostStatus.PLANNED and (steps := applier.not_applied(host)):

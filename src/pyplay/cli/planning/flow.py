@@ -121,5 +121,8 @@ def carry_out(
                 strict=bool(session.args.strict),
                 allow_newer=bool(session.args.allow_newer),
                 no_refresh=bool(session.args.no_refresh),
+                planned_at=proposal.snapshot.began.timestamp(),
             )
-            return applying.apply_plan(session, load(session), proposal.plan, options, zygote, locks=locks)
+            return applying.apply_plan(
+                session, load(session), proposal.plan, options, zygote, locks=locks, fingerprint=proposal.fingerprint
+            )

@@ -10,22 +10,34 @@ from collections import Counter, defaultdict
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.context import Observer
+from pyplay.engine.planning.first_check import FirstCheck
 from pyplay.engine.planning.unplanned import UnplannedTasks
-from pyplay.plan.approvals import stable_address
-from pyplay.plan.model import HostStatus, Plan, Step, Verdict
+from pyplay.plan.approvals import Approvals, stable_address
+from pyplay.plan.contradictions import halting_result
+from pyplay.plan.model import WHOLE_TASK, HostStatus, Plan, Step, Verdict
 from pyplay.plan.replacements.history import History
+from pyplay.plan.rereads import ReadTrail, explanation, flipped, source_of
+from pyplay.plan.snapshot.occasions import Rehearsal, UnrecordedQuestion
 from pyplay.playbook.action_table import traits_of
 from pyplay.resources.model import Change
+from pyplay.templating.views import View, viewing
+from pyplay.variables.versions import VERSIONS
+from pyplay.workers.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from pyplay.engine.context import RunContext, Variables
     from pyplay.engine.iterator import PlayIterator
     from pyplay.plan.replacements.model import Replacement
-    from pyplay.playbook.model import Task
+    from pyplay.playbook.model import Play, Task
     from pyplay.resources.model import Resource
-    from pyplay.workers.contract.messages import Round, TaskResult
+    from pyplay.templating.conditional import ConditionResult
+    from pyplay.templating.templar import Templar
+    from pyplay.variables.store import Store
+    from pyplay.workers.contract.messages import Round
 
 
 class ReplacementProgress:
@@ -58,11 +70,15 @@ class ReplacementProgress:
 class Applier(Observer):
     """Observes the apply of `plan`.
 
-    `contradicted` maps each host that no longer matched the plan to the result that stopped it.
+    `contradicted` maps each host that no longer matched the plan to the result that stopped it. `has_acted` stays
+    false for as long as it is certain that no task has changed anything. `store` holds the run's variables.
     """
 
-    def __init__(self, plan: Plan) -> None:
-        self.plan = plan
+    def __init__(self, plan: Plan, store: Store, *, no_refresh: bool = False) -> None:
+        self.plan, self._store = plan, store
+        self.has_acted = False
+        self._first_check = FirstCheck(plan, no_refresh=no_refresh)
+        self._approvals = Approvals(plan)
         self.changes: Counter[Change] = Counter()
         self.actions = 0
         self.replacing = ReplacementProgress() if any(plan.replacements) else None
@@ -74,7 +90,42 @@ class Applier(Observer):
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Return `rounds`, annotated with the tasks and variables that the plan could not predict."""
         del iterator
-        return self.unplanned.rounds(task, rounds)
+        return self._first_check.rounds(task, rounds) or self.unplanned.rounds(task, rounds)
+
+    def batch_began(self, context: RunContext, play: Play, iterator: PlayIterator, hosts: Sequence[str]) -> None:
+        """Compare the hosts with the plan, if this is their first batch."""
+        self._first_check.batch_began(context, play, iterator, hosts)
+
+    def meta_failure(self, variables: Variables, play: Play, task: Task, host: str) -> TaskResult | None:
+        """Return a contradiction if a changed read gives the conditions of the meta task another value."""
+        approvals = self._approvals
+        if (
+            VERSIONS not in self._store.used
+            or approvals.host(host).status is not HostStatus.PLANNED
+            or approvals.allows_unplanned(host, play.address)
+            or approvals.own_steps(host, task.address, WHOLE_TASK)  # a meta task has a step only if it is undecided
+            or self.unplanned.may_deviate(task, host)
+        ):
+            return None
+        trail = ReadTrail(self._store)
+        templar = trail.watching(variables.templar(host, play, task, connected=False))
+        try:
+            planned, now = (_rehearsed(templar, task, view) for view in (View.PLANNED, View.FRESH))
+        except (AuthorError, UnrecordedQuestion):
+            return None
+        if planned.holds == now.holds:
+            return None
+        lines = [flipped((planned if now.holds else now).condition, holds_now=now.holds)]
+        lines += explanation(trail.reads(), host, source_of(task), volatile=True, hidden=False)
+        return TaskResult(
+            host=host,
+            task_id=task.id,
+            result=halting_result(lines),
+            failed=True,
+            halts=True,
+            name=task.name or "",
+            action=task.resolved_action,
+        )
 
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Record the handlers that were notified by a task that the plan could not predict."""
@@ -84,6 +135,9 @@ class Applier(Observer):
         """Count the steps of a result."""
         del iterator
         self.unplanned.result_received(task, result)
+        if not _only_reads(task):
+            self.has_acted |= _may_have_acted(task, result)
+            self._first_check.result_received(task, result)
         planned = self.plan.hosts.get(result.host)
         if result.halts and (planned is None or planned.status is HostStatus.PLANNED):
             self.contradicted[result.host] = result
@@ -149,3 +203,25 @@ class Applier(Observer):
                 if done[task] < 0 and step.is_work:
                     remaining.append(step)
         return remaining
+
+
+def _rehearsed(templar: Templar, task: Task, view: View) -> ConditionResult:
+    with Rehearsal(), viewing(view):
+        return templar.check(task.when)
+
+
+def _only_reads(task: Task) -> bool:
+    """Whether `task` changes nothing on a host. `changed_when: false` alone is no proof of that."""
+    row = traits_of(task.resolved_action)
+    if row.text == "command":
+        return task.check_mode is False and task.changed_when == (False,)
+    return not (row.may_manage or (row.reads and row.writes_here)) or row.waits
+
+
+def _may_have_acted(task: Task, result: TaskResult) -> bool:
+    if result.halts:
+        return any(
+            step.replacement or step.verdict is Verdict.ACTION or any(call.changed for call in step.calls)
+            for step in result.steps
+        )
+    return result.changed or result.failed or result.unreachable or (bool(task.changed_when) and not result.skipped)

@@ -79,6 +79,8 @@ class LedgerRecorder(MachineTracker):
         seen: The number of tasks that ran, by host.
         changed: The number of resources that were changed.
         confirmed: The keys of the resources that were changed.
+        reported: The keys of all resources that were reported.
+        on_waking: Called when an apply has retaken its locks after a suspension. It may raise LedgerError.
         uncertain_hosts: The hosts on which more may have happened than was reported.
         interrupted: The host and address of each task that was interrupted.
         detached: The host and address of each task that left an async job running.
@@ -100,6 +102,8 @@ class LedgerRecorder(MachineTracker):
         self.seen: Counter[str] = Counter()
         self.changed = 0
         self.confirmed: set[Key] = set()
+        self.reported: set[Key] = set()
+        self.on_waking: Callable[[], None] = lambda: None
         self.uncertain_hosts: set[str] = set()
         self.interrupted: set[tuple[str, str]] = set()
         self.detached: set[tuple[str, str]] = set()
@@ -156,6 +160,7 @@ class LedgerRecorder(MachineTracker):
         if job and report.claim.module.endswith("async_status") and report.claim.may_speak_for(job):
             report = replace(report, claim=replace(job, binding=report.claim.binding), blob=b"")
         self._pending_reports.append(report)
+        self.reported.add(report.key)
         if report.resource.changes:
             self.changed += 1
             self.confirmed.add(report.key)
@@ -172,7 +177,20 @@ class LedgerRecorder(MachineTracker):
             self._warn(Diagnostic("file-and-part", message, help=hint, severity=Severity.WARNING))
 
     def flush(self) -> None:
-        """Write the pending reports. Raises LedgerError if that fails, or if the apply has lost its locks."""
+        """Write the pending reports. Raises LedgerError if that fails, or if the apply has lost its locks.
+
+        After a suspension, the locks are taken again first. What the tasks have done is written even if that fails.
+        """
+        try:
+            if self._locks is not None and self._locks.retake_if_suspended():
+                self.on_waking()
+        finally:
+            self._write_pending()
+        if self._locks is not None and self._locks.lost:
+            message = "the apply has lost its locks and is stopping: they were unlocked, or their lease expired"
+            raise LockedError.of("ledger-lock-lost", message, help="make a new plan")
+
+    def _write_pending(self) -> None:
         if self._first_sightings or self._later_sightings:
             if self.earlier_machines is None:
                 self.earlier_machines = machines.known_machines(self._ledger)
@@ -184,9 +202,6 @@ class LedgerRecorder(MachineTracker):
         if reports:
             self._writer.write(reports)
         self._last_write = time.monotonic()
-        if self._locks is not None and self._locks.lost:
-            message = "the apply has lost its locks and is stopping: they were unlocked, or their lease expired"
-            raise LockedError.of("ledger-lock-lost", message, help="make a new plan")
 
 
 class _CombinedObserver:

@@ -14,7 +14,7 @@ from pyplay.engine.planning.doubts import Doubts
 from pyplay.plan.model import WHOLE_TASK, HostStatus, Step, Verdict
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import Play, Task, TaskKind
-from pyplay.templating.unknowns.value import find_causing_unknown
+from pyplay.templating.unknowns.value import find_causing_unknown, unknown_in
 from pyplay.workers.contract.doubts import MAY_NOT_CHANGE, Doubt, PlanRound
 
 if TYPE_CHECKING:
@@ -99,6 +99,9 @@ class Planner(Observer):
         self._doubts.clear_handler(host, state)
         for step in result.steps:
             self._builder.add(host, step)
+        for name, value in result.store.get("set_facts", {}).get(host, {}).items():
+            if unknown_in(value) is not None:
+                self._builder.add_unknown_variable(task.address, name)
         if result.failed and not result.steps:
             self._builder.add(
                 host, _step(task, Verdict.FAILURE, "" if result.private else str(result.result.get("msg")))

@@ -66,6 +66,11 @@ class UnplannedTasks:
             if result.includes:
                 self._prefixes[host].add(_prefix(task.address))
 
+    def may_deviate(self, task: Task, host: str) -> bool:
+        """Whether `task` is not part of the plan, or may read a variable that such a task has set."""
+        prefixes = tuple(self._prefixes.get(host, ()))
+        return bool(self._variables.get(host)) or _prefix(task.address).startswith(prefixes)
+
     def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
         """Let the handlers of an unguarded task run, whether or not the plan has them."""
         if _is_unguarded(result):

@@ -66,6 +66,16 @@ class Occasion:
         return f"{key} {count}"
 
 
+class Rehearsal(Occasion):
+    """An occasion that is only tried out. A question without a recorded answer raises UnrecordedQuestion."""
+
+    __slots__ = ()
+
+
+class UnrecordedQuestion(BaseException):
+    """A rehearsal needs an answer that the plan does not have. As a BaseException, it passes `errors='ignore'`."""
+
+
 NESTED = Occasion()
 """The occasion in effect while an answer is being computed. Questions asked meanwhile are not recorded."""
 LIVE = Occasion()

@@ -19,7 +19,16 @@ import pyplay
 from pyplay.plan.codec import decode
 from pyplay.plan.snapshot.environment import Environment
 from pyplay.plan.snapshot.model import CONTENT, LISTING, Failure, Snapshot
-from pyplay.plan.snapshot.occasions import CURRENT, LIVE, NESTED, Occasion, during, key_of
+from pyplay.plan.snapshot.occasions import (
+    CURRENT,
+    LIVE,
+    NESTED,
+    Occasion,
+    Rehearsal,
+    UnrecordedQuestion,
+    during,
+    key_of,
+)
 from pyplay.shipping.search import builtin_directory
 from pyplay.source import outside
 
@@ -109,6 +118,8 @@ class SnapshotView(outside.InputView, ABC):
         except (UndefinedError, ValueError):  # a plugin's argument with an undefined member, or a cycle
             return ask()
         if key not in self.records:
+            if varies and isinstance(occasion, Rehearsal):
+                raise UnrecordedQuestion
             with during(NESTED):
                 value = ask()
             self._answered(key, value)

@@ -15,6 +15,7 @@ from pyplay.playbook.lifecycle.rules import (
     EVENTS,
     EVERYTHING,
     FLAGS,
+    FORCE_DESTROY,
     ON_FAILURE,
     TRIGGERED_BY,
     Check,
@@ -35,7 +36,7 @@ if TYPE_CHECKING:
 
     from pyplay.playbook.context import Context
 
-_RESOURCE_RULES = ("prevent_destroy", "ignore_changes", "action_trigger", TRIGGERED_BY)
+_RESOURCE_RULES = ("prevent_destroy", FORCE_DESTROY, "ignore_changes", "action_trigger", TRIGGERED_BY)
 _TASK_ONLY_FIELDS = frozenset(row.field for row in TASK_FIELDS if row.task_only)
 """The keywords that the tasks listed in an `action_trigger` do not inherit from the task that has the trigger."""
 

@@ -26,7 +26,8 @@ if TYPE_CHECKING:
 
 EVENTS = ("before_create", "after_create", "before_update", "after_update", "before_destroy", "after_destroy")
 ON_FAILURE = ("halt", "continue", "taint")
-FLAGS = ("prevent_destroy", "destroy", "create_before_destroy")
+FORCE_DESTROY = "force_destroy"
+FLAGS = ("prevent_destroy", "destroy", "create_before_destroy", FORCE_DESTROY)
 TRIGGERED_BY = "replace_triggered_by"
 EVERYTHING = "all"
 
@@ -60,6 +61,7 @@ class Rules:
     prevent_destroy: Any = None
     destroy: Any = None
     create_before_destroy: Any = None
+    force_destroy: Any = None
     replace_triggered_by: Any = None
     ignore_changes: Any = None
     precondition: tuple[Check, ...] = ()

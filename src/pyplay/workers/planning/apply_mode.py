@@ -3,6 +3,7 @@
 A *step* is the plan's entry for one task or loop item on one host. The worker finds the item's step and compares the
 arguments. It then sends each planned module call along with the real call. The host compares the plan with its current
 state before it changes anything. A mismatch is a *contradiction*, which stops the host.
+A step that only reads is repeated, and `applied_task` follows up on a result that differs from the plan.
 
 A step is *settled* if no earlier step could affect its prediction. Other steps are checked less strictly. The *ledger*
 is the database in which an apply records the resources that it manages.
@@ -16,35 +17,43 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.registry import action_of
 from pyplay.plan.approvals import Approvals, stable_address
-from pyplay.plan.contradictions import describe_mismatch, edited_lines
+from pyplay.plan.contradictions import describe_mismatch, edited_lines, halting_result, has_same_state
+from pyplay.plan.losses import inventory_of, is_forced
 from pyplay.plan.model import Call, HostStatus, Plan, Step, Verdict
 from pyplay.plan.removals.model import Status
-from pyplay.plan.values import differences, is_known, to_stored
-from pyplay.source.shapes import is_map
+from pyplay.plan.values import differences, to_stored
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.variables.versions import ABSENT, VERSIONS
 from pyplay.workers.contract import outcome
+from pyplay.workers.contract.comparison import ComparisonRound
 from pyplay.workers.contract.doubts import OpenEndedRound
+from pyplay.workers.lookahead.guard import refuse_ahead
+from pyplay.workers.planning import traits
+from pyplay.workers.planning.applied_task import AppliedTask
 from pyplay.workers.planning.claiming import may_manage
+from pyplay.workers.planning.comparing import ComparisonRun, ComparisonTerms
 from pyplay.workers.planning.examine import Finding, Terms, examine
 from pyplay.workers.planning.exemption import PlanExemption
 from pyplay.workers.planning.ledger import late_intents
 from pyplay.workers.planning.lifecycle.applied import ReplacingItem, after_removal
 from pyplay.workers.planning.recording import RecordedItem, RecordedTask, talks
+from pyplay.workers.planning.rederiving import difference_line
+from pyplay.workers.planning.rereading import reread_of
+from pyplay.workers.task.keywords import lenient_flag
 from pyplay.workers.task.task_run import NO_GATE, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.actions.base import ActionCall, Remote
     from pyplay.playbook.model import Task
-    from pyplay.workers.contract.messages import Round, TaskResult
+    from pyplay.resources.model import ResourceId
+    from pyplay.templating.templar import Templar
+    from pyplay.workers.contract.messages import Round
     from pyplay.workers.planning.claiming import ExaminedRemote
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.item_run import ItemOutcome
-
-CONTRADICTION = "contradiction"
-"""The result key that lists how a stopped host differs from the plan."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -55,18 +64,21 @@ class ApplyOptions:
         strict: Check unsettled steps as fully as settled ones.
         allow_newer: Accept different *moving* values, which change by themselves, such as a package's latest version.
         no_refresh: Skip settled steps that change nothing, instead of checking them on the host again.
+        planned_at: When the plan was made, in seconds since the epoch.
     """
 
     strict: bool = False
     allow_newer: bool = False
     no_refresh: bool = False
+    planned_at: float = 0
 
 
 class ApplyMode(RunMode):
-    """Applies `plan`."""
+    """Applies `plan`. `tasks` are the tasks that are known before the run."""
 
-    def __init__(self, plan: Plan, options: ApplyOptions) -> None:
-        self._plan, self._options = plan, options
+    def __init__(self, plan: Plan, options: ApplyOptions, tasks: Iterable[Task] = ()) -> None:
+        self._plan, self._options, self._tasks = plan, options, list(tasks)
+        self._comparisons: dict[tuple[str, int], ComparisonRound] = {}
         self._open_ended_rounds: dict[tuple[str, int], OpenEndedRound] = {}
 
     @cached_property
@@ -74,9 +86,22 @@ class ApplyMode(RunMode):
         return Approvals(self._plan)
 
     def begin(self, work: Round) -> None:
-        """If `work` is an `OpenEndedRound`, remember it. It says how far its task may deviate from the plan."""
-        if isinstance(work, OpenEndedRound):
+        """Remember a round that asks for a comparison, or that says how far its task may deviate from the plan."""
+        if isinstance(work, ComparisonRound):
+            self._comparisons[work.hosts[0], work.task_id] = work
+        elif isinstance(work, OpenEndedRound):
             self._open_ended_rounds.update({(host, work.task_id): work for host in work.hosts})
+
+    @cached_property
+    def _comparison_terms(self) -> ComparisonTerms:
+        options, tasks = self._options, {task.address: task for task in self._tasks}
+        return ComparisonTerms(
+            plan=self._plan,
+            tasks=tasks,
+            planned_at=options.planned_at,
+            strict=options.strict,
+            no_refresh=options.no_refresh,
+        )
 
     @cached_property
     def _lifecycle_addresses(self) -> set[str]:
@@ -88,15 +113,16 @@ class ApplyMode(RunMode):
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> TaskRun:
         """Return a run of `task` on `host` that is checked against the plan."""
+        if (comparison := self._comparisons.pop((host, task.id), None)) is not None:
+            return ComparisonRun(context, task, host, comparison, self._comparison_terms)
         item = partial(_AppliedLifecycleItem, mode=self) if task.lifecycle or self._replaces(task) else AppliedItem
-        item = partial(item, approvals=self._approvals, apply_options=self._options)
-        work = self._open_ended_rounds.get((host, task.id))
-        if work is None:
-            return RecordedTask(context, task, host, gate, item)
-        exemption = PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)
-        if task.lifecycle:
-            item = partial(item, mode=_TriggerMode(self, exemption))
-        return _OpenTask(context, task, host, gate, partial(item, exemption=exemption), exemption=exemption)
+        exemption = PlanExemption()
+        if (work := self._open_ended_rounds.get((host, task.id))) is not None:
+            exemption = PlanExemption(() if self._options.strict else work.variables, unplanned=work.unplanned)
+            if task.lifecycle:
+                item = partial(item, mode=_TriggerMode(self, exemption))
+        item = partial(item, approvals=self._approvals, apply_options=self._options, exemption=exemption)
+        return AppliedTask(context, task, host, gate, item, approvals=self._approvals, exemption=exemption)
 
 
 class _TriggerMode(RunMode):
@@ -111,29 +137,6 @@ class _TriggerMode(RunMode):
         return self._guarded.task_run(context, task, host, gate)
 
 
-class _OpenTask(RecordedTask):
-    """A task on a host whose plan is *open-ended*, which means that it could not predict all tasks or variables.
-
-    The task may turn out to be exempt from the plan's checks (see `exemption`). In that case, an open-ended step is
-    added to its result to inform the engine.
-    """
-
-    def __init__(self, *args: Any, exemption: PlanExemption) -> None:
-        super().__init__(*args)
-        self._exemption, self._base = exemption, exemption.watching(self._base)
-
-    def skipped(self) -> TaskResult | None:
-        result = super().skipped()
-        return result and self._mark_if_exempt(result)
-
-    async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
-        return self._mark_if_exempt(await super()._finish(result, label, **fields))
-
-    def _mark_if_exempt(self, result: TaskResult) -> TaskResult:
-        mark = Step(address=self._task.address, verdict=Verdict.UNDECIDED, open_ended=True)
-        return replace(result, steps=(*result.steps, mark)) if self._exemption.granted else result
-
-
 class _HaltError(Exception):
     """The host must stop; `result` says why."""
 
@@ -143,10 +146,7 @@ class _HaltError(Exception):
 
 
 def _contradiction(lines: Sequence[str]) -> _HaltError:
-    message = (
-        "The host no longer matches the plan, so this task and the remaining ones are not applied. Make a new plan."
-    )
-    return _HaltError(outcome.failure(message, **{CONTRADICTION: list(lines)}))
+    return _HaltError(halting_result(lines))
 
 
 class AppliedItem(RecordedItem):
@@ -157,11 +157,15 @@ class AppliedItem(RecordedItem):
         *args: Any,
         approvals: Approvals,
         apply_options: ApplyOptions,
-        exemption: PlanExemption | None = None,
+        exemption: PlanExemption,
+        owner: AppliedTask,
         **options: Any,
     ) -> None:
         super().__init__(*args, **options)
-        self._approvals, self._apply_options, self._exemption = approvals, apply_options, exemption or PlanExemption()
+        self._approvals, self._apply_options, self._exemption = approvals, apply_options, exemption
+        self._owner = owner
+        self._reference: Step | None = None  # the step with whose result the item's result is compared
+        self._facts_owner = self._host
         # the planned calls that have not been made yet; each is used at most once
         self._planned_calls: dict[tuple[str, str], Call] = {}
         self._last_planned_call: Call | None = None
@@ -175,6 +179,31 @@ class AppliedItem(RecordedItem):
         await super().run()
         self._outcome.ignore_errors &= not self._outcome.halts
         return self._outcome
+
+    def templar(self) -> Templar:
+        """Return the item's templar, in which conditions see the loop item as the fresh values determine it."""
+        fresh = self._owner.fresh_variables(self._position)
+        return super().templar().with_vars(fresh) if fresh else super().templar()
+
+    async def _attempts(self, attempts: int) -> dict[str, Any]:
+        result = await super()._attempts(attempts)
+        if self._reference is None or self._outcome.halts or result.get("unreachable"):
+            return result
+        private, mask = self._outcome.private, self._base.environment.secrets.mask
+        reread = reread_of(self._task, self._host, self._reference, result, private=private, mask=mask)
+        if reread is None:
+            return result
+        self._owner.rereads[self._position] = reread
+        if facts := list(reread.of_facts()):
+            stored = {each.name: each.stored for each in facts if each.stored is not ABSENT}
+            layers = {"facts": stored, VERSIONS: {each.key: each for each in facts}}
+            self._loop_state.store.merge({layer: {self._facts_owner: values} for layer, values in layers.items()})
+        return dict(reread.stored)
+
+    async def _take_facts(self, call: ActionCall, result: dict[str, Any], unexpected: set[str]) -> None:
+        await super()._take_facts(call, result, unexpected)
+        if call.delegate and lenient_flag(call.templar, self._task.delegate_facts, "delegate_facts"):
+            self._facts_owner = call.delegate
 
     def _step(self, verdict: Verdict, **fields: Any) -> Step:
         # The ledger has already recorded this step, so a minimal step is enough.
@@ -194,10 +223,14 @@ class AppliedItem(RecordedItem):
         step = None if is_retry or not talks(call.task) else self._find_planned_step(call.args)
         if step is None:
             return await super()._act(call, background)
-        self._unexpected_facts.update(step.unexpected_facts)
         if step.replacement or step.lifecycle:
             step = await self._remove_replaced(step)
-        if step.answer is not None and is_known(step.answer):
+        if step.answer is not None and (step.verdict is Verdict.READ or traits.is_harmless(call.task, call.args)):
+            self._reference = step
+            return await super()._act(replace(call, remote=cast("ExaminedRemote", call.remote).plain), background)
+        self._unexpected_facts.update(step.unexpected_facts)
+        if step.answer is not None:
+            await self._verify_failure(call, step)
             return to_stored(step.answer)  # a copy
         if self._apply_options.no_refresh and step.verdict is Verdict.NONE and step.settled and not step.detached:
             binding = self._ledger_view.planned_binding(step.scope or self._host) if self._ledger_view else ""
@@ -205,17 +238,11 @@ class AppliedItem(RecordedItem):
             return to_stored(step.result or {"changed": False})
         if step.verdict is Verdict.NONE and self._settled and not step.calls:
             return await self._verify_unchanged(call)
-        self._planned_step = step
+        self._planned_step = self._reference = step
         self._planned_calls = {
             _call_key(planned_call.module, planned_call.args): planned_call for planned_call in step.calls
         }
-        answer = await super()._act(call, background)
-        # keep the fact values that the plan was based on
-        if step.answer is not None and is_map(answer.get("ansible_facts")):
-            answer["ansible_facts"] |= {
-                name: fact for name, fact in step.answer["ansible_facts"].items() if is_known(fact)
-            }
-        return answer
+        return await super()._act(call, background)
 
     async def _remove_replaced(self, step: Step) -> Step:
         """Remove the resources that `step` replaces, and return the step to check the item against.
@@ -229,11 +256,20 @@ class AppliedItem(RecordedItem):
 
         This is used for actions that have no planned module calls to compare, such as synchronize.
         """
-        remote = cast("ExaminedRemote", call.remote).plain
-        answer = await action_of(call.task.resolved_action)(replace(call, check_mode=True, remote=remote))
+        answer = await self._in_check_mode(call)
         if answer.get("changed"):
             raise _contradiction([f"{call.task.action}: the plan has no change, but the host needs one"])
         return answer
+
+    async def _verify_failure(self, call: ActionCall, step: Step) -> None:
+        """Raise _HaltError if the module that failed in the plan would now succeed. It runs only in check mode."""
+        if step.calls and step.calls[-1].failed and not (await self._in_check_mode(call)).get("failed"):
+            raise _contradiction([f"{call.task.action} failed in the plan, but would now succeed"])
+
+    async def _in_check_mode(self, call: ActionCall) -> dict[str, Any]:
+        refuse_ahead()  # the call bypasses look-ahead, so that no later task starts on the strength of its success
+        remote = self._context.remote(replace(self._request(), diff=call.diff))
+        return await action_of(call.task.resolved_action)(replace(call, check_mode=True, remote=remote))
 
     def _find_planned_step(self, args: Mapping[str, Any]) -> Step | None:
         """Return the item's planned step, or None if the item may run without one.
@@ -250,16 +286,26 @@ class AppliedItem(RecordedItem):
         if self._exemption.granted or (not steps and self._approvals.allows_unplanned(self._host, self._play.address)):
             return None
         if not steps:
-            raise _contradiction(["the plan does not include this task for this host"])
-        if not matching:
             raise _contradiction(
-                [f"the option {name} differs from the plan" for name in differences(steps[0].arguments, actual)]
+                ["the plan does not include this task for this host", *self._owner.causes(volatile=True)]
             )
+        if not matching:
+            raise _contradiction(self._describe_arguments(steps[0].arguments or {}, actual))
         step = matching[0]
         if step.handler and len(matching) > 1:  # the handler runs at several flushes, so its step is ambiguous
             return None
         self._settled = step.settled or self._apply_options.strict
+        if step.lifecycle and any(is_forced(step, resource) for resource in step.resources):
+            self._settled = False
         return step
+
+    def _describe_arguments(self, planned: Mapping[str, Any], actual: Mapping[str, Any]) -> list[str]:
+        mask = self._base.environment.secrets.mask
+        lines = [
+            difference_line(name, planned.get(name), actual.get(name), None if self._owner.hides_values else mask)
+            for name in differences(planned, actual)
+        ]
+        return lines + self._owner.causes()
 
     async def _write_intents(
         self, remote: Any, name: str, args: Mapping[str, Any], call_options: Mapping[str, Any]
@@ -298,12 +344,19 @@ class AppliedItem(RecordedItem):
             settled=self._settled,
             allow_newer=self._apply_options.allow_newer,
             brief=brief,
+            inventories=self._inventories(approved) if approved is not None and approved.changed else None,
         )
         finding = await examine(remote, name, args, terms, **call_options)
         if finding.contradicted:
             self._halt = _contradiction(self._describe_contradiction(approved or self._last_planned_call, finding))
             raise self._halt
         return finding
+
+    def _inventories(self, planned: Call) -> dict[ResourceId, Mapping[str, Any]]:
+        """Return what the directories held that the call removes, unless an earlier task may have added to them."""
+        is_settled = self._settled and self._planned_step is not None and self._planned_step.settled
+        pairs = ((each.id, inventory_of(each, self._apply_options.planned_at)) for each in planned.resources)
+        return {key: inventory for key, inventory in pairs if inventory and is_settled}
 
     def _is_expected_unchanged(self, planned: Call, args: Mapping[str, Any]) -> bool:
         """Whether the host may just confirm the plan for this call, instead of listing its resources.
@@ -336,9 +389,16 @@ class AppliedItem(RecordedItem):
             return ["the job did nothing, because the host no longer matches the plan"]
         lines, step = describe_mismatch(planned, finding.resources, settled=self._settled), self._planned_step
         shows_diffs = self._task.diff in (None, True) and not self._outcome.private
-        if shows_diffs and step and step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed):
+        if (
+            shows_diffs
+            and not self._owner.hides_values
+            and step
+            and step.settled
+            and len(step.calls) == 1
+            and (step.diffs or not planned.changed)
+        ):
             lines += edited_lines(step.diffs, finding.result.get("diff"), self._base.environment.secrets.mask)
-        return lines
+        return lines + (self._owner.causes() if not self._settled or has_same_state(planned, finding.resources) else [])
 
 
 class _AppliedLifecycleItem(ReplacingItem, AppliedItem):

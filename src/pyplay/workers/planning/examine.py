@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import Remote
     from pyplay.plan.model import Call
     from pyplay.resources.declarations import DesiredResources
-    from pyplay.resources.model import Resource
+    from pyplay.resources.model import Resource, ResourceId
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.workers.task.remote import TaskRemote
 
@@ -55,6 +55,7 @@ class Terms:
         settled: If true, the kind of change and the states before and after it must all match `approved`. If false,
             only the known values of the state after the change must match.
         allow_newer: Whether values that change by themselves, such as a latest version, may differ from `approved`.
+        inventories: What the directories held that `approved` removes. Nothing may have been added to them.
         job: For a call of `async_status`, the `Finding.check` of the call that started the job.
         brief: Whether the host may just confirm that it found the approved resources, instead of listing them.
         is_probe: Whether the call is made for a plan. The code that only an apply needs is then not sent in advance.
@@ -68,6 +69,7 @@ class Terms:
     job: Check | None = None
     brief: bool = False
     is_probe: bool = False
+    inventories: Mapping[ResourceId, Mapping[str, Any]] | None = None
     identify: bool = False
 
 
@@ -160,10 +162,15 @@ class _Examiner:
     def _serialized_terms(self) -> dict[str, Any]:
         terms = self._terms
         sent: dict[str, Any] = {"identify": terms.identify, "predicted": terms.predicted}
+        if terms.is_probe:
+            sent["measure"] = True
         if terms.approved is not None:
+            entries = list(map(entry_of, terms.approved.resources))
+            for entry, resource in zip(entries, terms.approved.resources, strict=True) if terms.inventories else ():
+                entry["inventory"] = terms.inventories and terms.inventories.get(resource.id)
             sent["approved"] = {
                 "changed": terms.approved.changed,
-                "resources": list(map(entry_of, terms.approved.resources)),
+                "resources": entries,
                 "settled": terms.settled,
                 "allow_newer": terms.allow_newer,
                 "brief": terms.brief,

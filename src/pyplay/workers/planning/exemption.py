@@ -7,14 +7,14 @@ and variables, and sends them to the worker in an `OpenEndedRound`.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
+from pyplay.variables.read_watch import watched
 from pyplay.workers.contract.doubts import ANY_VARIABLE
 
 if TYPE_CHECKING:
     from collections.abc import Collection
 
-    from pyplay.templating.scope import Scope
     from pyplay.templating.templar import Templar
 
 
@@ -33,29 +33,7 @@ class PlanExemption:
         """Return a templar like `base` that grants the exemption when one of the variables is read."""
         if self.granted or not self._variables:
             return base
-        scope: Any = _WatchedScope(base.scope, self)
-        return type(base)(
-            base.environment, scope, search_path=base.search_path, basedir=base.basedir, subdir=base.subdir
-        )
+        return watched(base, self._note_read)
 
-    def note_read(self, name: str) -> None:
-        """Record that the task reads the variable `name`."""
+    def _note_read(self, _host: str, name: str) -> None:
         self.granted = self.granted or name in self._variables
-
-
-class _WatchedScope:
-    """A proxy for a scope that reports each read. It imitates the scope's class, because callers use isinstance."""
-
-    def __init__(self, base: Scope, exemption: PlanExemption) -> None:
-        self._base, self._exemption = base, exemption
-
-    @property
-    def __class__(self) -> type[Scope]:  # pyright: ignore[reportIncompatibleMethodOverride]  # never assigned
-        return type(self._base)
-
-    def get(self, name: str, /) -> Any:
-        self._exemption.note_read(name)
-        return self._base.get(name)
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._base, name)

@@ -132,7 +132,9 @@ class ProbedItem(RecordedItem):
             return Finding({"changed": False}, resources)
         predicted = self._predicted_paths(args)
         finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **call_options)
-        self._routes[self._target] = await remote.route()
+        route = self._routes[self._target] = await remote.route()
+        if self._ledger_view is None:  # the apply needs the route to compare the host with the plan
+            self._take_route(*route)
         await self._turn(self._position)
         for _ in range(2):  # once for the effects of earlier items, and once for the new target of `~` or a link
             sent, predicted = predicted, predicted | self._predicted_paths(args, finding.resources)

@@ -65,7 +65,12 @@ def _occasion(templar: Templar, task: Task, host: str, item: int | None) -> Occa
     An `Occasion` is the key under which a plan stores what the item reads on the controller, such as lookup results.
     The apply uses the same key to replay those reads. Under `run_once`, the key does not depend on the host.
     """
-    return Occasion(("" if task.run_once is True else host, task.address, item), templar.environment.state)
+    return Occasion(occasion_name(task, host, item), templar.environment.state)
+
+
+def occasion_name(task: Task, host: str, item: int | None) -> tuple[Any, ...]:
+    """Return the name of the occasion of an item, or of the task itself if `item` is None."""
+    return "" if task.run_once is True else host, task.address, item
 
 
 class RecordedItem(ClaimingItem):
@@ -254,7 +259,12 @@ class RecordedItem(ClaimingItem):
         declared = (*call.secret, *finding.secret_options) if traits_of(self._task.resolved_action).name else None
         if declared is None and self._environment:
             call = replace(call, args={**call.args, ENVIRONMENT: to_stored(self._environment)})
-        secrecy = Secrecy(self._task.args, self._base.environment.secrets, private=self._outcome.private)
+        secrecy = Secrecy(
+            self._task.args,
+            self._base.environment.secrets,
+            private=self._outcome.private,
+            shows_diff=self._task.diff is not False,
+        )
         blobs: Mapping[str, bytes | str] = call_options.get("blobs") or {}
         return secrecy.mark_secrets(call, declared, blobs.get("src"))
 

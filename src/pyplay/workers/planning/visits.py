@@ -7,7 +7,7 @@ task, and the worker runs the host's visit instead of that task.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol, TypeAlias, cast
 
@@ -186,6 +186,10 @@ class VisitAccess:
         args = dict(recorded)
         task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),))
         return self._remote(task, route, self._identified[dumps(route)][0], check_mode=check_mode), args
+
+    def probing(self, route: Mapping[str, Any], environment: Sequence[Any] = ()) -> TaskRemote:
+        """Return a Remote for check-mode calls that send nothing from the ledger, and so need no `identify`."""
+        return self._remote(replace(self._task, environment=tuple(environment)), route, None, check_mode=True)
 
     def _remote(
         self, task: Task, route: Mapping[str, Any], peer: Peer | None, *, check_mode: bool, target: str = ""

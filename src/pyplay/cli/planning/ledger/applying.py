@@ -15,17 +15,18 @@ from pyplay.cli.planning.ledger.opening import locks_of, open_ledger, project_of
 from pyplay.cli.planning.ledger.recording import Recording, join_stack
 from pyplay.ledger import intents, machines
 from pyplay.ledger.base import Batch, Ledger
-from pyplay.ledger.documents import INTENT, update
+from pyplay.ledger.documents import APPLIED, INTENT, update
 from pyplay.ledger.errors import StaleError
-from pyplay.ledger.locks import Locks, scope_lock
-from pyplay.plan.basis import hosts_by_scope, planned_hosts, stale_reasons
+from pyplay.ledger.locks import Locks, now, scope_lock, who_am_i
+from pyplay.ledger.model import Document
+from pyplay.plan.basis import changes_by_others, hosts_by_scope, planned_hosts, stale_reasons
 from pyplay.plan.model import Basis, Plan, Verdict
 from pyplay.plan.reports import planned_reports
 from pyplay.report.shown import printable
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Generator, Iterator
+    from collections.abc import Generator, Iterable, Iterator
 
     from pyplay.cli.running.session import Session
     from pyplay.ledger.model import ChangeRecord
@@ -53,9 +54,20 @@ class EarlyLocks(ExitStack):
 class ApplyRecording(Recording):
     """The ledger's record of an apply. Unlike a plain run, an apply holds `locks` and writes intents."""
 
-    def __init__(self, session: Session, ledger: Ledger, stack: str, locks: Locks) -> None:
-        super().__init__(session, ledger, stack, "apply", locks)
-        self.locks = locks
+    def __init__(self, session: Session, ledger: Ledger, stack: str, locks: Locks, project: str) -> None:
+        super().__init__(session, ledger, stack, "apply", locks, project=project)
+        self.locks, self._fingerprint = locks, ""
+
+    def claim_plan(self, fingerprint: str) -> None:
+        """Mark the saved plan as applied by this run. Raises LedgerError if another run has marked it meanwhile."""
+        body = {"run": self.run, "who": who_am_i(), "began": now()}
+        self.ledger.write(Batch(put=[Document(APPLIED, fingerprint, body)], durable=True))
+        self._fingerprint = fingerprint
+
+    def release_plan(self) -> None:
+        """Allow the saved plan to be applied again. Call this only if the run has changed nothing."""
+        if self._fingerprint:
+            update(self.ledger, lambda: Batch(remove=[self.ledger.document(APPLIED, self._fingerprint)]))
 
     def write_intents(self, plan: Plan) -> None:
         """Write an intent for each change in `plan`, in one durable transaction.
@@ -115,11 +127,13 @@ class ApplyRecording(Recording):
 
 
 @contextmanager
-def record_apply(session: Session, plan: Plan, locks: Locks | None = None) -> Generator[ApplyRecording | None]:
+def record_apply(
+    session: Session, plan: Plan, locks: Locks | None = None, fingerprint: str = ""
+) -> Generator[ApplyRecording | None]:
     """Lock the ledger for applying `plan`, write the plan's intents, and yield the recording.
 
     If the ledger is disabled, yield None. `locks` are the locks that were taken before planning, if any.
-    Raises LockedError and StaleError.
+    A saved plan is marked as applied under its `fingerprint`. Raises LockedError and StaleError.
     """
     if plan.ledger is None and not uses_ledger(session):
         yield None
@@ -129,15 +143,31 @@ def record_apply(session: Session, plan: Plan, locks: Locks | None = None) -> Ge
         held_locks = locks or exit_stack.enter_context(locks_of(session, ledger, f"apply {stack}"))
         pruned = {removal.key.scope for removal in plan.orphans.removals if plan.orphans.prunes}
         held_locks.take([scope_lock(scope) for scope in (*dict(planned_hosts(plan)), *hosts_by_scope(plan), *pruned)])
+        held_locks.retake_if_suspended()
         if locks is None:
             settle_intents(session, ledger)
-        if reasons := list(stale_reasons(plan, ledger, trusts_unchanged=bool(session.args.no_refresh))):
-            more = f", and {len(reasons) - 1} more" if len(reasons) > 1 else ""
-            message = printable(f"the plan is stale, so nothing was applied: {reasons[0]}{more}")
-            raise StaleError.of("stale-plan", message, help="make a new plan")
-        join_stack(session, ledger, stack, plan.ledger.project if plan.ledger else project_of(session))
-        recording = ApplyRecording(session, ledger, stack, held_locks)
+        reasons = stale_reasons(plan, ledger, trusts_unchanged=bool(session.args.no_refresh))
+        if fingerprint and (applied := ledger.document(APPLIED, fingerprint).body):
+            reasons = ["it was already applied, in run {run} by {who} at {began}".format_map(applied)]
+        _refuse_stale(reasons, "nothing was applied")
+        project = plan.ledger.project if plan.ledger else project_of(session)
+        join_stack(session, ledger, stack, project)
+        recording = ApplyRecording(session, ledger, stack, held_locks, project)
         recording.begin()
         recording.write_intents(plan)
+        if fingerprint:
+            recording.claim_plan(fingerprint)
+        recording.recorder.on_waking = lambda: _refuse_stale(
+            changes_by_others(plan, ledger, recording.run, recording.recorder.reported),
+            "the apply stops after its suspension",
+        )
         yield recording
         recording.end()
+
+
+def _refuse_stale(reasons: Iterable[str], consequence: str) -> None:
+    """Raise StaleError if there are `reasons`."""
+    if listed := list(reasons):
+        more = f", and {len(listed) - 1} more" if len(listed) > 1 else ""
+        message = printable(f"the plan is stale, so {consequence}: {listed[0]}{more}")
+        raise StaleError.of("stale-plan", message, help="make a new plan")

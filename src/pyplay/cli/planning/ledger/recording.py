@@ -14,6 +14,7 @@ from pyplay.cli.running.run import run_playbooks
 from pyplay.engine.planning.ledger_recorder import LedgerRecorder, MachineTracker
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import RUN, new_run
+from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.ledger.projects import record_project
 from pyplay.startup.dataclass import replace
@@ -31,14 +32,23 @@ if TYPE_CHECKING:
 class Recording:
     """The ledger's record of one run.
 
-    `run` is the run's name. `recorder` observes the engine and records the results.
+    `run` is the run's name. `recorder` observes the engine and records the results. `project` is that of a saved
+    plan, which may be applied in another directory.
     """
 
     def __init__(
-        self, session: Session, ledger: Ledger, stack: str, operation: str, locks: Locks | None = None
+        self,
+        session: Session,
+        ledger: Ledger,
+        stack: str,
+        operation: str,
+        locks: Locks | None = None,
+        *,
+        project: str = "",
     ) -> None:
         ledger.codec.digest(None, secret=True)  # fail on an unavailable key before a host is changed
-        self._document = new_run(stack, operation)
+        origin = origin_of_run(session.settings)
+        self._document = new_run(stack, operation, **origin | ({"project": project} if project else {}))
         self.ledger, self.stack, self.run = ledger, stack, self._document.name
         self.recorder = LedgerRecorder(
             LedgerView(ledger, stack, records=True, run=self.run), ledger, self.run, session.warn, locks

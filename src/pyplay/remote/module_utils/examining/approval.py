@@ -54,6 +54,17 @@ class Approval:
                 return False
         return True
 
+    def grown_directories(self, targets):
+        """Return an entry for each directory among `targets` that is to be removed, but has gained members."""
+        for target in targets:
+            inventory = self.entries.get((target.kind, target.identity), {}).get("inventory")
+            if inventory and (target.before or {}).get("type") == "directory":
+                from pyplay.remote.module_utils.resources.contents import added_to  # noqa: PLC0415  # rarely needed
+
+                added = added_to(target.identity, inventory)
+                target.contents = {"added": added} if added else None
+        return [target.entry(None, True) for target in targets if target.contents]
+
     def is_proven_by(self, targets):
         """Whether `targets` alone show that the call will do what was planned, so that no dry run is needed.
 
@@ -136,6 +147,9 @@ def _run_if_approved(real_run, dry_run, approval):
     if not approval.permits(real_run.targets):
         dry_result = dry_run(pins, diff=True)  # the diff shows the user what a file contains now
         return dict(contradiction(dry_result[RESOURCES]), diff=dry_result.get("diff"))
+    grown = approval.grown_directories(real_run.targets)
+    if grown:
+        return contradiction(grown)
     proven = (
         (survey.exact and approval.is_proven_by(real_run.targets)) if approval.settled else (survey.exact or not pins)
     )

@@ -74,7 +74,18 @@ class SurveyedRun:
             self.survey.revise(self.targets, result)
         elif check and LACKS in result:
             self.survey.revise_for_missing(self.targets, result)
+        for target in self.targets if check and self.module.terms.get("measure") else ():
+            if target.wanted is None and target.identity + "/" in target.writes:
+                _measure(target)
         return make_entries(self.targets, result, check, self.survey.has_side_effects)
+
+
+def _measure(target):
+    """If `target` is a directory, add an inventory of what would be removed with it."""
+    if target.kind == "path" and (target.before or {}).get("type") == "directory":
+        from pyplay.remote.module_utils.resources.contents import inventory_of  # noqa: PLC0415  # rarely needed
+
+        target.contents = inventory_of(target.identity)
 
 
 def examine(run, module):

@@ -7,25 +7,45 @@ A *survey* finds the resources that a module call manages, and describes each on
 import os
 
 from pyplay.remote.module_utils.module import ModuleFailed
-from pyplay.remote.module_utils.resources import account, deb, mount, part, path, schedule, service, ssh, sysctl
+from pyplay.remote.module_utils.resources import (
+    account,
+    contents,
+    deb,
+    mount,
+    part,
+    path,
+    schedule,
+    service,
+    ssh,
+    sysctl,
+)
 from pyplay.remote.module_utils.resources.survey import Survey, UnobservableError
 from pyplay.remote.module_utils.resources.target import Target
+
+
+def _path(real, wishes):
+    target = Target.read("path", real, path.observe(real, wishes.get("content", True)))
+    if "inventory" in wishes and (target.before or {}).get("type") == "directory":
+        target.contents = {"added": contents.added_to(real, wishes["inventory"])}
+    return target
 
 
 class Observation(Survey):
     """A survey that only reads resources, and skips any that it cannot read.
 
-    The controller lists the resources as (kind, identity) pairs in `module.terms["observe"]`.
+    The controller lists the resources as (kind, identity, wishes) in `module.terms["observe"]`.
     """
 
     def targets(self):
         """Return a read-only target for each resource."""
         requested = self.module.terms["observe"]
-        observers, targets = self._observers({kind for kind, _ in requested}), []
-        for kind, identity in requested:
+        observers, targets = self._observers({kind for kind, _, _ in requested}), []
+        for kind, identity, wishes in requested:
             try:
+                if kind == "path":
+                    targets.append(_path(identity, wishes))
                 # A `#` in a package's identity means dnf's installroot, which cannot be looked up with dpkg.
-                if kind in observers and not (kind == "package" and "#" in identity):
+                elif kind in observers and not (kind == "package" and "#" in identity):
                     targets.append(Target.read(kind, identity, observers[kind](identity)))
             except (UnobservableError, ModuleFailed, OSError):
                 continue
@@ -38,7 +58,6 @@ class Observation(Survey):
             "group": account.observe_group,
             "mount": mount.observe,
             "part": part.observe,
-            "path": path.observe,
             "service": lambda identity: service.observe(self.module, identity),
             "sysctl": sysctl.observe,
             "user": account.observe_user,

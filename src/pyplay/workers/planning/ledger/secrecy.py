@@ -12,9 +12,9 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.ledger.model import IDENTITY, SELECTOR
+from pyplay.ledger.model import IDENTITY, PLAIN_TEXT, SECRET_TEXT, SELECTOR
 from pyplay.ledger.receipts import portable_arguments
-from pyplay.resources.model import DIGESTS, Resource
+from pyplay.resources.model import DIGESTS, FILE_CONTENT, Resource
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText
 from pyplay.startup.dataclass import replace
@@ -45,11 +45,14 @@ def holds_secret(value: Any, secrets: SecretTexts) -> bool:
 class Secrecy:
     """Finds the secrets in the calls of one task or loop item.
 
-    `raw_args` holds the task's arguments before rendering. `private` is the value of `no_log`.
+    `raw_args` holds the task's arguments before rendering. `private` is the value of `no_log`. `shows_diff` is false
+    for a task with `diff: false`.
     """
 
-    def __init__(self, raw_args: Mapping[str, Any], secrets: SecretTexts, *, private: bool) -> None:
-        self._raw_args, self._secrets, self._private = raw_args, secrets, private
+    def __init__(
+        self, raw_args: Mapping[str, Any], secrets: SecretTexts, *, private: bool, shows_diff: bool = True
+    ) -> None:
+        self._raw_args, self._secrets, self._private, self._shows_diff = raw_args, secrets, private, shows_diff
 
     def mark_secrets(self, call: Call, declared: Collection[str] | None, content: bytes | str | None) -> Call:
         """Return `call` with the names of its secret arguments and resource attributes filled in.
@@ -68,6 +71,14 @@ class Secrecy:
         )
         values = [text for name in secret_names if "update" not in name for text in _texts(call.args[name]) if text]
         resources = tuple(self._mark_resource(each, values, sealed=bool(sealed)) for each in call.resources)
+        if (sealed or not self._shows_diff) and any(each.changes and _has_text(each) for each in resources):
+            text = content.decode("utf-8", "replace") if isinstance(content, bytes) else ""
+            is_hidden = self._private or not self._shows_diff or holds_secret([call.args, text], self._secrets)
+            marker = SECRET_TEXT if is_hidden else PLAIN_TEXT
+            resources = tuple(
+                replace(each, secret=tuple(sorted({*each.secret, marker}))) if _has_text(each) else each
+                for each in resources
+            )
         return replace(call, secret=sealed, resources=resources)
 
     def _is_plain(self, name: str, value: Any, content: bytes | str | None, *, declares: bool) -> bool:
@@ -114,6 +125,10 @@ class Secrecy:
         """Whether the resource's name is written literally in the task."""
         name = identity.partition("#")[0]
         return any(self._is_literal(option) and self._raw_args[option] == name for option in ("path", "dest", "name"))
+
+
+def _has_text(resource: Resource) -> bool:
+    return any(not {"content", FILE_CONTENT}.isdisjoint(side or ()) for side in (resource.before, resource.after))
 
 
 def _is_literal(value: Any) -> bool:

@@ -18,7 +18,7 @@ from pyplay.ledger.machines import may_use
 from pyplay.ledger.model import ON_DESTROY, Entry, Key
 from pyplay.plan.replacements.model import CREATE_FIRST, Replacement
 from pyplay.playbook.action_table import DATA, traits_of
-from pyplay.playbook.lifecycle.rules import FLAGS, TRIGGERED_BY, Rules, Trigger
+from pyplay.playbook.lifecycle.rules import FLAGS, FORCE_DESTROY, TRIGGERED_BY, Rules, Trigger
 from pyplay.resources.model import Change, Resource
 from pyplay.startup.dataclass import replace
 from pyplay.templating.compiler.codegen import SELF
@@ -144,12 +144,16 @@ class LifecycleItem(RecordedItem):
             try:
                 self._recorded_rules[name] = flag(templar, getattr(rules, name), name, default=name == "destroy")
             except UnknownUseError:
-                self._recorded_rules[name] = name != "destroy"  # assume the value that keeps the resource
+                self._recorded_rules[name] = name not in (
+                    "destroy",
+                    FORCE_DESTROY,
+                )  # assume the value that keeps the resource
         if rules.prevent_destroy is not None:
             self._recorded_rules["place"] = str(rules.places["prevent_destroy"])
         for name in (*FLAGS, TRIGGERED_BY):
             requirement = "an apply" if name in (CREATE_FIRST, TRIGGERED_BY) and not self.replaces else ""
-            if name in rules.places and (requirement or self._ledger_view is None):
+            needs_nothing = name == FORCE_DESTROY or (name == "prevent_destroy" and self._lifts_protection())
+            if name in rules.places and not needs_nothing and (requirement or self._ledger_view is None):
                 message = f"'{name}' has no effect without {requirement or 'a ledger'}"
                 warning = Diagnostic("no-ledger", message, rules.places[name], severity=Severity.WARNING)
                 templar.notices.append(replace(warning, help="use `pyplay apply`"))

@@ -1,0 +1,39 @@
+"""The directories that a plan removes, and the check that nothing was added to them since."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playbook.lifecycle.rules import FORCE_DESTROY
+from pyplay.resources.model import Change
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.plan.model import Step
+    from pyplay.resources.model import Resource
+
+
+def is_forced(step: Step, resource: Resource) -> bool:
+    """Whether the task removes the path `resource` whatever it holds by then."""
+    return resource.id.kind == "path" and resource.after is None and bool(step.lifecycle.get(FORCE_DESTROY))
+
+
+def inventory_of(resource: Resource, planned_at: float) -> Mapping[str, Any] | None:
+    """Return what the directory `resource` held when the plan was made, or None unless the plan removes its tree.
+
+    If the plan has no inventory, whatever is newer than the time `planned_at` counts as added.
+    """
+    if resource.change is not Change.REMOVE or (resource.before or {}).get("type") != "directory":
+        return None
+    return resource.contents or ({"since": planned_at} if f"{resource.id.identity}/" in resource.writes else None)
+
+
+def added_lines(resource: Resource) -> list[str]:
+    """Return lines that name what the host has found to be new in the directory `resource`, if anything."""
+    if not (added := (resource.contents or {}).get("added")):
+        return []
+    return [
+        f"path {resource.id.identity}: its removal would also delete what is new since the plan: {', '.join(added)}",
+        f"for a cache or logs, allow that with `lifecycle: {{{FORCE_DESTROY}: true}}` on the task",
+    ]
