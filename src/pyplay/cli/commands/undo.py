@@ -16,7 +16,7 @@ from pyplay.cli.planning.removing.options import REVERT_OPTIONS
 def command(**params: Any) -> int:
     """Revert the changes of one recorded run.
 
-    RUN is the name that the apply printed, a prefix of it, or `last` for the newest run that changed something.
+    RUN is the name that the apply printed, a prefix of it, or `last` for the newest run.
     """
     from pyplay.cli.planning.removing.commands import undo  # noqa: PLC0415  # --help needs none of it
 

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
 
 _SHOWN = tuple(fate for fate in Fate if fate is not Fate.RELEASE)
 _HIDDEN = "(secret)"
+_NO_DIFF = "(no diff: the text may hold a secret)"
 _OTHER_KEY = (
     "Some resources are kept because they were recorded with another key. Use that key (PYPLAY_KEY) to revert them.",
     "If it is lost, apply again; pyplay can then remove what it created, but not restore previous contents.",
@@ -24,12 +25,22 @@ _OTHER_KEY = (
 )
 
 
-def orphans_document(orphans: Orphans, hide: Callable[[Any], Any]) -> dict[str, Any]:
-    """Return the document of `orphans`. Machines with the same removals form one group. `hide` masks secrets."""
+def orphans_document(
+    orphans: Orphans, hide: Callable[[Any], Any], diff_text: Callable[..., str] | None = None
+) -> dict[str, Any]:
+    """Return the document of `orphans`. Machines with the same removals form one group. `hide` masks secrets.
+
+    `diff_text` turns a result's `diff` into a unified diff. It is needed only if the removals have diffs.
+    """
     shown = [removal for removal in orphans.removals if _is_shown(removal)]
     by_scope: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
     for removal in shown:
-        by_scope[removal.key.scope].append(removal_document(removal, hide))
+        entry = removal_document(removal, hide)
+        if removal.diff and diff_text:
+            # The lines around a part of a file may be another task's secret.
+            context = {} if removal.key.kind == "path" else {"context": 0}
+            entry["diff"] = diff_text(hide(dict(removal.diff)), **context) if removal.entry.may_show_text else _NO_DIFF
+        by_scope[removal.key.scope].append(entry)
     groups: dict[str, dict[str, Any]] = {}
     for scope, entries in by_scope.items():
         groups.setdefault(json.dumps(entries), {"hosts": [], "removals": entries})["hosts"].append(hide(scope))

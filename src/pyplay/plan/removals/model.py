@@ -65,6 +65,8 @@ class Removal:
         sealed: Whether the resource is kept because reverting it needs values that are encrypted with another key.
         before: The recorded lifecycle actions that run before the removal.
         after: The recorded lifecycle actions that run after the removal.
+        diff: With `--diff`, how the text of its file changes, in the format of a result's `diff`.
+        contents: For a directory that goes with its data, what it held when the removal was shown.
     """
 
     entry: Entry
@@ -81,6 +83,8 @@ class Removal:
     sealed: bool = False
     before: tuple[Mapping[str, Any], ...] = ()
     after: tuple[Mapping[str, Any], ...] = ()
+    diff: Mapping[str, Any] | None = None
+    contents: Mapping[str, Any] | None = None
 
     @property
     def key(self) -> Key:
@@ -145,6 +149,8 @@ class Outcome:
         edited: `(path, digest before, digest after)` if a file was edited, and otherwise empty.
         complaints: The errors of the destroy actions that failed.
         halts: Whether the last of these errors stops all further work on the host.
+        diff: See `Removal`.
+        contents: See `Removal`.
     """
 
     status: Status
@@ -153,3 +159,5 @@ class Outcome:
     edited: tuple[str, ...] = ()
     complaints: tuple[str, ...] = ()
     halts: bool = False
+    diff: Mapping[str, Any] | None = None
+    contents: Mapping[str, Any] | None = None

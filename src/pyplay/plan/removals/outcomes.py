@@ -29,7 +29,7 @@ def apply_probe(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]
     `entries` are the entries that remain on the same machine.
     """
     if outcome.status is Status.DONE:
-        return replace(removal, reason=outcome.reason)
+        return replace(removal, reason=outcome.reason, diff=outcome.diff, contents=outcome.contents)
     if outcome.status is Status.GONE:
         reason = "it is already gone" if removal.fate is Fate.REMOVE else "there is nothing to restore"
         return replace(removal, fate=Fate.FORGET, reason=reason, gone=True)

@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING, Any
 from pyplay.cli.planning import flow
 from pyplay.cli.planning.ledger.opening import check_stack, locks_of, open_ledger, project_of, stack_of
 from pyplay.cli.planning.ledger.recovery import recover
+from pyplay.cli.planning.removing.choosing import check_can_be_undone, check_own_run, find_run
 from pyplay.cli.planning.removing.ordering import edges_of
 from pyplay.cli.planning.removing.remover import FAILED, Remover
 from pyplay.cli.running.session import Session
-from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.engine.planning.owed import read_owed, write_owed
 from pyplay.graph.reverse import in_reverse
@@ -24,13 +24,13 @@ from pyplay.ledger.documents import MOVES, RUN
 from pyplay.ledger.locks import scope_lock
 from pyplay.ledger.model import CONTROLLER
 from pyplay.ledger.moves import Move, apply_moves, move_change
-from pyplay.ledger.projects import other_projects
 from pyplay.plan.removals.actions import with_actions
 from pyplay.plan.removals.document import orphans_document
 from pyplay.plan.removals.fates import PlannedResources, decide
 from pyplay.plan.removals.model import Fate, Orphans, Removal
 from pyplay.plan.removals.protection import RULE, check_removals, refuse
 from pyplay.plan.removals.runs import RunUndo
+from pyplay.report.diffs import diff_text
 from pyplay.report.masking import mask_value
 from pyplay.report.names import ReporterChoice
 from pyplay.report.removals_text import totals_text, write_removals
@@ -41,9 +41,7 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Claim, Document, Entry, Key
-
-_REVERTING_OPERATIONS = ("prune", "destroy", "undo")
+    from pyplay.ledger.model import Claim, Entry, Key
 
 
 def destroy(params: Mapping[str, Any]) -> int:
@@ -77,7 +75,9 @@ def destroy(params: Mapping[str, Any]) -> int:
                 removals += map(_explain_absent_resource, in_reverse(decided, edges) if edges else decided)
                 errors += check_removals(decided, entries, "destroy")
             refuse(errors)
-            code = _confirm_and_remove(remover, remover.probe(remover.spare_shared(removals)), stack, "destroy")
+            code = _confirm_and_remove(
+                remover, remover.probe(remover.spare_shared(removals), diff=params["diff"]), stack, "destroy"
+            )
             if not code and not params["check"]:
                 hosts = {removal.claim.host for removal in removals} & read_owed(ledger, stack).keys()
                 write_owed(ledger, stack, {host: {} for host in hosts})
@@ -98,13 +98,14 @@ def _explain_absent_resource(removal: Removal) -> Removal:
 def undo(params: Mapping[str, Any]) -> int:
     """Undo the changes of one run, and return the exit code. Raises AuthorError."""
     with _open_session(params) as (session, ledger):
-        run = _find_run(ledger, params["run"])
+        run = find_run(ledger, params["run"])
         moves = [Move(*move) for later in ledger.documents(MOVES) if later.name > run.name for move in later.body]
         stack = apply_moves(run.body["stack"], "stack", moves)
+        if params["run"] == "last":
+            check_own_run(session, ledger, run, stack)
+        check_can_be_undone(ledger, run, is_last=params["run"] == "last")
         _recover(session, ledger, stack)
         changes = RunUndo(run.name, (move_change(record, moves) for record in ledger.changes(run.name)))
-        if params["run"] == "last" and session.settings.ledger_url:
-            _check_own_run(ledger, stack, project_of(session))
         remover = Remover(session, ledger, changes.entry_after_undo)
         with _lock_scopes(remover, changes.scopes, stack, "undo") as covered:
             removals, errors = list[Removal](), list["Diagnostic"]()
@@ -125,48 +126,9 @@ def undo(params: Mapping[str, Any]) -> int:
                 replace(removal, fate=Fate.KEEP)
                 if removal.fate is Fate.FORGET and (removal.former or not removal.gone)
                 else removal
-                for removal in remover.probe(remover.spare_shared(removals))
+                for removal in remover.probe(remover.spare_shared(removals), diff=params["diff"])
             ]
             return _confirm_and_remove(remover, probed, stack, "undo")
-
-
-def _check_own_run(ledger: Ledger, stack: str, project: str) -> None:
-    """Raise OptionsError if `stack` belongs to another project that shares the ledger.
-
-    This keeps `undo last` from reverting another project's run.
-    """
-    if others := other_projects(ledger, stack, project):
-        message = f"the last run belongs to another project, {others[-1]}"
-        raise OptionsError.of("other-project", message, help="give the run's name; `pyplay ledger runs` lists them")
-
-
-def _find_run(ledger: Ledger, name: str) -> Document:
-    """Return the record of the run that `name` selects.
-
-    Raises OptionsError if there is no such run or it cannot be undone.
-    """
-    runs = ledger.documents(RUN)
-    applies = [
-        run for run in runs if run.body["operation"] not in _REVERTING_OPERATIONS and run.body.get("changed", True)
-    ]
-    matching = applies[-1:] if name == "last" else [run for run in runs if run.name.startswith(name)]
-    if len(matching) != 1:
-        newest = ", ".join(run.name for run in reversed((matching or applies)[-5:]))
-        hint = (
-            f"the most recent runs are {newest}"
-            if newest
-            else "only `pyplay apply` records runs by default; check --workspace"
-        )
-        raise OptionsError.of(
-            "unknown-run", f"the ledger has {'several runs' if matching else 'no run'} '{name}'", help=hint
-        )
-    if (operation := matching[0].body["operation"]) in _REVERTING_OPERATIONS:
-        message = f"the {operation} of run {matching[0].name} cannot be undone"
-        raise OptionsError.of("unknown-run", message, help="apply a playbook that declares those resources")
-    if matching[0].body.get("replaced"):
-        message = f"run {matching[0].name} cannot be undone: the resources that it replaced are gone"
-        raise OptionsError.of("unknown-run", message, help="apply the previous version of the playbook")
-    return matching[0]
 
 
 @contextmanager
@@ -208,7 +170,7 @@ def _lock_scopes(remover: Remover, scopes: Iterable[str], stack: str, operation:
 def _confirm_and_remove(remover: Remover, removals: Sequence[Removal], stack: str, operation: str) -> int:
     session, removals = remover.session, with_actions(removals, undoing=operation == "undo")
     orphans = Orphans(removals=tuple(removals), prunes=True, notes=remover.notes())
-    document = orphans_document(orphans, partial(mask_value, mask=session.secrets.mask))
+    document = orphans_document(orphans, partial(mask_value, mask=session.secrets.mask), partial(diff_text, safe=str))
     write_removals(session.screen.output, document)
     session.screen.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
     is_incomplete = any(removal.sealed for removal in removals)

@@ -16,6 +16,7 @@ PRUNE = (
 _CONFIRMATION_OPTIONS = (
     o.option("--auto-approve", is_flag=True, help="Do not ask for confirmation."),
     o.option("-C", "--check", is_flag=True, help="Show what would be done, and change nothing."),
+    o.option("-D", "--diff", is_flag=True, help="Show how files change."),
     _WITH_DATA,
 )
 REVERT_OPTIONS = (

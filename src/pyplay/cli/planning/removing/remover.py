@@ -14,6 +14,7 @@ from pyplay.inventory.patterns import select_names
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import MACHINE, new_run, update
 from pyplay.ledger.errors import StaleError
+from pyplay.ledger.location import origin_of_run
 from pyplay.ledger.locks import now
 from pyplay.ledger.machines import aliases
 from pyplay.plan.model import CONTROLLER, Plan
@@ -121,7 +122,7 @@ class Remover:
             return replace(removal, fate=Fate.KEEP, reason=reason, sealed=True)
         return removal
 
-    def probe(self, removals: Sequence[Removal]) -> tuple[Removal, ...]:
+    def probe(self, removals: Sequence[Removal], *, diff: bool = False) -> tuple[Removal, ...]:
         """Return `removals` updated with the outcomes that their hosts predict. Nothing is changed."""
         outcomes: dict[Key, Outcome] = {}
         removals = list(map(self._keep_if_undecryptable, removals))
@@ -131,7 +132,7 @@ class Remover:
             outcomes.update(dict.fromkeys((removal.key for removal in requested), missing))
             outcomes.update(zip((removal.key for removal in requested), answers, strict=False))
 
-        self._visit(removals, on_outcomes, check=True)
+        self._visit(removals, on_outcomes, check=True, diff=diff)
         users_by_key = {
             removal.key: users_named(removal, outcomes[removal.key]) for removal in removals if removal.changes
         }
@@ -153,6 +154,7 @@ class Remover:
         on_outcomes: Callable[[Sequence[Removal], Sequence[Outcome]], None],
         *,
         check: bool,
+        diff: bool = False,
     ) -> None:
         """Run the module calls of `removals` on their machines. If `check` is true, they run in check mode.
 
@@ -173,7 +175,7 @@ class Remover:
                 [Outcome(Status.FAILED, answer.reason)] if isinstance(answer, VisitFailure) else answer,
             )
 
-        visits = {name: RemovalVisit(self.ledger, group, check=check) for name, group in requested.items()}
+        visits = {name: RemovalVisit(self.ledger, group, check=check, diff=diff) for name, group in requested.items()}
         records: dict[str, Any] = {name: self.ledger.document(MACHINE, name).body or {} for name in visits}
         connection_vars = {name: body.get("words", {}) for name, body in records.items()}
         visit_hosts(self.session, visits, connection_vars=connection_vars, on_answer=on_answer)
@@ -198,7 +200,10 @@ class Remover:
         by_machine = group_removals(
             (removal for removal in removals if removal.machine not in failing), lambda removal: removal.machine
         )
-        run, self._code = new_run(stack, operation), max(self._code, FAILED if failing else 0)
+        run, self._code = (
+            new_run(stack, operation, **origin_of_run(self.session.settings)),
+            max(self._code, FAILED if failing else 0),
+        )
         for group in by_machine.values():
             if not any(removal.changes for removal in group):
                 self.record(group)

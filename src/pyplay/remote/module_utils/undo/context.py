@@ -9,6 +9,7 @@ import os
 import stat
 
 from pyplay.remote.module_utils import files, trees
+from pyplay.remote.module_utils.undo import diffs
 from pyplay.remote.module_utils.undo.packing import pack, unpack
 
 DONE, GONE = "done", "gone"
@@ -41,6 +42,12 @@ class UndoContext:
         self.gone = set(state.get("gone", ()))
         self.texts = {name: unpack(text) for name, text in state.get("texts", {}).items()}
         self.edited = None  # if the last removal edited a file: [path, digest before, digest after]
+        self.shows_diff, self.diff = False, None  # whether the current removal reports its `diff`
+
+    def show(self, before, after):
+        """Report how the current removal changes a text, if that is wanted."""
+        if self.shows_diff:
+            self.diff = diffs.diff_of(before, after)
 
     def state(self):
         """Return the `state` to pass to the next call on this host."""
@@ -98,6 +105,15 @@ class OpenPath:
         """Return the digest of the file's content."""
         data = self.context.texts.get(self.path)
         return files.checksum(self.handle.name) if data is None else files.digest_of(data)
+
+    def show(self, after):
+        """Report that the file gets the content `after`, if that is wanted."""
+        if self.context.shows_diff:
+            is_file = self.file_stat is not None and stat.S_ISREG(self.file_stat.st_mode)
+            before = self.context.texts.get(self.path, None if is_file else b"")
+            if before is None and self.file_stat.st_size <= diffs.MAX_BYTES:
+                before = files.read_bytes(self.handle.name)
+            self.context.show(before, after)
 
     def members(self):
         """Return the names in the directory."""

@@ -51,6 +51,7 @@ def undo(context, item):
             _UNDO_LIVE_STATE[item["kind"]](context, item, selector) if item["kind"] in _UNDO_LIVE_STATE else False
         )
         if new != old and context.check:
+            context.show(old, new)
             context.texts[name] = new
         elif new != old:
             files.replace_content(name, new, original=original)
@@ -62,6 +63,7 @@ def _undo_in_crontab(context, item, user):
     old = context.texts[user] if user in context.texts else crontab.read(context.module, user) or b""
     new = encode(former_text(decode(old), item))
     if new != old and context.check:
+        context.show(old, new)
         context.texts[user] = new
     elif new != old:
         crontab.write(context.module, user, new)

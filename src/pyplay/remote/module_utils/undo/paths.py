@@ -7,6 +7,7 @@ import os
 import stat
 
 from pyplay.remote.module_utils import files, modes
+from pyplay.remote.module_utils.resources.contents import added_to, inventory_of
 from pyplay.remote.module_utils.resources.real_paths import type_of
 from pyplay.remote.module_utils.undo import units
 from pyplay.remote.module_utils.undo.context import CHANGED, DONE, GONE, LeftInPlace, OpenPath
@@ -18,6 +19,7 @@ _ATTRIBUTES = ("owner", "group", "mode")
 def undo(context, item):
     """Remove or restore the path that `item` describes, and return DONE or GONE.
 
+    In check mode, a directory that goes with its data returns its inventory instead of DONE.
     Raises LeftInPlace, OSError or ModuleFailed.
     """
     applied, former, undo_data = item["applied"], item["former"], item["kept"]
@@ -69,17 +71,23 @@ def _remove(target, item):
     objection = units.needed_by_service(item, [target.path])
     if objection:
         raise objection
+    lost = None
     if item.get("with_data") and stat.S_ISDIR(target.file_stat.st_mode):
         if _observe(target)["owner"] != item["applied"].get("owner"):
             raise LeftInPlace("its owner has changed")
+        added = added_to(target.path, item["inventory"]) if item.get("inventory") else []
+        if added:
+            raise LeftInPlace("it has gained files: " + ", ".join(added))
+        lost = inventory_of(target.path) if target.context.check else None
         target.clear()
     # In check mode, a file system that a real run would have unmounted still hides the directory, so skip the checks.
     if "mount " + target.path not in target.context.gone:
         if os.path.ismount(target.path):
             raise LeftInPlace("a file system is mounted on it")
         _check_is_as_applied(target, item)
+    target.show(b"")
     target.remove()
-    return DONE
+    return DONE if lost is None else lost
 
 
 def _replace(target, item):
@@ -97,6 +105,7 @@ def _replace(target, item):
     elif item["applied"] is not None or target.parent is None:
         raise LeftInPlace(CHANGED)
     if target.context.check:
+        target.show(data or b"")
         target.context.texts[target.path] = data or b""
     else:
         _write(target, former, data)

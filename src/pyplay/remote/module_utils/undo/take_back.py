@@ -10,6 +10,8 @@ The argument `items` lists the resources. Each item has these keys:
 - `creator`: if set, a path is removed only if it belongs to this user, who reported that pyplay created it.
 - `implied`: whether the resource was a side effect of another one, such as a package's dependency.
 - `with_data`: whether the user also allows deleting data that pyplay did not write.
+- `inventory`: what a directory held when its removal was shown. Nothing may have been added since.
+- `diff`: whether check mode reports how the text of the file changes.
 - `neighbours`: the resources that must stay intact. These are services, or other parts of the same file. Many
   items have the same ones, so they arrive as a position in the argument `neighbours`.
 
@@ -35,6 +37,7 @@ OPTIONS = {
 }
 
 _KINDS = dict(dict.fromkeys(parts.SELECTS, parts), path=paths, checkout=checkouts, group=groups)
+_MAX_SHOWN = 8000000  # characters of diffs in one answer
 _UNITS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/system/")
 
 
@@ -67,6 +70,8 @@ def _to_answer(outcome):
         return {"status": "left", "reason": str(outcome), "needed_by": outcome.needed_by}
     if isinstance(outcome, Exception):
         return {"status": "failed", "reason": getattr(outcome, "strerror", None) or str(outcome)}
+    if isinstance(outcome, dict):
+        return {"status": DONE, "contents": outcome}
     return {"status": outcome} if outcome in (DONE, GONE) else {"status": DONE, "reason": outcome}
 
 
@@ -75,10 +80,13 @@ def run(module):
     context, items, answers = UndoContext(module, module.args["state"] or {}), module.args["items"], []
     shared = dict(enumerate(module.args["neighbours"] or ()))
     items = [dict(item, neighbours=shared.get(item.get("neighbours"), ())) for item in items]
+    shown = 0
     for batch in _batches(items):
-        context.edited = None
+        context.edited = context.diff = None
+        context.shows_diff = context.check and batch[0].get("diff") and shown < _MAX_SHOWN
         outcomes = _undo_batch(context, batch)
-        answers += [dict(_to_answer(outcome), edited=context.edited) for outcome in outcomes]
+        answers += [dict(_to_answer(outcome), edited=context.edited, diff=context.diff) for outcome in outcomes]
+        shown += len(str(context.diff))
         if not context.check and any(isinstance(outcome, Exception) for outcome in outcomes):
             break
     done = [item["id"] for item, answer in zip(items, answers) if answer["status"] == DONE]

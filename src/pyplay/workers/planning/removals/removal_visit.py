@@ -22,6 +22,7 @@ from pyplay.ledger.drift import groups_of
 from pyplay.ledger.machines import may_use
 from pyplay.ledger.undo_texts import with_texts
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
+from pyplay.resources.contents import describe_contents, validate_contents
 from pyplay.resources.kept import merge_undo_data
 from pyplay.resources.undo import PARTS
 from pyplay.source.shapes import is_list, is_map
@@ -49,12 +50,13 @@ _OTHER_MACHINE = (
 
 
 class RemovalVisit:
-    """Carries out `removals`. If `check` is set, it only predicts their outcomes.
+    """Carries out `removals`. If `check` is set, it only predicts their outcomes, with their `diff` if wanted.
 
     A removal is sent only to the machine that has reported its resource.
     """
 
-    def __init__(self, ledger: Ledger, removals: Sequence[Removal], *, check: bool) -> None:
+    def __init__(self, ledger: Ledger, removals: Sequence[Removal], *, check: bool, diff: bool = False) -> None:
+        self._diff = diff
         self._ledger, self._removals, self._check = ledger, removals, check
         self._leaving = {each.key.id for each in removals}
         self._users: list[Removal] = []  # if `check` is set, the user removals simulated so far
@@ -142,7 +144,7 @@ class RemovalVisit:
                     removals, items, size = [], [], 0
                 removals.append(removal)
                 if direct:
-                    items.append(_item(removal, self._undo_data(removal)))
+                    items.append(_item(removal, self._undo_data(removal)) | {"diff": self._diff})
                     size += len(json.dumps({**items[-1], "neighbours": None}))
                 if not direct or removal.after or size > _MAX_CALL_BYTES:
                     yield removals, items
@@ -284,6 +286,7 @@ def _item(removal: Removal, kept: Mapping[str, Any]) -> dict[str, Any]:
         "module": bare_name(removal.claim.module),
         "implied": all(claim.implied for claim in removal.claims),
         "with_data": removal.with_data and (is_home or entry.key.kind == "package"),
+        "inventory": removal.contents,
         "applied": applied,
         "former": former,
         "kept": kept,
@@ -298,8 +301,16 @@ def outcome_of(answer: Any) -> Outcome:
         return Outcome(Status.FAILED, "the host's answer is not valid")
     edited = _texts(answer.get("edited"))
     reason = str(answer.get("reason") or "")[:MAX_REASON_LENGTH]
+    contents = validate_contents(answer.get("contents"))
+    if contents := contents if contents and "files" in contents else None:
+        reason = f"{describe_contents(contents)}; cannot be undone"
     return Outcome(
-        Status(answer["status"]), reason, _texts(answer.get("needed_by")), edited if len(edited) == 3 else ()
+        Status(answer["status"]),
+        reason,
+        _texts(answer.get("needed_by")),
+        edited if len(edited) == 3 else (),
+        diff=diff if is_map(diff := answer.get("diff")) else None,
+        contents=contents,
     )
 
 
