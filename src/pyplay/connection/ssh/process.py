@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import signal
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 import asyncssh
@@ -119,8 +120,9 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
     def close(self) -> None:
         """Close the channel, and send SIGHUP to a program that still runs, as a closing terminal does."""
         if self._channel is not None:
-            if not self._ended.is_set() and not self._channel.is_closing():
-                self._channel.send_signal("HUP")
+            if not self._ended.is_set():
+                with suppress(OSError):  # the channel is closed already
+                    self._channel.send_signal("HUP")
             self._channel.close()
         self._out.end()
         self._error.end()
