@@ -40,6 +40,7 @@ _BOOKKEEPING = re.compile(
 """Matches the keys of a result that say how the task ran, and not what it found."""
 
 _IDENTIFYING_KEYS = ("path", "mount")  # of the members of a list, such as the files that `find` returns
+_MAX_PATH = 200
 _MAX_DIFFERENCES, _MAX_SHOWN, _WIDTH = 50, 4, 120  # kept per read, lines in a message, characters per value
 
 
@@ -61,6 +62,7 @@ class ChangedRead(NamedTuple):
         variable: The variable that holds the result, such as `r.results[1]`.
         differences: The first few values that differ.
         is_command: Whether the task is a command that the plan ran.
+        is_builtin: Whether its module is built in, so that its volatile values are known.
         is_hidden: Whether messages must not show its values.
         only_reads: False for a task that manages a resource and found nothing to change. Its planned result comes from
             check mode, so it may differ in ways that mean nothing.
@@ -71,6 +73,7 @@ class ChangedRead(NamedTuple):
     variable: str
     differences: tuple[Difference, ...]
     is_command: bool
+    is_builtin: bool
     is_hidden: bool
     only_reads: bool
 
@@ -121,7 +124,7 @@ def _identity(member: Any) -> str:
 def differences_of(planned: Any, stored: Any, fresh: Any, mask: Callable[[str], str]) -> tuple[Difference, ...]:
     """Return how a result or a fact differs from the plan. `stored` is `fresh` with its volatile values pinned."""
     return tuple(
-        Difference(path, *_shown(old, new, mask), is_volatile)
+        Difference(path[:_MAX_PATH], *_shown(old, new, mask), is_volatile)
         for is_volatile, sides in ((False, (planned, stored)), (True, (stored, fresh)))
         for path, old, new in islice(_differing(*sides, ""), _MAX_DIFFERENCES)
     )

@@ -65,6 +65,19 @@ variable:
     - {copy: {dest: "{{ d }}/later", content: x}}
   edits: {word: two}
   says: [stopped at 'Keep', the value of word differs, 'r.content was "one"']
+record:
+  tasks:
+    - {name: Look, stat: {path: "{{ d }}/db"}, register: db}
+    - {set_fact: {status: "{{ db.stat }}"}}
+    - {name: Init, copy: {dest: "{{ d }}/new", content: x}, when: not status.exists}
+  edits: {db: data}
+  says: [stopped at 'Init', "read by 'Look': db.stat.exists was false"]
+included_items:
+  tasks:
+    - {stat: {path: "{{ d }}/{{ item }}"}, loop: [a], register: s}
+    - {include_tasks: inner.yml, loop: "{{ s.results }}"}
+  edits: {a: data}
+  says: ["item 1: the item differs"]
 delegate:
   before: {primary: appears}
   tasks:
@@ -140,7 +153,7 @@ irrelevant:
   tasks:
     - {stat: {path: "{{ d }}/db"}, register: db}
     - {debug: {var: db}, when: db.stat.size > 5}
-    - {set_fact: {exists: "{{ db.stat.exists }}"}}
+    - {set_fact: {exists: "{{ db.stat.exists }}", whole: "{{ db.stat }}"}}
     - {copy: {dest: "{{ d }}/new", content: x}, when: exists}
   edits: {db: much larger}
   after: {new: x}

@@ -8,6 +8,7 @@ others. What the plan left undecided is not compared.
 from __future__ import annotations
 
 from enum import Enum
+from functools import cached_property
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias, TypeVar
 
@@ -18,6 +19,7 @@ from pyplay.plan.rereads import both_values, flipped, relevant, source_of
 from pyplay.plan.snapshot.occasions import Rehearsal, UnrecordedQuestion
 from pyplay.plan.values import differences, is_known, to_stored
 from pyplay.playbook.action_table import traits_of
+from pyplay.source.shapes import is_list, is_map
 from pyplay.templating.syntax import is_template
 from pyplay.templating.views import VIEW, View, viewing
 from pyplay.variables.versions import Versions
@@ -30,7 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping, Sequence
 
     from pyplay.plan.approvals import Approvals
-    from pyplay.plan.rereads import ReadTrail
+    from pyplay.plan.rereads import ChangedRead, ReadTrail
     from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
     from pyplay.workers.task.module_defaults import ModuleNames
@@ -212,24 +214,40 @@ class Rederivation:
             yield f"its delegate {both_values(old.delegate, new.delegate, mask) if mask else _DIFFERS}"
         if not (old.args and new.args):
             return
-        if self._traits.statement and self._follows_a_read() and to_stored(old.variables) != to_stored(new.variables):
+        if self._traits.statement and self._is_other_item(to_stored(old.variables), to_stored(new.variables)):
             yield f"the item {_DIFFERS}"
         planned, now = to_stored(old.args), to_stored(new.args)
         for name in differences(planned, now):
-            if self._was_known(position, name):
-                line = difference_line(name, planned.get(name), now.get(name), mask)
-                yield f"the value of {name} {_DIFFERS}" if self._sets_facts else line
+            if self._sets_facts and self._is_reviewed_variable(name, planned.get(name)):
+                yield f"the value of {name} {_DIFFERS}"
+            elif not self._sets_facts and self._is_reviewed_argument(position, name):
+                yield difference_line(name, planned.get(name), now.get(name), mask)
 
-    def _follows_a_read(self) -> bool:
-        return any(read.only_reads for read in self._trail.reads(volatile=False))
+    @cached_property
+    def _true_reads(self) -> list[ChangedRead]:
+        """The changed reads behind the task, without volatile values and the results of tasks that manage something."""
+        return [read for read in self._trail.reads(volatile=False) if read.only_reads]
 
-    def _was_known(self, position: int, name: str) -> bool:
-        """Whether the plan knew the argument `name` of the item at `position`."""
-        if self._sets_facts:
-            is_known_name = not is_template(name) and self._approvals.knew_variable(self._task.address, name)
-            return is_known_name and self._follows_a_read()
+    def _is_other_item(self, planned: Mapping[str, Any], now: Mapping[str, Any]) -> bool:
+        """Whether an include's item differs. A third party's record is not compared: part of it may always change."""
+        is_record = _holds_record(planned.get(planned.get("ansible_loop_var", "")))
+        return planned != now and any(read.is_builtin or not is_record for read in self._true_reads)
+
+    def _is_reviewed_variable(self, name: str, planned: Any) -> bool:
+        """Whether a `set_fact` must give `name` its planned value.
+
+        A whole record, such as a file's status, need not stay the same. Its parts are compared where they are used.
+        """
+        is_known_value = not is_template(name) and self._approvals.knew_variable(self._task.address, name)
+        return is_known_value and bool(self._true_reads) and not _holds_record(planned)
+
+    def _is_reviewed_argument(self, position: int, name: str) -> bool:
         steps = self._approvals.own_steps(self._host, self._task.address, position)
         return all(step.arguments is not None and is_known(step.arguments.get(name)) for step in steps)
+
+
+def _holds_record(value: Any) -> bool:
+    return is_map(value) or (is_list(value) and any(map(_holds_record, value)))
 
 
 def difference_line(name: str, planned: Any, now: Any, mask: Mask | None) -> str:

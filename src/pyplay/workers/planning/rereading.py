@@ -62,11 +62,12 @@ def reread_of(
     task: Task, host: str, step: Step, fresh: dict[str, Any], *, private: bool, mask: Callable[[str], str]
 ) -> Reread | None:
     """Compare the result `fresh` with the one in the planned `step`. Return None if there is no difference."""
+    traits = traits_of(task.resolved_action)
     if step.answer is not None:
         planned = completed(step.answer, fresh) | {"failed": step.verdict is Verdict.FAILURE}
         if task.changed_when:
             planned["changed"] = fresh["changed"]
-        stored = pinned(planned, fresh)
+        stored = pinned(planned, fresh) if traits.name else fresh
     elif step.result is not None:
         common = completed({key: value for key, value in step.result.items() if key in fresh}, fresh)
         planned, stored = fresh | common | {key: fresh[key] for key in ("changed", "failed")}, fresh
@@ -79,7 +80,8 @@ def reread_of(
         host=str.__str__(host),
         variable="",
         differences=(),
-        is_command=step.answer is not None and traits_of(task.resolved_action).text == "command",
+        is_command=step.answer is not None and traits.text == "command",
+        is_builtin=bool(traits.name),
         is_hidden=private or task.diff is False,
         only_reads=step.answer is not None,
     )

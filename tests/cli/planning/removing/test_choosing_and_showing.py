@@ -9,7 +9,11 @@ from typing import Any
 
 import pytest
 
+from pyplay.plan.removals.model import Outcome, Status
+from pyplay.remote.module_utils.module import call
+from pyplay.remote.module_utils.undo import take_back
 from pyplay.source.vault import VaultSecret, encrypt
+from pyplay.workers.planning.removals.removal_visit import outcome_of
 
 
 def write(pyplay: Any, name: str, *tasks: Any, **keywords: Any) -> None:
@@ -106,3 +110,21 @@ def test_a_ledger_that_does_not_answer_fails_the_removal(pyplay: Any) -> None:
         done = pyplay("site.yml")
     assert "did not answer within 5 s" in done.out + done.err
     assert (pyplay.root / "data").exists()
+
+
+def test_a_home_shows_its_size_and_must_not_gain_files(tmp_path: Any) -> None:
+    (home := tmp_path.resolve() / "home").mkdir()
+    (home / "mail").write_text("12345")
+    applied = {"type": "directory", "owner": home.owner()}
+    item = {"kind": "path", "id": str(home), "applied": applied, "former": None, "kept": {}, "with_data": True}
+
+    def outcome(inventory: Any, *, check: bool = False) -> Outcome:
+        args = {"items": [item | {"inventory": inventory}], "_ansible_check_mode": check}
+        return outcome_of(call(take_back.run, take_back.OPTIONS, args)["answers"][0])
+
+    shown = outcome(None, check=True)
+    assert shown.reason == "a directory with 1 file (5 bytes); cannot be undone"
+    (home / "new").touch()
+    assert outcome(shown.contents) == Outcome(Status.LEFT, "it has gained files: new")
+    (home / "new").unlink()
+    assert (outcome(shown.contents).status, home.exists()) == (Status.DONE, False)
