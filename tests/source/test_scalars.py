@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+import yaml
 
 from pyplay.source import scalars
-from pyplay.startup.yaml_library import yaml
 
 
 @pytest.mark.parametrize("word", list(scalars.COMMON))

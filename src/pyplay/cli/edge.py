@@ -20,6 +20,8 @@ import sys
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+import click
+
 from pyplay.cli.names import (
     COMMANDS,
     INTERRUPTED,
@@ -32,7 +34,6 @@ from pyplay.cli.names import (
 from pyplay.cli.streams import silence
 from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError, PyplayError, TemplateError, WorkerError
 from pyplay.diagnostics.memory import free_memory, is_out_of_memory
-from pyplay.startup.click_library import click
 
 if TYPE_CHECKING:
     from collections.abc import Callable

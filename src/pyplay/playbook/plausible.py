@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from typing import Any
 
+import yaml
+
 from pyplay.playbook import builtin, keywords
 from pyplay.playbook.action_table import traits_of
-from pyplay.startup.yaml_library import yaml
 
 _TASK_LIST_KEYS = frozenset({"tasks", "pre_tasks", "post_tasks", "handlers", "block", "rescue", "always"})
 _BLOCK_KEYS = frozenset({"block", "rescue", "always"})

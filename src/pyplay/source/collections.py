@@ -112,11 +112,11 @@ class Collection:
         path = os.path.join(self.path, "meta", "runtime.yml")
         if not outside.is_file(path):
             return {}
-        from pyplay.startup.yaml_library import yaml  # noqa: PLC0415  # workers rarely need it
+        import yaml  # noqa: PLC0415  # workers rarely need it
 
         text = to_utf8(outside.read_bytes(path)).decode(errors="replace")
         try:
-            data: Any = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # safe
+            data: Any = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # noqa: S506  # both are safe
         except yaml.YAMLError as error:
             raise PlaybookError.of(
                 "bad-collection", f"the collection {self.name} cannot be used: {error}", Origin(path)

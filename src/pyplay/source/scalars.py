@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pyplay.startup.yaml_library import yaml
+import yaml
 
 _TABLE: dict[str, list[tuple[str, Any]]] = yaml.SafeLoader.yaml_implicit_resolvers
 _PREFIX = "tag:yaml.org,2002:"

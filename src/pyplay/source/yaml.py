@@ -11,6 +11,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+import yaml
+
 from pyplay.diagnostics.deprecated import YAML_TAGS, deprecated
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.memory import note_input
@@ -23,7 +25,6 @@ from pyplay.source.text import SourceList, SourceMap, TemplateKey, Trusted, Vaul
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain, as_secret, is_vault_text, vault_text_of
 from pyplay.source.yaml_size import AliasMeter, check_value_count
 from pyplay.startup.late_modules import late_modules
-from pyplay.startup.yaml_library import yaml
 
 with late_modules("pyplay.source.yaml_errors"):
     from pyplay.source import yaml_errors

@@ -11,11 +11,12 @@ import re
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
+import yaml
+
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.source.yaml_fixes import Edit, Typo, find_edit, requote
 from pyplay.startup.dataclass import replace
 from pyplay.startup.patterns import late_pattern
-from pyplay.startup.yaml_library import yaml
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

@@ -13,7 +13,7 @@ import re
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.startup.yaml_library import yaml
+import yaml
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import click
+import yaml
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
@@ -32,7 +33,6 @@ from pyplay.content.signatures import SignatureOptions, verify_signatures
 from pyplay.content.skeleton import new_collection, new_role
 from pyplay.diagnostics.render import escape
 from pyplay.startup.dataclass import replace
-from pyplay.startup.yaml_library import yaml
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -1,5 +1,0 @@
-"""click, for the command line."""
-
-import click
-
-__all__ = ["click"]

@@ -1,5 +1,0 @@
-"""PyYAML, for the code that parses."""
-
-import yaml
-
-__all__ = ["yaml"]
