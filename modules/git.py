@@ -11,13 +11,13 @@ import shlex
 import shutil
 import tempfile
 
-from pyplay.remote.module_utils import files, pinning
+from pyplay.remote.module_utils import files, git_revisions, pinning
 
 OPTIONS = {
     "options": {
         "repo": {"type": "str", "required": True, "aliases": ["name"], "doc": "Address of the repository."},
         "dest": {"type": "path", "doc": "The checkout's directory; not needed if clone is false."},
-        "version": {"type": "str", "default": "HEAD", "doc": "Branch, tag, or full SHA-1 of a commit."},
+        "version": {"type": "str", "default": "HEAD", "doc": "A branch, a tag, a commit or any other revision."},
         "remote": {"type": "str", "default": "origin", "doc": "Name of the remote."},
         "refspec": {"type": "str", "doc": "An additional refspec to fetch."},
         "clone": {
@@ -26,7 +26,7 @@ OPTIONS = {
             "doc": "Clone if there is no checkout; if false, only report the remote's commit.",
         },
         "update": {"type": "bool", "default": True, "doc": "Fetch new commits into an existing checkout."},
-        "force": {"type": "bool", "default": False, "doc": "Discard local changes."},
+        "force": {"type": "bool", "default": False, "doc": "Discard local changes and local commits."},
         "depth": {"type": "int", "doc": "Limit the history to this many commits."},
         "single_branch": {"type": "bool", "default": False, "doc": "Clone only the history of `version`."},
         "bare": {"type": "bool", "default": False, "doc": "Keep a bare repository."},
@@ -72,7 +72,11 @@ OPTIONS = {
     },
 }
 
-_COMMIT = re.compile(r"[0-9a-fA-F]{40}$")
+# The reflog entries that move a branch or HEAD to a commit that was made elsewhere. %s is the remote's name.
+_RECEIVED = (
+    r"clone: |checkout: |fetch|(pull|merge).*: Fast-forward"
+    r"|(branch: Created from|branch: Reset to|reset: moving to) ((refs/remotes/)?%s/|[0-9a-f]{40})"
+)
 _ARCHIVE_SUFFIXES = (".zip", ".tar.gz", ".tgz", ".tar")
 
 
@@ -90,6 +94,7 @@ class Repository:
         self.environment = {"GIT_TERMINAL_PROMPT": "0", "GIT_SSH_COMMAND": ssh_command(args)}
         self.environment["GIT_OPTIONAL_LOCKS"] = "0"  # inspecting a work tree writes nothing and takes no locks
         self.bare = args["bare"]
+        self.heads = {}  # {reference: commit} of the remote, once `choose_revision` has asked for them
         self.remote_has_moved = False  # whether `version` now points to a different commit than in the plan
         self.pin, self.view = None, None
         if self.dest:
@@ -130,20 +135,47 @@ class Repository:
         return self.module.run_command([self.git] + list(arguments), **options)
 
     def run_or_fail(self, *arguments, **options):
-        """Run git and return its stdout. If git fails, the module fails with git's message."""
+        """Run git and return its stdout. If git fails, the module fails with git's message.
+
+        The option `failure` gives the words that start the message.
+        """
+        failure = options.pop("failure", "git %s failed" % arguments[0])
         rc, out, err = self.run_git(*arguments, **options)
         if rc != 0:
             text = (err or out).strip()
             command_line = " ".join((self.git,) + tuple(arguments))
-            self.module.fail(
-                "git %s failed: %s" % (arguments[0], text), rc=rc, cmd=command_line, stdout=out, stderr=err
-            )
+            self.module.fail("%s: %s" % (failure, text), rc=rc, cmd=command_line, stdout=out, stderr=err)
         return out
 
     def head(self):
         """Return the commit that is checked out, or None if there is none."""
-        rc, out, _ = self.run_git("rev-parse", "HEAD")
-        return out.strip() if rc == 0 else None
+        return self.commit_of("HEAD")
+
+    def ask(self, *arguments):
+        """Return git's output without surrounding white space, or "" if git fails."""
+        rc, out, _ = self.run_git(*arguments)
+        return out.strip() if rc == 0 else ""
+
+    def commit_of(self, revision):
+        """Return the commit that `revision` names in this repository, or None."""
+        name = self.ask("rev-parse", "--verify", "--quiet", revision) if revision.startswith(":/") else revision
+        return self.ask("rev-parse", "--verify", "--quiet", name + "^{commit}") or None
+
+    def is_shallow(self):
+        """Whether the history is cut off."""
+        return self.ask("rev-parse", "--is-shallow-repository") == "true"
+
+    def has_local_commits(self, reference, target):
+        """Whether commits that were made here would be lost if `reference` moved to the commit `target`.
+
+        Commits that came from the remote do not count, even if the remote has dropped them since.
+        """
+        branches = ["--branches"] if reference == "HEAD" else ["--exclude=" + reference.split("/", 2)[2], "--branches"]
+        kept = branches + ["--remotes", "--tags"] + ([target] if target else [])
+        if not self.ask("rev-list", "-1", "--ignore-missing", reference, "--not", *kept + ["--"]):
+            return False
+        last_move = self.ask("log", "-g", "-1", "--format=%gs", reference, "--")
+        return not re.match(_RECEIVED % re.escape(self.args["remote"]), last_move)
 
     def has_local_changes(self):
         """Whether tracked files have local changes."""
@@ -152,45 +184,62 @@ class Repository:
         out = self.run_or_fail("status", "--porcelain")
         return any(line and not line.startswith("??") for line in out.splitlines())
 
-    def remote_heads(self):
-        """Return {reference: commit} of the remote repository."""
-        arguments = ["ls-remote", self.args["repo"]]
-        out = self.run_or_fail(*arguments, cwd=self.dest if self.is_directory() else "/")
-        rows = (line.split("\t") for line in out.splitlines() if "\t" in line)
-        return {name: commit for commit, name in rows}
+    def choose_revision(self):
+        """Ask the remote what `version` names, and return a `Revision`.
 
-    def choose_commit(self, heads):
-        """Return (commit to check out, kind of `version`); see `_resolve`.
-
-        When a plan is applied, the commit in the plan is used, even if `version` now points to another commit.
+        Its commit is None if only a fetch can tell, or if there is no such version. When a plan is applied, the commit
+        in the plan is used, even if `version` now points to another commit.
         """
-        commit, kind = self._resolve(heads)
-        approved = self.module.notes.get("commit", commit)
-        self.remote_has_moved = approved != commit
-        return approved, kind
+        args = self.args
+        listing = self.run_or_fail("ls-remote", args["repo"], cwd=self.dest if self.is_directory() else "/")
+        self.heads = git_revisions.parse_heads(listing)
+        revision = self._look_up(args["version"])
+        if revision.kind == "expression":
+            revision = self.evaluate()
+        elif revision.source == "HEAD" and revision.kind == "branch" and self.exists():
+            revision = self.default_branch(revision)
+        approved = self.module.notes.get("commit", revision.commit)
+        self.remote_has_moved = approved != revision.commit
+        return revision._replace(commit=approved)
 
-    def _resolve(self, heads):
-        """Look `version` up in the remote's references `heads`, and return (commit, kind).
+    def _look_up(self, version):
+        return git_revisions.look_up(version, self.heads, self.args["remote"], self.args["refspec"])
 
-        The kind is "branch", "tag", "commit" or "other". The commit is None if the remote has no such reference.
-        """
+    def evaluate(self):
+        """Return the `Revision` for a `version` that is not the name of a remote reference."""
         version = self.args["version"]
-        if version == "HEAD":
-            return heads.get("HEAD"), "branch"
-        if "refs/heads/" + version in heads:
-            return heads["refs/heads/" + version], "branch"
-        tag = "refs/tags/" + version
-        if tag in heads:
-            return heads.get(tag + "^{}", heads[tag]), "tag"
-        if version in heads:
-            return heads[version], "other"
-        return (version.lower(), "commit") if _COMMIT.match(version) else (None, "other")
+        commit, local = None, ""
+        if self.exists():
+            name, ancestry = git_revisions.split_ancestry(version)
+            commit = self.commit_of((self._look_up(name).commit or name) + ancestry)
+            local = "refs/heads/" + version if not ancestry and self.commit_of("refs/heads/" + version) else ""
+        if commit is None and re.match(r"[0-9a-fA-F]{7,}$", version):
+            tips = {tip for tip in self.heads.values() if tip.startswith(version.lower())}
+            commit = tips.pop() if len(tips) == 1 else None
+        return git_revisions.Revision("expression", commit, local=local)
 
-    def default_branch(self):
-        """Return the branch that the remote's HEAD points to, or None."""
+    def default_branch(self, revision):
+        """Return the `Revision` of the branch that the remote's HEAD points to. `revision` is that of HEAD itself."""
         out = self.run_or_fail("ls-remote", "--symref", self.args["repo"], "HEAD")
         match = re.search(r"^ref: refs/heads/(\S+)\s+HEAD", out, re.MULTILINE)
-        return match.group(1) if match else None
+        found = self._look_up(match.group(1)) if match else revision._replace(kind="reference", local="")
+        return found._replace(commit=revision.commit)
+
+    def require(self, revision, result, fetched=False):
+        """Fail unless `version` names a commit, or may do so after a fetch. `fetched` says that this has been tried."""
+        args = self.args
+        if revision.commit is None and (fetched or not git_revisions.needs_history(args["version"])):
+            text = "Failed to checkout %s: the repository %s has no such version" % (args["version"], args["repo"])
+            self.module.fail(
+                text, rc=1, cmd="%s ls-remote %s" % (self.git, args["repo"]), stdout="", stderr="", **result
+            )
+
+
+def branch_of(revision):
+    """Return the local branch to check out for `revision`, as a full reference, or "" to detach HEAD."""
+    if revision.kind == "branch":
+        return revision.source
+    return revision.local if revision.local.startswith("refs/heads/") else ""
 
 
 def ssh_command(args):
@@ -206,15 +255,18 @@ def ssh_command(args):
     return " ".join([shlex.quote(word) for word in arguments] + ([args["ssh_opts"]] if args["ssh_opts"] else []))
 
 
-def clone(repository, kind):
+def clone(repository, revision):
     """Clone the repository."""
     args = repository.args
     arguments = ["clone", "--origin", args["remote"]]
     if args["bare"]:
         arguments.append("--bare")
-    if args["depth"] and kind in ("branch", "tag"):
+    is_named = revision.kind in ("branch", "tag")
+    if args["depth"] and (is_named or args["refspec"]):
         arguments += ["--depth", str(args["depth"])]
-    if kind in ("branch", "tag") and args["version"] != "HEAD":
+    elif args["depth"]:
+        repository.module.warn("depth is ignored: it needs a branch or tag as the version, or a refspec")
+    if is_named and args["version"] != "HEAD" and (args["depth"] or args["single_branch"]):
         arguments += ["--branch", args["version"]]
     if repository.remote_has_moved:
         arguments.append("--no-checkout")
@@ -276,49 +328,78 @@ def prepare_git_dir(path, work_tree, cleanup):
     return os.path.join(private.path, os.path.basename(path)), [private]
 
 
-def fetch(repository, kind):
-    """Fetch the remote's commits."""
-    args = repository.args
-    arguments = ["fetch", "--force", "--tags"] if kind != "tag" or not args["depth"] else ["fetch", "--force"]
-    if args["depth"]:
-        arguments += ["--depth", str(args["depth"])]
+def fetch(repository, revision):
+    """Fetch what `revision` needs. Without `depth`, also fetch the tags and the branches that the clone follows."""
+    args, heads = repository.args, repository.heads
+    is_limited = args["depth"] and (revision.kind in ("branch", "tag") or repository.is_shallow())
+    options = ["--depth", str(args["depth"])] if is_limited else ["--tags"]
     refspecs = [args["refspec"]] if args["refspec"] else []
     if args["bare"]:
         refspecs += ["+refs/heads/*:refs/heads/*", "+refs/tags/*:refs/tags/*"]
-    elif kind == "other" and args["version"].startswith("refs/"):
-        refspecs.append("+%s:%s" % (args["version"], args["version"]))
-    elif kind == "tag":
-        refspecs.append("+refs/tags/%s:refs/tags/%s" % (args["version"], args["version"]))
-    if refspecs and not args["bare"]:
-        refspecs.append("+refs/heads/*:refs/remotes/%s/*" % args["remote"])
-    repository.run_or_fail(*arguments + [args["remote"]] + refspecs)
+    else:
+        if not is_limited:
+            followed = repository.ask("config", "--get-all", "remote.%s.fetch" % args["remote"]).split()
+            refspecs += [each for each in followed if each.startswith("^") or git_revisions.mapped(each, heads)]
+        if revision.source and not any(revision.local in git_revisions.mapped(each, heads) for each in refspecs):
+            refspecs.append("+%s:%s" % (revision.source, revision.local))
+        if revision.kind == "reference" and branch_of(revision):
+            options.append("--update-head-ok")  # `check_out` then brings the files up to date
+    if not has_fetched(repository, refspecs + ([] if is_limited else ["refs/tags/*:refs/tags/*"])):
+        arguments = ["fetch", "--force"] + options + [args["remote"]] + refspecs
+        repository.run_or_fail(*arguments, failure="Failed to download remote objects and refs")
 
 
-def ensure_commit(repository, commit):
-    """Fetch `commit` unless the repository has it already."""
-    if repository.run_git("rev-parse", "--verify", "--quiet", commit + "^{commit}")[0] != 0:
-        repository.run_or_fail("fetch", repository.args["remote"], commit)
+def has_fetched(repository, refspecs):
+    """Whether the references that `refspecs` fetch are here already, with the commits that the remote has."""
+    heads, local_heads = repository.heads, git_revisions.parse_heads(repository.ask("show-ref", "--dereference"))
+    for refspec in refspecs:
+        pairs = git_revisions.mapped(refspec, heads).items()
+        if not (pairs or "*" in refspec) or any(local_heads.get(local) != heads[source] for local, source in pairs):
+            return False
+    return True
 
 
-def check_out(repository, commit, kind):
-    """Check out the version."""
+def fetch_commit(repository, revision):
+    """Return `revision` with its commit, which is fetched by its id or with the whole history if that is needed."""
     args = repository.args
-    if args["bare"]:
+    if revision.commit is None:
+        revision = repository.evaluate()
+    if revision.commit and not repository.commit_of(revision.commit):
+        depth = ["--depth", str(args["depth"])] if args["depth"] and repository.is_shallow() else []
+        repository.run_git("fetch", *depth + [args["remote"], revision.commit])  # a server may refuse that
+    if revision.commit and repository.commit_of(revision.commit):
+        return revision
+    options = ["--unshallow"] if repository.is_shallow() else []
+    every_branch = "+refs/heads/*:refs/remotes/%s/*" % args["remote"]
+    repository.run_or_fail("fetch", "--force", "--tags", *options + [args["remote"], every_branch])
+    return revision if revision.commit else repository.evaluate()
+
+
+def check_out(repository, revision, result, dirty=False):
+    """Check out `revision`, unless the work tree is there already. `dirty` says that it has changes to discard."""
+    if repository.bare:
         return
-    if kind == "branch":
-        name = args["version"] if args["version"] != "HEAD" else repository.default_branch()
-        if name:
-            start = "%s/%s" % (args["remote"], name)
-            if repository.remote_has_moved:
-                ensure_commit(repository, commit)
-                repository.run_or_fail("checkout", "--force", "-B", name, commit)
-                repository.run_or_fail("branch", "--set-upstream-to", start)
-                return
-            repository.run_or_fail("checkout", "--force", "-B", name, "--track", start)
-            repository.run_or_fail("reset", "--hard", start, "--")
-            return
-    ensure_commit(repository, commit)
-    repository.run_or_fail("checkout", "--force", "--detach", commit)
+    revision = fetch_commit(repository, revision)
+    repository.require(revision, result, fetched=True)
+    branch = branch_of(revision)
+    is_there = repository.head() == revision.commit and repository.ask("symbolic-ref", "--quiet", "HEAD") == branch
+    if is_there and not dirty:
+        return
+    name = branch[len("refs/heads/") :]
+    arguments = ["checkout", "--force"] + (["-B", name] if branch else ["--detach"]) + [revision.commit, "--"]
+    repository.run_or_fail(*arguments, failure="Failed to checkout %s" % repository.args["version"])
+    if revision.kind == "branch":  # git refuses this for a branch that a single-branch clone does not follow
+        repository.run_git("branch", "--set-upstream-to", revision.local, name)
+
+
+def protect_local_commits(repository, revision, result):
+    """Fail if checking out `revision` would leave commits that were made here on no branch."""
+    references = [branch_of(revision)] if revision.kind != "expression" else []
+    references += [] if repository.ask("symbolic-ref", "--quiet", "HEAD") else ["HEAD"]
+    for reference in filter(None, references):
+        if repository.has_local_commits(reference, revision.commit):
+            text = "local commits will be lost from %s in %s: push them, put them on another branch, or set force"
+            repository.module.fail(text % (reference, repository.dest), **result)
 
 
 def update_submodules(repository):
@@ -377,32 +458,53 @@ def update(repository, result):
     """Update an existing repository to the version."""
     args, module = repository.args, repository.module
     result["before"] = result["after"] = repository.head()
-    config_status, url, _ = repository.run_git("config", "--get", "remote.%s.url" % args["remote"])
-    result["remote_url_changed"] = url.strip() != args["repo"]
     if not args["update"]:
         return
     dirty = repository.has_local_changes()
-    if dirty and not args["force"]:
-        module.fail("the repository %s has local changes: set force to discard them" % repository.dest, **result)
-    commit, kind = repository.choose_commit(repository.remote_heads())
-    target = commit
-    if commit is None:
-        rc, out, err = repository.run_git("rev-parse", "--verify", args["version"] + "^{commit}")
-        target = out.strip() if rc == 0 else None
-    if target is None:
-        details = {"rc": rc, "stdout": out, "stderr": err, "cmd": "%s rev-parse %s" % (repository.git, args["version"])}
-        module.fail("the repository %s has no version %s" % (args["repo"], args["version"]), **dict(result, **details))
-    result["changed"] = dirty or target != result["before"]
-    if module.check_mode:
-        result["after"] = target
+    if dirty:
+        text = "Local modifications exist in the destination: %s" % repository.dest
+        if not args["force"]:
+            module.fail(text + " (force=no). Commit or stash them, or set force to discard them", **result)
+        result["msg"] = text
+    url = repository.ask("config", "--get", "remote.%s.url" % args["remote"])
+    revision = repository.choose_revision()
+    if repository.bare:
+        target = repository.heads.get(repository.ask("symbolic-ref", "--quiet", "HEAD"), result["before"])
+    else:
+        target = revision.commit
+        repository.require(revision, result)
+        if not args["force"]:
+            protect_local_commits(repository, revision, result)
+    result["remote_url_changed"] = url.rstrip("/") != args["repo"].rstrip("/")
+    changed = dirty or result["remote_url_changed"]
+    if not module.check_mode:
+        if result["remote_url_changed"]:
+            repository.run_or_fail("remote", "set-url" if url else "add", args["remote"], args["repo"])
+        fetch(repository, revision)
+        check_out(repository, revision, result, dirty or target != result["before"])
+        changed = update_submodules(repository) or changed
+        target = repository.head()
+    result.update(after=target, changed=changed or target != result["before"])
+
+
+def create(repository, result):
+    """Clone the repository and check out the version."""
+    args = repository.args
+    if repository.is_directory() and os.listdir(repository.pin.name):
+        repository.module.fail("%s already exists and is not an empty directory" % repository.dest, **result)
+    revision = repository.choose_revision()
+    repository.require(revision, result)
+    is_default = repository.bare and not (args["depth"] or args["single_branch"])
+    result.update(changed=True, after=repository.heads.get("HEAD") if is_default else revision.commit)
+    if repository.module.check_mode:
         return
-    if result["remote_url_changed"]:
-        verb = "set-url" if config_status == 0 else "add"
-        repository.run_or_fail("remote", verb, args["remote"], args["repo"])
-    if result["changed"] or result["remote_url_changed"] or args["refspec"]:
-        fetch(repository, kind)
-        check_out(repository, target, kind)
-    result["changed"] = update_submodules(repository) or result["changed"]
+    clone(repository, revision)
+    if revision.kind == "branch" and revision.source == "HEAD":
+        revision = repository.default_branch(revision)
+    if revision.kind == "reference" or args["refspec"]:
+        fetch(repository, revision)
+    check_out(repository, revision, result, repository.remote_has_moved or bool(args["refspec"]))
+    update_submodules(repository)
     result["after"] = repository.head()
 
 
@@ -419,22 +521,10 @@ def run(module):
     if repository.exists():
         update(repository, result)
     elif not args["clone"]:
-        result.update(changed=True, after=repository.choose_commit(repository.remote_heads())[0])
+        result.update(changed=True, after=repository.choose_revision().commit)
         return _with_diff(repository, result)
     else:
-        if repository.is_directory() and os.listdir(repository.pin.name):
-            module.fail("%s is not empty and not a repository" % repository.dest, **result)
-        commit, kind = repository.choose_commit(repository.remote_heads())
-        if commit is None:
-            module.fail("the repository %s has no version %s" % (args["repo"], args["version"]), **result)
-        result.update(changed=True, after=commit)
-        if not module.check_mode:
-            clone(repository, kind)
-            if kind != "branch" or args["refspec"] or repository.remote_has_moved:
-                fetch(repository, kind)
-                check_out(repository, commit, kind)
-            update_submodules(repository)
-            result["after"] = repository.head()
+        create(repository, result)
     if module.check_mode and not repository.exists():
         return _with_diff(repository, result)
     if args["verify_commit"] and not module.check_mode:
@@ -449,6 +539,7 @@ def _with_diff(repository, result):
     before, after = result["before"], result["after"]
     if not repository.module.diff or before == after:
         return result
+    after = after or repository.args["version"]
     if not before:
         result["diff"] = {"prepared": ">> Newly checked out %s" % after}
         return result

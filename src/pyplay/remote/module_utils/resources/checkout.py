@@ -55,7 +55,7 @@ class Checkout(Survey):
 class Git(Checkout):
     """The survey for the module `git`. Only a full commit id is a fixed version, since branches and tags can move."""
 
-    has_side_effects = True  # the module updates the remote's URL without reporting a change
+    has_side_effects = True  # the module fetches, and switches branches, without reporting a change
 
     def targets(self):
         """Return the working copy, or [] if the module only looks up a commit and does not clone."""
@@ -79,10 +79,18 @@ class Git(Checkout):
         return {"repo": without_login(url), "commit": repository.head(), "modified": repository.has_local_changes()}
 
     def revise(self, targets, result):
-        """Add the commit. Check mode ignores submodules, so `track_submodules` makes the prediction unreliable."""
+        """Add the commit and a new URL.
+
+        The prediction is unreliable if only a fetch can resolve `version`, and with `track_submodules`, because check
+        mode ignores submodules.
+        """
+        commit = result["after"]
         for target in targets[-1:]:
-            self.want(target, "commit", result["after"], fixed=result["after"] == self.args["version"].lower())
-        if self.args["track_submodules"]:
+            if commit:
+                self.want(target, "commit", commit, fixed=commit == self.args["version"].lower())
+            if result.get("remote_url_changed"):
+                target.derived["repo"] = without_login(self.args["repo"])
+        if self.args["track_submodules"] or (targets and not commit):
             result[UNSURE] = True
 
     def pin(self, values):
