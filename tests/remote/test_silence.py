@@ -15,8 +15,9 @@ from pyplay.connection.open import Connector
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.shipping.call_status import CallState
 from pyplay.shipping.client import RunnerClient
+from pyplay.shipping.frames import FrameKind, encode_frame
 from pyplay.shipping.result import parse_result
-from pyplay.shipping.session import LanePlace, SessionLimits
+from pyplay.shipping.session import LanePlace
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -26,10 +27,10 @@ HEAD, AHEAD = LanePlace(1, 1), LanePlace(1, 2, [])
 
 
 @asynccontextmanager
-async def started(**limits):
+async def started():
     connector = Connector()
     connection = await connector.open(local_options())
-    client = await RunnerClient.start(connection, None, sys.executable, limits=SessionLimits(**limits))
+    client = await RunnerClient.start(connection, None, sys.executable)
     try:
         yield client, await client.session()
     finally:
@@ -41,6 +42,12 @@ def shell(client: RunnerClient, folder: Path, line: str):
     """Return a call whose output goes straight to the Runner."""
     write_module(folder, "line.py", f"import os\nos.chdir({str(folder)!r})\nos.system({line!r})\nprint('{{}}')\n")
     return client.prepare(builder(folder).build("line"), {})
+
+
+def fall_silent(session) -> None:
+    """Send nothing more, and make the Runner exit soon after it becomes idle."""
+    session._write(encode_frame(FrameKind.SETUP, 0, {"heartbeat": 0.1}))
+    session._write = lambda _data: None
 
 
 async def start_lane(client, session, folder: Path, line: str):
@@ -73,9 +80,11 @@ def test_a_command_outlives_its_controller_and_nothing_follows_it(tmp_path: Path
 
 def test_a_silent_controller_finds_the_result_and_a_new_runner(tmp_path: Path) -> None:
     async def go() -> None:
-        async with started(heartbeat=1) as (client, session):
-            session._timer.cancel()
-            answer = await session.send(shell(client, tmp_path, "sleep 1.2; touch ended"))  # outlasts the heartbeat
+        async with started() as (client, session):
+            pending = session.send(shell(client, tmp_path, f"{shell_wait('go')}; sleep 0.3; touch ended"))
+            fall_silent(session)
+            (tmp_path / "go").touch()
+            answer = await pending
             assert (parse_result(answer).get("failed"), (tmp_path / "ended").exists()) == (None, True)
             assert await session._process.wait() == 0
             assert parse_result(await client.call(builder().build("ping"), {}))["ping"] == "pong"
@@ -86,13 +95,12 @@ def test_a_silent_controller_finds_the_result_and_a_new_runner(tmp_path: Path) -
 @pytest.mark.parametrize("controller", ["awake", "gone", "was suspended"])
 def test_a_call_sent_ahead_needs_a_sign_of_life(tmp_path: Path, controller: str) -> None:
     async def go() -> None:
-        async with started(heartbeat=3) as (client, session):
-            await client.call(builder().build("ping"), {})
+        async with started() as (client, session):
             session._timer.cancel()
             line = f"touch began; {shell_wait('go')}; sleep 1.2"  # long enough to count as silence
             _, results = await start_lane(client, session, tmp_path, line)
             if controller == "gone":
-                session._write = lambda _data: None
+                fall_silent(session)
             elif controller == "was suspended":
                 session._clock_offset = lambda: float("inf")
             (tmp_path / "go").touch()
