@@ -147,12 +147,40 @@ PLACES = [
           "remote/watchdog.py remote/async_job.py remote/child.py remote/module_utils/directories.py "
           "remote/module_utils/urls.py remote/module_utils/resources/edit_lock.py "
           "remote/ansible/module_utils/common/respawn.py modules/git.py modules/user.py"),
+    # On a host, as decided by a plan or the ledger
+    Place("a resource that was edited after the plan", OURS, "",
+          "test_a_difference_stops_only_its_host_and_before_any_task"),
+    Place("what a saved plan chose by a read that is now stale", NAMED, "",
+          "test_a_changed_read"),
+    Place("what the commands of a plan overwrite when it is applied again", NAMED, "",
+          "test_a_plan_is_applied_once_unless_its_apply_changed_nothing"),
+    Place("the members of a directory that an apply removes", NAMED, "",
+          "test_a_directory_shows_its_size_and_must_not_gain_files"),
+    Place("the old resource of a replacement", OURS, "",
+          "test_a_new_identity_removes_the_old_resource_first_and_only_if_it_is_ours"),
+    Place("what another apply wrote during a suspension", OURS, "",
+          "test_a_suspended_apply_checks_the_ledger_before_it_goes_on"),
+    Place("a protected resource, in a plain run", NAMED, "",
+          "test_a_plain_run_respects_prevent_destroy"),
+    Place("orphans that other tasks rely on", OURS, "",
+          "test_what_other_tasks_rely_on_is_not_pruned"),
+    Place("packages, users and checkouts, by prune, undo and destroy", OURS, "",
+          "test_undo_and_destroy_of_every_kind"),
+    Place("a home directory, with --with-data", NAMED, "",
+          "test_a_home_shows_its_size_and_must_not_gain_files"),
+    Place("the changes of the run that `undo last` picks", OURS, "",
+          "test_undo_last_never_takes_an_older_run"),
+    Place("the resources of another project in a shared ledger", OURS, "",
+          "test_a_second_project_cannot_use_the_stack"),
     # On the controller
+    Place("the file of plan --out", NAMED, "plan/archive.py", "test_only_a_plan_is_replaced"),
+    Place("the key file", OURS, "", "test_the_key_is_made_once_and_may_be_given_as_a_variable"),
+    Place("entries, by ledger forget, own and mv", NAMED, "cli/planning/ledger/editing.py"),
     Place("the destination of a fetch, or the file of a password lookup", NAMED,
           "actions/fetch.py workers/plugins/action_host.py templating/task_bases/connection_programs.py "
           "templating/lookups/password.py"),
-    Place("a command's output: a plan, a listing, a packed module, a vault file, a report", NAMED,
-          "plan/archive.py cli/commands/inventory.py cli/tools/module_files.py cli/tools/vault_files.py "
+    Place("a command's output: a listing, a packed module, a vault file, a report", NAMED,
+          "cli/commands/inventory.py cli/tools/module_files.py cli/tools/vault_files.py "
           "report/atomic_files.py report/reporters/junit.py"),
     Place("PLAYBOOK.retry, the files of --tree, and a cache plugin's entries", AS_ANSIBLE,
           "cli/running/retry_files.py report/reporters/tree.py templating/bases/cache.py templating/shims/inventory_base.py"),
