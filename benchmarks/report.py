@@ -1,6 +1,6 @@
-"""Make the tables and plots of docs/performance.md from the figures that `run.py` saved.
+"""Make the tables and plots of docs/reference/performance.md from the figures that `run.py` saved.
 
-    python benchmarks/report.py [benchmarks/results.json] [docs/performance.md]
+    python benchmarks/report.py [benchmarks/results.json] [docs/reference/performance.md]
 
 The text between `<!-- NAME: begin -->` and `<!-- NAME: end -->` is replaced for the marks, forks, figures and growth;
 the rest is written by hand. The plots are updated only if matplotlib is installed.
@@ -95,4 +95,4 @@ def main(figures: Path, page: Path) -> None:
 
 if __name__ == "__main__":
     given = [Path(word) for word in sys.argv[1:]]
-    main(*(given + [ROOT / "benchmarks" / "results.json", ROOT / "docs" / "performance.md"][len(given) :]))
+    main(*(given + [ROOT / "benchmarks" / "results.json", ROOT / "docs/reference/performance.md"][len(given) :]))

@@ -6,7 +6,7 @@
 Without them, the rivals keep their previous figures, together with the floor's time from that day.
 
 The floor and pyplay run alternately, and each rival runs once. Every run is checked for having done the work.
-The figures go to `--out` as JSON, from which `report.py` makes the tables of docs/performance.md.
+The figures go to `--out` as JSON, from which `report.py` makes the tables of docs/reference/performance.md.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The table of docs/modules.md is made from what the modules declare."""
+"""The table of docs/reference/modules.md is made from what the modules declare."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pyplay.playbook.builtin import BUILTIN
 from pyplay.playbook.statements import STATEMENTS
 
 ROOT = Path(__file__).parents[1]
-DOCUMENT = ROOT / "docs" / "modules.md"
+DOCUMENT = ROOT / "docs/reference/modules.md"
 MARK = "<!-- generated: PYPLAY_WRITE_DOCS=1 pytest tests/test_modules_document.py -->\n"
 UNDO = {"remove": "removes", "restore": "restores", "roll_back": "rolls back"}
 HEAD = "\n| module | what it does | check mode | diff | identity | undo | platforms |\n|---|---|---|---|---|---|---|\n"

@@ -1,4 +1,4 @@
-"""Every command of docs/plan.md runs on the demo's hosts, and prints the lines that the page shows."""
+"""Every command of docs/guides/plan.md runs on the demo's hosts, and prints the lines that the page shows."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def test_the_story(tmp_path: Path) -> None:
     with subprocess.Popen(words, cwd=tmp_path, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as hosts:
         assert hosts.stdout is not None
         assert hosts.stdout.readline() == "ready\n"
-        for language, text in BLOCK.findall((TOP / "docs/plan.md").read_text()):
+        for language, text in BLOCK.findall((TOP / "docs/guides/plan.md").read_text()):
             if language == "yaml":
                 (tmp_path / text.splitlines()[0].removeprefix("# file: ")).write_text(text)
             for transcript in f"\n{text}".split("\n$ ")[1:]:

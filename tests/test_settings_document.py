@@ -1,4 +1,4 @@
-"""The table of docs/settings.md is the table of settings."""
+"""The table of docs/reference/settings.md is the table of settings."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pyplay.source.config.setting_names import ansible_name
 if TYPE_CHECKING:
     from pyplay.source.config.setting import Setting
 
-DOCUMENT = Path(__file__).parents[1] / "docs" / "settings.md"
+DOCUMENT = Path(__file__).parents[1] / "docs/reference/settings.md"
 MARK = "<!-- generated: PYPLAY_WRITE_DOCS=1 pytest tests/test_settings_document.py -->\n"
 
 

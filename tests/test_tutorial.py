@@ -8,7 +8,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-DOCUMENT = Path(__file__).parents[1] / "docs" / "tutorial.md"
+DOCUMENT = Path(__file__).parents[1] / "docs/tutorial/index.md"
 BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 FILE = re.compile(r"^(?:#|\{#) file: (\S+?)(?: #\})?\n")
 

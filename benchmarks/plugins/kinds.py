@@ -1,6 +1,7 @@
-"""Load every plugin of the ansible package that is a class, and write the tables of docs/compatibility.md.
+"""Load every plugin of the ansible package that is a class, and write the tables of plugin-compatibility.md.
 
-    python -m benchmarks.plugins.kinds COLLECTIONS --core CORE.json --ours OURS.json --write docs/compatibility.md
+    python -m benchmarks.plugins.kinds COLLECTIONS --core CORE.json --ours OURS.json \\
+        --write docs/reference/plugin-compatibility.md
 
 COLLECTIONS holds `ansible_collections`. The JSON files are what `observe` wrote for ansible-core and for pyplay.
 """

@@ -6,7 +6,7 @@ import re
 from pathlib import Path
 
 HERE = Path(__file__).parent
-DOCUMENT = HERE.parents[1] / "docs" / "mirror-protocol.md"
+DOCUMENT = HERE.parents[1] / "docs/reference/mirror-protocol.md"
 
 
 def test_the_tables_name_existing_tests() -> None:

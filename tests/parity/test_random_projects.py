@@ -54,7 +54,7 @@ def test_kinds_that_once_differed_agree(pair: Pair, kind: str) -> None:
 
 
 def test_excused_differences_are_in_the_documentation() -> None:
-    page = (HERE.parent.parent / "docs/coming-from-ansible.md").read_text(encoding="utf-8")
+    page = (HERE.parent.parent / "docs/guides/coming-from-ansible.md").read_text(encoding="utf-8")
     assert [row for row in (*COURSE, *DISPLAY, *ONE_LINE) if row not in page] == []
 
 

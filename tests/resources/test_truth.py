@@ -99,5 +99,5 @@ def test_every_built_in_is_in_a_playbook() -> None:
 
 def test_the_page_says_what_a_plan_knows_of_each_module() -> None:
     root = FOLDER.parents[1]
-    table = (root / "docs/resources.md").read_text().partition("| modules |")[2].partition("\n\n")[0]
+    table = (root / "docs/reference/resources.md").read_text().partition("| modules |")[2].partition("\n\n")[0]
     assert not [path.stem for path in (root / "modules").glob("[a-z]*.py") if f"`{path.stem}`" not in table]

@@ -1,4 +1,4 @@
-"""The second matrix of `docs/connections.md`: unusual hosts, and every way of becoming another user on them."""
+"""The second matrix of `docs/reference/tested-hosts.md`: unusual hosts, and every way of becoming another user on them."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ import pytest
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-DOCS = Path(__file__).parents[2] / "docs" / "connections.md"
+DOCS = Path(__file__).parents[2] / "docs/reference/tested-hosts.md"
 HOST, ADDRESS, PORT = "h3", "198.18.0.13", 2223
 WORKS = "works"
 

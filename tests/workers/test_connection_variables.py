@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 KNOWN: list[dict[str, Any]] = json.loads((Path(__file__).parent / "ansible_connection_options.json").read_text())
 """The plugins' options and the names that set each, according to `ansible-doc` of ansible-core 2.21."""
 
-DOCS = (Path(__file__).parents[2] / "docs" / "connections.md").read_text("utf-8")
+DOCS = (Path(__file__).parents[2] / "docs/reference/connections.md").read_text("utf-8")
 
 # option → (text that sets it, where it is found, what is found there)
 EFFECTS: dict[str, tuple[str, str, Any]] = {

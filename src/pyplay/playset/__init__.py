@@ -8,5 +8,5 @@ An *application* is a playbook with its hosts and variables. A playset goes thro
 4. apply (`rollout/`, `sync/`): *sync* each application, by running `pyplay plan` and `pyplay apply` for it.
 
 The first three stages together are a *reconcile*. The state is kept in the ledger, pyplay's database of applied
-resources. `docs/playsets.md` is the user's guide.
+resources. `docs/guides/playsets.md` is the user's guide.
 """

@@ -5,8 +5,8 @@ it over standard input and output. The Runner runs from memory and knows nothing
 module it forks a child (`child`). Small built-in modules instead reuse one child, the *shared child* (`shared_child`).
 
 Messages are *frames*. A frame starts with 13 bytes: its kind (1 byte), then the call id, the header length and the body
-length (4 bytes each, big-endian). A JSON header, which may be empty, and a raw body follow. docs/runner.md lists the
-kinds.
+length (4 bytes each, big-endian). A JSON header, which may be empty, and a raw body follow. docs/internals/runner.md
+lists the kinds.
 
 Calls run concurrently, up to the option `limit`, and each is answered as soon as it ends. A call ends when its child
 exits, not when its pipes close, because a daemon that the module started may keep them open.

@@ -1,7 +1,7 @@
 """Declarations, which tell pyplay what resources a third-party module manages.
 
 Built-in modules report their resources themselves. For other modules, a declaration derives the resources from the
-call's arguments. Declarations go in a `resources.yml` file or in the module's OPTIONS. See `docs/resources.md`.
+call's arguments. They go in a `resources.yml` file or in the module's OPTIONS. See `docs/reference/resources.md`.
 """
 
 from __future__ import annotations
@@ -60,7 +60,7 @@ class DesiredResources(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Declaration:
-    """Describes how the arguments of one module determine its resources. `docs/resources.md` explains the fields.
+    """Describes how the arguments of one module determine its resources. See `docs/reference/resources.md`.
 
     The fields refer to the module's options as `NAME`, `NAME|ALIAS` or `NAME=DEFAULT`.
     """

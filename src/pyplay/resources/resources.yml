@@ -1,4 +1,4 @@
-# What much-used modules of collections manage. docs/resources.md explains the keys.
+# What much-used modules of collections manage. docs/reference/resources.md explains the keys.
 # Options that may hold a secret are never listed as attributes.
 pyplay_resources:
   ansible.posix.firewalld:

@@ -2,5 +2,5 @@
 
 `search` finds a module's file, and `build` collects the files that it imports. `client` starts the Runner, the small
 Python program that stays on a host and runs modules. `session` sends it calls, and `result` parses the answers.
-docs/runner.md describes the protocol.
+docs/internals/runner.md describes the protocol.
 """

@@ -24,7 +24,7 @@ MAX_NAME = 1 << 12  # bytes in the name by which a module requests file content
 
 
 class FrameKind(IntEnum):
-    """The type of a frame. docs/runner.md explains each one."""
+    """The type of a frame. docs/internals/runner.md explains each one."""
 
     SETUP = 1
     CALL = 2

@@ -1,7 +1,7 @@
 """The controller's end of the connection to one Runner, the Python process that runs modules on a host.
 
 A session sends module calls, matches the answers to them, and exchanges heartbeats. Several calls can be in progress at
-once. docs/runner.md describes the protocol, which uses these terms:
+once. docs/internals/runner.md describes the protocol, which uses these terms:
 
 - A *frame* is one message (`frames`).
 - A *part* is one source file of a module (`parts`).

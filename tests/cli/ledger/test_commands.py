@@ -18,7 +18,7 @@ from postgres import server
 from pyplay.ledger.locks import Locks, scope_lock
 from pyplay.source.vault import VaultSecret, encrypt
 
-DOCUMENT = Path(__file__).parents[3] / "docs" / "ledger.md"
+DOCUMENT = Path(__file__).parents[3] / "docs/guides/ledger.md"
 SECRETS = """
 - hosts: localhost
   gather_facts: false

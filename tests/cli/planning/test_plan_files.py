@@ -14,7 +14,7 @@ from pyplay.resources.model import Change
 if TYPE_CHECKING:
     from tests.cli.conftest import CommandLine
 
-SCHEMA = (Path(__file__).parents[3] / "docs" / "plan.schema.json").read_text()
+SCHEMA = (Path(__file__).parents[3] / "docs/reference/plan.schema.json").read_text()
 SITE = """
     - hosts: localhost
       gather_facts: false

@@ -37,7 +37,7 @@ COMMON = {
 IDLE = ("tls_hostname", "disable_root_check")
 """Options that have no effect in pyplay, as the documentation says."""
 
-DOCS = (Path(__file__).parents[3] / "docs" / "connections.md").read_text("utf-8")
+DOCS = (Path(__file__).parents[3] / "docs/reference/connections.md").read_text("utf-8")
 
 
 def read(bench: Bench, text: str = "ping:", options: RunOptions | None = None, **variables: Any) -> Destination:

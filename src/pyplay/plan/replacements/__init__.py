@@ -1,4 +1,4 @@
-"""Decide which resources a plan replaces, and what it must remove to do so. See `docs/lifecycle.md`.
+"""Decide which resources a plan replaces, and what it must remove to do so. See `docs/guides/lifecycle.md`.
 
 There are two cases:
 

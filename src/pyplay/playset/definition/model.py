@@ -130,7 +130,7 @@ class Window:
 
 @dataclass(frozen=True, kw_only=True)
 class Playset:
-    """One playset. `docs/playsets.md` explains the keys.
+    """One playset. `docs/reference/playset-file.md` explains the keys.
 
     `generators`, `template` and `notify` hold the YAML values from the file, unchanged. `health` and `on_delete` are
     plays without `hosts`, encoded by `values.encode`. If the playset updates all applications at once, `rolling` is
