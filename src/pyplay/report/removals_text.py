@@ -69,7 +69,8 @@ def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]], *, is_p
                 continue
         subject = output.painted(one_line(f"{sign:>5} {removal['kind']} {removal['id']}{suffix}"), colour)
         yield f"{subject}  [{'came with: ' if removal['implied'] else ''}{one_line(removal['task'])}]"
-        details = (*map(_format_attribute, removal["attributes"]), removal["reason"])
+        attributes = (each for each in removal["attributes"] if each["name"] != "content" or not removal.get("diff"))
+        details = (*map(_format_attribute, attributes), removal["reason"])
         yield from (" " * 8 + one_line(detail) for detail in details if detail)
         yield from diff_lines(output, removal.get("diff", ""))
         yield from _action_lines(output, removal, "after_destroy")

@@ -73,6 +73,6 @@ def check_can_be_undone(ledger: Ledger, run: Document, *, is_last: bool) -> None
     else:
         return
     earlier = [other for other in _with_changes(ledger.documents(RUN)) if other.name < run.name]
-    if is_last and earlier:
+    if is_last and earlier and operation not in ("destroy", "undo"):
         hint += f"{hint and '; '}to undo an earlier run, name it: the one before with changes is {earlier[-1].name}"
     raise OptionsError.of("unknown-run", message, help=hint or _LIST_HINT)
