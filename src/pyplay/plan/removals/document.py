@@ -1,4 +1,4 @@
-"""Convert the removals of resources to the JSON that users see, without secrets. See `docs/plan-format.md`.
+"""Convert the removals of resources to the JSON that users see, without secrets. See `docs/reference/plan-format.md`.
 
 An *orphan* is a recorded resource that no task manages any more.
 """
