@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import subprocess
 import sys
 from dataclasses import dataclass
@@ -238,11 +239,13 @@ def test_random_reports_harm_no_other_host_and_forge_no_line(site: Site, seed: i
     """)
     site.lie("random_lies.random_lie(result, RNG)", f"import random, random_lies\nRNG = random.Random({seed})")
     shown = [site("plan site.yml -o plan")]
-    assert site("apply plan").code == 0
+    shown.append(site("apply plan"))
+    assert (shown[1].code, re.findall(r"(\w+) no longer matches the plan, and", shown[1].out)) == (6, ["demo1"])
     assert len(list(site.honest.glob("random*"))) == 5
+    assert site("site.yml", PYPLAY_LEDGER="always").code == 0
     shown += map(site, ("ledger show *", "drift --accept", "destroy site.yml --auto-approve"))
     assert not list(site.honest.glob("random*"))
-    assert "FORGED" in shown[1].out
+    assert "FORGED" in shown[2].out
     assert not any(odd in done.out for done in shown for odd in ("\x1b", "\nFORGED"))
 
 
