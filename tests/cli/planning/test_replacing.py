@@ -169,14 +169,14 @@ def test_updates_of_referenced_resources_replace(site: Site, strategy: str) -> N
 
 @pytest.mark.slow
 def test_a_trigger_outlasts_a_failed_apply_and_an_edit_stops_the_replacement(site: Site) -> None:
-    breaks = {"command": "test ! -e {{ d }}/broken", "changed_when": False}
+    breaks = {"shell": "cd {{ d }}; mv edit b; test ! -e broken", "changed_when": False}
     site.write(file("a", "{{ v }}"), breaks, file("b", replace_triggered_by="a"))
     site.run(1)
     (site.root / "broken").touch()
     site.run(2, code=2)
     (site.root / "broken").unlink()
     assert not missing(site.run(2, (*PLAN, "-o", "x.plan")), "-/+ path b", "it is tainted")
-    (site.root / "b").write_text("by hand")
+    (site.root / "edit").write_text("by hand")  # it replaces b during the apply, after the first check
     assert "path b cannot be replaced" in site.run(0, ("apply", "x.plan"), 6)
     assert (site.root / "b").read_text() == "by hand"
 

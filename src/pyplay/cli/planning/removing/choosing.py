@@ -24,6 +24,8 @@ _LIST_HINT = "give the run's name; `pyplay ledger runs` lists them"
 def find_run(ledger: Ledger, name: str) -> Document:
     """Return the record of the run that `name` selects. Raises OptionsError unless there is exactly one."""
     runs = ledger.documents(RUN)
+    if name == "last" and runs:  # repeating the command finishes an undo that was cut short
+        name = runs[-1].body.get("partly_undoes", name)
     matching = runs[-1:] if name == "last" else [run for run in runs if run.name.startswith(name)]
     if name == "last" and len(runs) > 1 and runs[-2].body.get("replaced") and runs[-1].body["operation"] == "prune":
         matching = runs[-2:-1]  # one apply made both runs, and neither can be undone

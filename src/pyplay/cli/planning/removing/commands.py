@@ -128,7 +128,7 @@ def undo(params: Mapping[str, Any]) -> int:
                 else removal
                 for removal in remover.probe(remover.spare_shared(removals), diff=params["diff"])
             ]
-            return _confirm_and_remove(remover, probed, stack, "undo")
+            return _confirm_and_remove(remover, probed, stack, "undo", run.name)
 
 
 @contextmanager
@@ -167,7 +167,9 @@ def _lock_scopes(remover: Remover, scopes: Iterable[str], stack: str, operation:
         yield covered
 
 
-def _confirm_and_remove(remover: Remover, removals: Sequence[Removal], stack: str, operation: str) -> int:
+def _confirm_and_remove(
+    remover: Remover, removals: Sequence[Removal], stack: str, operation: str, undoes: str = ""
+) -> int:
     session, removals = remover.session, with_actions(removals, undoing=operation == "undo")
     orphans = Orphans(removals=tuple(removals), prunes=True, notes=remover.notes())
     document = orphans_document(orphans, partial(mask_value, mask=session.secrets.mask), partial(diff_text, safe=str))
@@ -178,6 +180,6 @@ def _confirm_and_remove(remover: Remover, removals: Sequence[Removal], stack: st
         return FAILED if is_incomplete or orphans.has_failures or (remover.unknown_hosts and not removals) else 0
     if not flow.is_approved(session):
         return 1
-    code, counts = remover.carry_out(removals, stack, operation)
+    code, counts = remover.carry_out(removals, stack, operation, undoes)
     remover.print_line(f"Done: {counts}.")
     return code or (FAILED if is_incomplete else 0)

@@ -190,11 +190,12 @@ class Remover:
     def _batch(self, scope: str, completed: Sequence[tuple[Removal, Outcome]]) -> Batch:
         return batch_of(self.ledger.entries(scope), completed, self._settle)
 
-    def carry_out(self, removals: Sequence[Removal], stack: str, operation: str) -> tuple[int, str]:
+    def carry_out(self, removals: Sequence[Removal], stack: str, operation: str, undoes: str = "") -> tuple[int, str]:
         """Carry out and record `removals`. Return the exit code and a summary such as `2 removed`. Raises AuthorError.
 
         If any removal on a machine failed its probe, all removals on that machine are skipped. The resource that could
-        not be removed may still need the others.
+        not be removed may still need the others. `undoes` names the run that `undo` reverts. If some of that
+        is left to do, the ledger notes it.
         """
         failing = {removal.machine for removal in removals if removal.fate is Fate.FAIL}
         by_machine = group_removals(
@@ -213,7 +214,11 @@ class Remover:
             check=False,
         )
         changed = self._counts[Fate.REMOVE] + self._counts[Fate.RESTORE]
-        self.ledger.write(Batch(put=[replace(run, body={**run.body, "ended": now(), "seen": {}, "changed": changed})]))
+        body: dict[str, Any] = {**run.body, "ended": now(), "seen": {}, "changed": changed}
+        is_limited = self.session.options.limit or self.unknown_hosts
+        if undoes and (self._code or is_limited or any(removal.sealed for removal in removals)):
+            body["partly_undoes"] = undoes
+        self.ledger.write(Batch(put=[replace(run, body=body)]))
         counts = ", ".join(f"{self._counts[fate]} {verb}" for fate, verb in _VERBS.items() if self._counts[fate])
         return self._code, counts or "nothing"
 
