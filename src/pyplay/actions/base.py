@@ -137,6 +137,10 @@ class Remote(Protocol):
         """Return the host's connection options, and the task's become options (None without become)."""
         ...
 
+    def check_allowed(self, name: str) -> None:
+        """Raise PlaybookError if an administrator has blocked the module `name`."""
+        ...
+
     def action_plugin(self) -> Action | None:
         """Return the task's action plugin (from the user or a collection), or None if the task has no such plugin."""
         ...

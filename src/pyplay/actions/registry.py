@@ -4,13 +4,16 @@ from __future__ import annotations
 
 from functools import cache
 from importlib import import_module
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.normal import run as run_module
 from pyplay.playbook.action_table import SHORT_NAMES, traits_of
+from pyplay.shipping.reject_list import read_reject_list
 
 if TYPE_CHECKING:
-    from pyplay.actions.base import Action
+    from collections.abc import Awaitable
+
+    from pyplay.actions.base import Action, ActionCall
 
 
 ACTIONS = {name: row.file for name, row in SHORT_NAMES.items() if row.file}
@@ -28,5 +31,11 @@ def find_action(name: str) -> Action | None:
 
 
 def action_of(name: str) -> Action:
-    """Return the action to run for the module called `name`."""
-    return find_action(name) or run_module
+    """Return the action to run for the module called `name`. If that is blocked, the action raises PlaybookError."""
+    action = find_action(name) or run_module
+
+    def run(call: ActionCall) -> Awaitable[dict[str, Any]]:
+        read_reject_list(call.settings.plugin_filters_cfg).check(name, origin=call.task.origin)
+        return action(call)
+
+    return run

@@ -151,17 +151,22 @@ class ModuleBuilder:
         self._built: dict[ModuleFile, BuiltModule] = {}
         self._extended: dict[tuple[str, tuple[str, ...]], BuiltModule] = {}
 
-    def build(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> BuiltModule:
+    def build(
+        self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = (), is_carrier: bool = False
+    ) -> BuiltModule:
         """Find and build the module `name`. The name is never treated as a path, because it may come from a host.
 
         `roles` are role directories, innermost first. Their `library` and `module_utils` directories take precedence.
         An unqualified name is also looked up in `collections`.
-        Raises PlaybookError if there is no such module, or if the name is only an action plugin.
+        `is_carrier` says that the module only carries pyplay's own code to the host, so that it cannot be blocked.
+        Raises PlaybookError if there is no such module, if it is blocked, or if the name is only an action plugin.
         """
         key = (name, tuple(roles), tuple(collections))
         file = self._module_files.get(key)
         if file is None:
             file = self._module_files[key] = self.search.find(name, roles=roles, collections=collections)
+        if not is_carrier:
+            self.search.rejected.check(name, file.name)
         return self._build(file)
 
     def build_file(self, path: Path) -> BuiltModule:

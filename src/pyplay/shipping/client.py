@@ -340,6 +340,7 @@ def _may_share(module: BuiltModule, args: Mapping[str, Any], size: int) -> bool:
     return (
         module.unshared_options is not None
         and size <= MAX_SHARED_ARGS
+        and "_ansible_rlimit_nofile" not in args  # the limit would outlast the call
         and not any(args.get(name) for name in module.unshared_options)
     )
 

@@ -7,6 +7,8 @@ a collection, such as `copy`.
 from __future__ import annotations
 
 import os
+from contextlib import suppress
+from functools import cached_property
 from typing import TYPE_CHECKING, Protocol
 
 from pyplay.diagnostics.deprecated import deprecated
@@ -14,6 +16,7 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import nearest
 from pyplay.playbook.action_table import DATA, traits_of
 from pyplay.playbook.builtin import is_builtin, resolve_action
+from pyplay.shipping.reject_list import RejectList, read_reject_list
 from pyplay.source import outside
 from pyplay.source.collection_homes import ACTION_GROUPS, full_name, install_hint
 from pyplay.source.collections import Collections, ResolvedPlugin, split_name
@@ -158,6 +161,7 @@ class ModuleSearch:
         directories = (*module_path, *configured, outside.expanduser(USERS_MODULES))
         self._configured_dirs = [os.path.normpath(path) for path in directories]
         self._action_folders: Sequence[str] = getattr(settings, "action_plugins", ())
+        self._filters_file: str | None = getattr(settings, "plugin_filters_cfg", None)
         self._actions: dict[tuple[object, ...], ResolvedPlugin | None] = {}
         self._listings: dict[str, dict[str, str]] = {}
         self._canonical: dict[tuple[str, tuple[str, ...], tuple[str, ...]], CanonicalName] = {}
@@ -167,6 +171,27 @@ class ModuleSearch:
     def playbook_directories(self) -> Sequence[str]:
         """The directories of the playbooks, in the order in which they are searched."""
         return self._playbook_dirs
+
+    @cached_property
+    def rejected(self) -> RejectList:
+        """The blocked modules, including those that the listed names redirect to. Raises AuthorError."""
+        return read_reject_list(self._filters_file).with_targets(self._targets_of)
+
+    def _targets_of(self, name: str) -> list[str]:
+        """Return the names of the modules in collections that `name` stands for."""
+        bare = short_name(name)
+        if is_builtin(name):
+            return []
+        names = (
+            [name]
+            if split_name(bare)
+            else [full_name("modules", bare), *self.collections.full_names_of("modules", bare)]
+        )
+        targets: list[str] = []
+        for candidate in filter(None, names):
+            with suppress(PlaybookError):  # the module was removed, so no task can use it
+                targets += [file.name] if (file := self._in_collection(candidate)) else []
+        return targets
 
     def add_playbook(self, directory: str) -> None:
         """Add the `library` in a playbook's directory to the search. Playbooks that were added earlier come first."""

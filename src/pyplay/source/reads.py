@@ -129,6 +129,9 @@ READS = (
     VariableRead(
         "ansible_inject_invocation", "workers.task.item_run: whether arguments are kept in results", SetBy.USERS
     ),
+    VariableRead(
+        "ansible_python_module_rlimit_nofile", "workers.task.remote: a module's limit on open files", SetBy.PLAYBOOKS
+    ),
     VariableRead("ansible_managed", "templating.file_variables: the ansible_managed text", SetBy.PLAYBOOKS),
     VariableRead(
         "ansible_loop_var ansible_index_var ansible_loop ansible_delegated_vars item",
@@ -141,7 +144,7 @@ READS = (
     VariableRead("ansible_group_priority", "inventory.model: read only from inventories", SetBy.USERS),
     VariableRead(
         "ansible_no_target_syslog ansible_target_log_info ansible_module_compression ansible_deprecation_warnings "
-        "ansible_win_async_startup_timeout ansible_python_module_rlimit_nofile ansible_worker_session_isolation "
+        "ansible_win_async_startup_timeout ansible_worker_session_isolation "
         "ansible_connection_path ansible_remote_tmp ansible_local_tmp ansible_pipelining "
         "ansible_network_os ansible_rsync_path ansible_control_path ansible_control_path_dir ansible_scp_if_ssh "
         "ansible_scp_extra_args ansible_scp_executable ansible_sftp_extra_args ansible_sftp_executable "

@@ -472,6 +472,19 @@ class Settings:
         variables="ansible_target_log_info",
         ini="defaults.target_log_info",
     )
+    plugin_filters_cfg: str | None = setting(
+        None,
+        "File that lists the modules to refuse, instead of /etc/ansible/plugin_filters.yml.",
+        ini="defaults.plugin_filters_cfg",
+        kind=SettingKind.PATH,
+    )
+    python_module_rlimit_nofile: int = setting(
+        0,
+        "Soft limit on the open files of Python modules, up to the hard limit; 0 keeps the host's limit.",
+        env="ANSIBLE_PYTHON_MODULE_RLIMIT_NOFILE",
+        variables="ansible_python_module_rlimit_nofile",
+        ini="defaults.python_module_rlimit_nofile",
+    )
     syslog_facility: str = setting(
         "LOG_USER",
         "Facility for the syslog messages of modules.",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any, cast
 
@@ -11,7 +12,7 @@ from pyplay.cli.running.route_hints import suspected_hosts
 from pyplay.cli.running.variables import LazyVariables
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
-from pyplay.diagnostics.model import Severity
+from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.render import Renderer, flattened
 from pyplay.inventory.patterns import select
 from pyplay.playbook.places import search_path
@@ -22,10 +23,9 @@ from pyplay.templating.syntax import has_template
 from pyplay.workers.contract.values import variable
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from pyplay.cli.running.session import Session
-    from pyplay.diagnostics.model import Diagnostic
     from pyplay.engine.context import Variables
     from pyplay.inventory.members import Host
     from pyplay.playbook.model import Play, Task
@@ -111,7 +111,20 @@ def _find_problems(
         refusal=lambda task: _plugin_refusal(session, task) if run else None,
         unreachable=play_info.route_check(plays) if routes else None,
     )
-    return checker.check(plays)
+    return [*_rejected_modules(session), *checker.check(plays)]
+
+
+def _rejected_modules(session: Session) -> Iterator[Diagnostic]:
+    """Yield an error for each task whose module is blocked, whether or not the task would run."""
+    rejected = session.search.rejected
+    if session.settings.plugin_filters_cfg and not os.path.exists(rejected.path):  # noqa: PTH110  # str, not Path
+        message = f"the plugin filter file {rejected.path} does not exist, so no module is blocked"
+        yield Diagnostic("plugin-filters", message, severity=Severity.WARNING, help="correct `plugin_filters_cfg`")
+    for task in session.loader.tasks.values() if rejected.entries else ():
+        try:
+            rejected.check(*(() if task.implicit else (task.action, task.resolved_action)), origin=task.origin)
+        except PlaybookError as error:
+            yield from error.diagnostics
 
 
 def _plugin_refusal(session: Session, task: Task) -> Diagnostic | None:

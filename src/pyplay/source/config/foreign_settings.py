@@ -70,7 +70,6 @@ def _row(
     env: str = "",
     ini: str = "",
     choices: str = "",
-    unmet: bool = False,
     var: str = "",
 ) -> Setting:
     """Define a foreign setting by its Ansible name. `ini` is `section.key`; see `Setting` for the other fields."""
@@ -84,7 +83,6 @@ def _row(
         ini=((section, key),) if ini else (),
         choices=tuple(choices.split()),
         no_effect=no_effect,
-        unmet=unmet,
         ansible=name,
         variables=(var,) if var else (),
         own=False,
@@ -447,25 +445,6 @@ FOREIGN_SETTINGS: tuple[Setting, ...] = (
         "modules are found by name, not by reading directories",
         env="ANSIBLE_MODULE_IGNORE_EXTS",
         ini="defaults.module_ignore_exts",
-    ),
-    _row(
-        "PLUGIN_FILTERS_CFG",
-        SettingKind.PATH,
-        None,
-        "File that lists modules to refuse.",
-        "no module is refused",
-        ini="defaults.plugin_filters_cfg",
-        unmet=True,
-    ),
-    _row(
-        "PYTHON_MODULE_RLIMIT_NOFILE",
-        SettingKind.INT,
-        0,
-        "Maximum number of files that a module may open.",
-        "modules run with the limits of the host",
-        env="ANSIBLE_PYTHON_MODULE_RLIMIT_NOFILE",
-        ini="defaults.python_module_rlimit_nofile",
-        var="ansible_python_module_rlimit_nofile",
     ),
     _row(
         "SSH_AGENT_EXECUTABLE",

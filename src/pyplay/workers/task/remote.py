@@ -16,14 +16,14 @@ from typing import TYPE_CHECKING, Any, Protocol, cast
 from pyplay.connection.base import DEFAULT_SHELL, CommandConnection
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.connection.peer import Peer, host_key_of
-from pyplay.diagnostics.errors import PyplayError, RunnerEnded, RunnerError
+from pyplay.diagnostics.errors import PlaybookError, PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.allowance import cost_of
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
 from pyplay.shipping.sanitizer import limit_facts
 from pyplay.source.shapes import is_map
-from pyplay.source.text import may_be_evaluated
+from pyplay.source.text import may_be_evaluated, origin_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
 from pyplay.workers.contract.hints import add_become_hint
@@ -58,12 +58,15 @@ if TYPE_CHECKING:
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.shipping.client import RunnerClient
     from pyplay.source.collections import ResolvedPlugin
+    from pyplay.templating.templar import Templar
     from pyplay.workers.hosts.connection_options import Destination
     from pyplay.workers.hosts.connections import Connections
     from pyplay.workers.hosts.open_calls import OpenCalls
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import RemoteRequest, TaskContext
 
+_CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
+_OPEN_FILES = "ansible_python_module_rlimit_nofile"
 _CHUNK = 1 << 16
 _MAX_INLINE_PARSE_BYTES = 1 << 16  # larger results are parsed in a thread; this many bytes take about a millisecond
 _STDERR_PREFIX = "E-"  # prefixes the marker that is written to standard error
@@ -127,6 +130,7 @@ class TaskRemote:
         self._destination: Destination | None = None
         self._answered: tuple[Destination, RunnerClient]  # of the last call that has returned
         self._environment: dict[str, str] = {}
+        self._open_files = 0  # the modules' limit on open files, or 0 to keep that of the host
         self._lost = request.lost
         self._connect_timeout: float | None = None  # overrides the connection's timeout after `reset`
 
@@ -142,7 +146,7 @@ class TaskRemote:
         examiner: Examiner | None = None,
     ) -> dict[str, Any]:
         """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
-        module = self.build(name)
+        module = self.build(name, is_carrier=examiner is not None and name == _CARRIER)
         destination = await self._prepare()
         module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
         self._check_lost()
@@ -245,10 +249,16 @@ class TaskRemote:
         """
         return self._environment
 
-    def build(self, name: str) -> BuiltModule:
+    def build(self, name: str, *, is_carrier: bool = False) -> BuiltModule:
         """Return the module that the task would run as `name`. Raises PlaybookError."""
         task = self._request.task
-        return self._access.builder.build(name, roles=_role_paths(task), collections=task.collections)
+        return self._access.builder.build(
+            name, roles=_role_paths(task), collections=task.collections, is_carrier=is_carrier
+        )
+
+    def check_allowed(self, name: str) -> None:
+        """Raise PlaybookError if an administrator has blocked the module `name`."""
+        self._access.builder.search.rejected.check(name)
 
     def declares_resources(self, name: str) -> bool:
         """Whether the module `name` declares its resources, itself or in a `resources.yml`. Raises PlaybookError."""
@@ -261,6 +271,7 @@ class TaskRemote:
         plugin = self._context.names.action_plugin(self._request.task)
         if plugin is None or self._plugins is None:
             return None
+        self.check_allowed(self._request.task.resolved_action)
         plugins = self._plugins()
         return lambda call: plugins.run_action(plugin, call, self._context, self)
 
@@ -402,6 +413,7 @@ class TaskRemote:
             engines=context.engines,
             plugins=self._plugins,
         )
+        self._open_files = _open_files_limit(request.templar, context.settings.python_module_rlimit_nofile)
         return context.destinations.read(reader), environment_of(request.templar, request.task)
 
     def _internal_arguments(
@@ -427,6 +439,11 @@ class TaskRemote:
             "_ansible_shell_executable": destination.connection.shell_executable,
             "_ansible_tmpdir": None,
             "_ansible_remote_tmp": settings.remote_tmp,
+            **(
+                {"_ansible_rlimit_nofile": self._open_files}
+                if self._open_files and module.style in ("pyplay", "python")
+                else {}
+            ),
         }
 
     def _note_interpreter(self, result: dict[str, Any], runner: RunnerClient, destination: Destination) -> None:
@@ -458,6 +475,16 @@ def _role_paths(task: Task) -> tuple[str, ...]:
     """Return the directories of the task's role and its parents, nearest first."""
     role = task.role
     return () if role is None else (role.path, *(parent.path for parent in role.parents))
+
+
+def _open_files_limit(templar: Templar, default: int) -> int:
+    """Return the limit on a module's open files, which a variable can set per host. Raises PlaybookError."""
+    value = variable(templar, _OPEN_FILES)
+    if value is None:
+        return default
+    if not str(value).strip().isdecimal():
+        raise PlaybookError.of("wrong-type", f"{_OPEN_FILES} is not a number of files: {value!r}", origin_of(value))
+    return int(value)
 
 
 def named_shell(destination: Destination) -> str | None:

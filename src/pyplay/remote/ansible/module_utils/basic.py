@@ -21,6 +21,7 @@ from itertools import chain, repeat
 from pyplay.remote.module_utils import process
 from pyplay.remote.module_utils.module import LACKS, read_arguments
 from pyplay.remote.module_utils.no_log import MASK
+from pyplay.remote.module_utils.open_files import limit_open_files
 
 from ._attributes import FILE_COMMON_ARGUMENTS, FileAttributes
 from .ansible_release import __version__ as _VERSION  # noqa: N812
@@ -247,6 +248,7 @@ class AnsibleModule(FileAttributes):
     def _load(self):
         """Load the arguments. Those named `_ansible_*` become attributes, and all others go into `params`."""
         arguments = load_arguments()
+        limit_open_files(arguments)
         self.params = {name: value for name, value in arguments.items() if not name.startswith("_ansible_")}
         for name, (attribute, default) in PASS_VARS.items():
             value = arguments.get("_ansible_" + name)
