@@ -193,6 +193,7 @@ BY_PATH = {
 THROUGH_A_DESCRIPTOR = ("dir_fd", "descriptor_path", "temporary", "(handle.name", "(target.handle.name", "(descriptor")
 REMOVING = {"os.unlink", "os.remove", "os.rmdir"}
 ALLOWED = {
+    ("modules/apt.py", "os.rename"): "within /usr/sbin, where only root writes",
     ("modules/cron.py", "tempfile.mkstemp"): "made anew, in a directory that has the sticky bit",
     ("modules/git.py", "shutil.rmtree"): "a directory that was made anew",
     ("modules/git.py", "tempfile.mkdtemp"): "made anew",
@@ -200,6 +201,7 @@ ALLOWED = {
     ("modules/rpm_key.py", "tempfile.NamedTemporaryFile"): "made anew",
     ("modules/tempfile.py", "tempfile.mkdtemp"): "made anew",
     ("modules/tempfile.py", "tempfile.mkstemp"): "made anew",
+    ("modules/unarchive.py", "tempfile.NamedTemporaryFile"): "made anew",
     ("modules/unarchive.py", "tempfile.mkstemp"): "made anew",
     ("modules/user.py", "shutil.copy2"): "into a home that nobody else may enter yet",
     ("modules/user.py", "shutil.copytree"): "into a home that nobody else may enter yet",
