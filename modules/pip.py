@@ -12,7 +12,7 @@ OPTIONS = {
             "elements": "str",
             "doc": "Packages, with optional version constraints, or URLs.",
         },
-        "version": {"type": "str", "doc": "The version to install; `name` must then hold exactly one package."},
+        "version": {"type": "str", "doc": "A version or a range such as >=1.2; `name` must then hold one package."},
         "requirements": {"type": "str", "doc": "A requirements file on the host."},
         "state": {
             "type": "str",
@@ -64,6 +64,7 @@ OPTIONS = {
 }
 
 _REQUIREMENT = re.compile(r"\s*([A-Za-z0-9][\w.-]*)\s*(\[[^\]]*\])?\s*(.*)$")
+_VCS = re.compile(r"(svn|git|hg|bzr)\+")
 
 
 def split_names(names):
@@ -157,6 +158,10 @@ class Pip:
         self.cwd = module.args["chdir"]
         self.command = None
         self.output = []
+        # An old pip ignores a variable that it does not know, but refuses such an option.
+        self.environment = {"PIP_DISABLE_PIP_VERSION_CHECK": "1"}
+        if self.args["break_system_packages"]:
+            self.environment["PIP_BREAK_SYSTEM_PACKAGES"] = "1"
         self.listing_result = {}  # the command that listed the installed packages, and its output
 
     def find(self):
@@ -198,38 +203,40 @@ class Pip:
         argv += ["-p" + args["virtualenv_python"]] if args["virtualenv_python"] and not venv else []
         self.run(argv + [args["virtualenv"]])
 
+    def call(self, argv):
+        """Run a program, and return (rc, stdout, stderr)."""
+        return self.module.run_command(without_working_directory(argv), cwd=self.cwd, environment=self.environment)
+
     def run(self, argv):
         """Run a program that makes a change, and return its stdout. Fails if the program fails."""
-        rc, out, err = self.module.run_command(
-            without_working_directory(argv), cwd=self.cwd, environment={"PIP_DISABLE_PIP_VERSION_CHECK": "1"}
-        )
+        rc, out, err = self.call(argv)
         self.output.append((out, err))
         if rc != 0:
-            lines = (err or out).strip().splitlines()
-            self.module.fail(
-                "%s failed: %s" % (" ".join(argv[:3]), lines[-1] if lines else rc),
-                cmd=argv,
-                rc=rc,
-                stdout=out,
-                stderr=err,
-            )
+            text = "%s failed: %s" % (" ".join(argv[:3]), (err or out).strip() or rc)
+            self.module.fail(text, cmd=argv, rc=rc, stdout=out, stderr=err)
         return out
+
+    def dry_run(self, argv):
+        """Return {name: version} for what the command `argv` would install, or None if pip cannot predict that."""
+        projects = [name for name in self.args["name"] or () if os.path.isdir(os.path.join(self.cwd or "/", name))]
+        if projects or self.args["editable"] or any(word.startswith(("-q", "--quiet")) for word in argv):
+            return None  # a dry run would write into the project's directory, or print nothing
+        rc, out, _ = self.call(argv + ["--dry-run", "--no-cache-dir"])
+        words = " ".join(re.findall(r"^Would install (.*)", out, re.MULTILINE)).split()
+        pairs = [word.rpartition("-") for word in words]
+        return None if rc else {normalize_name(name): version for name, _, version in pairs}
 
     def installed(self):
         """Return {name: version} of the installed packages."""
         if not os.path.exists(self.command[0]):
             return {}
-        rc, out, err = self.module.run_command(
-            without_working_directory(self.command + ["list", "--format=freeze", "--disable-pip-version-check"]),
-            cwd=self.cwd,
-        )
-        if rc != 0:
+        for arguments in (["list", "--format=freeze"], ["freeze"]):  # before version 9, pip has no --format
+            rc, out, err = self.call(self.command + arguments)
+            if rc == 0:
+                break
+        else:
             self.module.fail("pip cannot list the packages: %s" % err.strip(), rc=rc)
-        self.listing_result = {
-            "cmd": " ".join(self.command + ["list", "--format=freeze"]),
-            "stdout": out,
-            "stderr": err,
-        }
+        self.listing_result = {"cmd": " ".join(self.command + arguments), "stdout": out, "stderr": err}
         rows = (line.partition("==") for line in out.splitlines())
         versions = {normalize_name(name): version for name, equals, version in rows if equals}
         self.module.notes.setdefault("listings", []).append(versions)
@@ -243,8 +250,6 @@ def pip_arguments(args, names):
         arguments.append("-U")
     elif args["state"] == "forcereinstall":
         arguments += ["-U", "--force-reinstall"]
-    if args["break_system_packages"]:
-        arguments.append("--break-system-packages")
     arguments += shlex.split(args["extra_args"] or "")
     if args["requirements"]:
         return arguments + ["-r", args["requirements"]]
@@ -253,8 +258,8 @@ def pip_arguments(args, names):
     return arguments
 
 
-def is_met(name, installed):
-    """Whether a requirement is met by what is installed; None if that cannot be determined."""
+def is_met(name, installed, any_version=False):
+    """Whether a requirement is met by what is installed, apart from its extras; None if that cannot be determined."""
     match = _REQUIREMENT.match(name)
     if match is None or "://" in name or os.sep in name or match.group(3).startswith("@"):
         return None
@@ -262,21 +267,36 @@ def is_met(name, installed):
     if version is None:
         return False
     conditions = match.group(3).split(";")[0].strip()
-    return satisfies(version, conditions) if conditions else True
+    return satisfies(version, conditions) if conditions and not any_version else True
 
 
-def is_change_needed(args, names, installed):
-    """Whether pip has anything to do, judging by the installed versions. None if that is not enough to decide."""
+def predict_change(pip, argv, names, installed):
+    """Whether the command `argv` has anything to do, judging by the installed versions. None if they cannot tell."""
+    args = pip.args
     if args["requirements"] or args["state"] == "latest":
         return None
     if args["state"] == "forcereinstall":
         return True
-    met = [is_met(name, installed) for name in names]
     if args["state"] == "absent":
-        return any(item is not False for item in met)
-    if None in met:
+        return any(is_met(name, installed, any_version=True) is not False for name in names)
+    met = [is_met(name, installed) for name in names]
+    if None in met or args["extra_args"]:
         return None
-    return not all(met)
+    return not all(met) or (any("[" in name for name in names) and bool(pip.dry_run(argv)))
+
+
+def always_reinstalls(args):
+    """Whether pip may install a package again on every run, so that only the versions show a change."""
+    return bool(args["requirements"]) or any(_VCS.match(name) for name in args["name"] or ())
+
+
+def apply_change(pip, argv, installed):
+    """Run the command `argv`, and return whether it changed anything. `installed` holds the versions before."""
+    out = pip.run(argv)
+    is_reported = "Successfully installed" in out or "Successfully uninstalled" in out
+    if "Requirement already" in out and not is_reported and "Installing collected" not in out:
+        return False
+    return pip.installed() != installed or (is_reported and not always_reinstalls(pip.args))
 
 
 def run(module):
@@ -286,28 +306,28 @@ def run(module):
         if not re.match(r"[0-7]{1,4}$", args["umask"]):
             module.fail("umask must be octal digits in quotes, not %r" % args["umask"])
         os.umask(int(args["umask"], 8))
-    names = named = split_names(args["name"] or [])
+    names = split_names(args["name"] or [])
     if args["version"]:
         if len(names) != 1:
             module.fail("version applies to a single package, not to %d" % len(names))
-        names = ["%s==%s" % (names[0], args["version"])]
+        version = args["version"].strip()
+        names = [names[0] + ("" if version.startswith(tuple("<>=!~")) else "==") + version]
     if args["state"] == "latest" and args["version"]:
         module.fail("state=latest cannot be combined with version")
     pip = Pip(module)
     created = pip.find()
-    if args["state"] == "absent":
-        names = [_REQUIREMENT.match(name).group(1) if _REQUIREMENT.match(name) else name for name in names]
+    if not names and not args["requirements"]:
+        module.warn("name is empty, so there is nothing to install or remove")
+        return {"changed": created}
     installed = pip.installed()
-    needs_change = is_change_needed(args, names, installed)
-    argv = module.notes["command"] = pip.command + pip_arguments(args, names)
-    result = {"name": named or None, "requirements": args["requirements"], "state": args["state"], "cmd": argv}
-    result.update(version=args["version"], virtualenv=args["virtualenv"], changed=created)
+    argv = pip.command + pip_arguments(args, names)
+    module.notes.update(pip=pip, command=argv)
     if module.check_mode:
+        needs_change = predict_change(pip, argv, names, installed)
         listing_result = {} if args["extra_args"] or needs_change is None else pip.listing_result  # as in Ansible
         return {"changed": bool(created or needs_change is None or needs_change), **listing_result}
-    if needs_change is not False:
-        pip.run(argv)
-        result["changed"] = created or args["state"] == "forcereinstall" or pip.installed() != installed
+    result = {name: args[name] for name in ("name", "requirements", "state", "version", "virtualenv")}
+    result.update(cmd=argv, changed=apply_change(pip, argv, installed) or created or args["state"] == "forcereinstall")
     result["stdout"] = "".join(out for out, _ in pip.output)
     result["stderr"] = "".join(err for _, err in pip.output)
     return result

@@ -86,8 +86,8 @@ esac
 NFS = {"nfs4_getfacl": "cat $TOP/entries\n", "nfs4_setfacl": '[ $1 = -a ] && echo "$2" >> $TOP/entries\n'}
 PIP = """case $1 in
 list) cat $TOP/packages ;;
-install) for last; do :; done; echo "${last%%=*}==2.0" >> $TOP/packages ;;
-uninstall) : > $TOP/packages ;;
+install) for last; do :; done; p=${last%%=*}==2.0; grep -qx $p $TOP/packages || echo $p >> $TOP/packages ;;
+uninstall) [ ! -s $TOP/packages ] || : > $TOP/packages ;;
 esac
 """
 SEBOOLEAN = {

@@ -100,7 +100,8 @@ PIP = Base(
     ": > packages",
     {
         "mkenv": MKENV,
-        "pip": LOG + 'echo "in $PWD umask $(umask)" >> $TOP/log; case $1 in list) cat $TOP/packages;; *) :;; esac',
+        "pip": LOG
+        + 'echo "in $PWD umask $(umask) $(env | grep ^PIP_BREAK)" >> $TOP/log; case $1 in list) cat $TOP/packages;; *) :;; esac',
     },
 )
 VENV = Base(
@@ -246,7 +247,7 @@ ROWS = [
             (PIP.but(name=None), "requirements", "r.txt", "install -r r.txt"),
             (PIP, "extra_args", "-q --pre", "-q --pre p"),
             (PIP, "editable", True, "-e p"),
-            (PIP, "break_system_packages", True, "--break-system-packages"),
+            (PIP, "break_system_packages", True, "PIP_BREAK_SYSTEM_PACKAGES=1"),
             (PIP, "chdir", "@/dir", "in @/dir"),
             (PIP, "umask", "0077", "umask 0077"),
             (VENV, "virtualenv_site_packages", True, "--system-site-packages"),

@@ -17,12 +17,14 @@ from pyplay.remote.module_utils.resources.survey import UNSURE, Survey
 from pyplay.remote.module_utils.resources.target import Target
 
 _NAME = re.compile(r"([A-Za-z0-9][\w.-]*)\s*(?:$|[\[<>=!~;@])")
+_ELSEWHERE = re.compile(r"(^|\s)(-t|--(target|prefix|root)(=|\s))")
 
 
 class Packages(Survey):
     """The survey for the module `pip`.
 
-    Versions and dependencies are predicted with `pip install --dry-run`, which pip has had since version 22.2.
+    Versions and dependencies are predicted with `pip install --dry-run`, which pip has had since version 22.2. An
+    installation outside the environment, as with `--target`, is an action.
     """
 
     exact = False
@@ -30,12 +32,14 @@ class Packages(Survey):
     def __init__(self, module, code, paths):
         super().__init__(module, code, paths)
         self.settings = SettingsFiles()
-        self.has_side_effects = bool(self.args["requirements"]) or any(
-            "/" in name or name == "." for name in self.args["name"] or ()
-        )
+        self.is_elsewhere = bool(_ELSEWHERE.search(self.args["extra_args"] or ""))
+        is_path = any("/" in name or name == "." for name in self.args["name"] or ())
+        self.has_side_effects = bool(self.args["requirements"]) or is_path or self.is_elsewhere
 
     def revise(self, targets, result):
         """Add the named packages and their affected dependencies."""
+        if self.is_elsewhere:
+            return
         matches = filter(None, map(_NAME.match, self.code["split_names"](self.args["name"] or [])))
         named = sorted({self.code["normalize_name"](match.group(1)) for match in matches})
         listings = self.module.notes.get("listings") or [{}]
@@ -64,28 +68,16 @@ class Packages(Survey):
         """Return {name: version} as it will be after the call. A version that cannot be predicted is ""."""
         if not self.present:
             return {name: version for name, version in before.items() if name not in named}
-        installed = self._dry_run() if before else None
+        notes = self.module.notes
+        installed = notes["pip"].dry_run(notes["command"]) if before else None
         if installed is None:
             if not result.get("failed"):
                 result[UNSURE] = True
             return dict(before, **dict.fromkeys(named, ""))
         after = dict(before, **installed)
-        result["changed"] = after != before or self.args["state"] == "forcereinstall"
+        reinstalls = bool(installed) and not self.code["always_reinstalls"](self.args)
+        result["changed"] = after != before or reinstalls or self.args["state"] == "forcereinstall"
         return after
-
-    def _dry_run(self):
-        """Return {name: version} for the packages that pip would install, or None if pip cannot predict that."""
-        argv = self.module.notes["command"] + ["--dry-run", "--no-cache-dir", "--disable-pip-version-check"]
-        projects = [
-            name for name in self.args["name"] or () if os.path.isdir(os.path.join(self.args["chdir"] or "/", name))
-        ]
-        if projects or self.args["editable"] or any(word.startswith(("-q", "--quiet")) for word in argv):
-            return None  # a dry run would write into the project's directory, or print nothing
-        rc, out, _ = self.module.run_command(self.code["without_working_directory"](argv), cwd=self.args["chdir"])
-        pairs = [
-            word.rpartition("-") for word in " ".join(re.findall(r"^Would install (.*)", out, re.MULTILINE)).split()
-        ]
-        return None if rc else {self.code["normalize_name"](name): version for name, _, version in pairs}
 
     def _package(self, environment, name, before, after, implied):
         old, new = (
