@@ -230,6 +230,13 @@ def test_raw_with_a_shell_that_is_missing(bench: Bench) -> None:
     assert "/no/shell" in result["stderr"]
 
 
+def test_a_script_is_part_of_a_shell_line(bench: Bench, tmp_path: Path) -> None:
+    (tmp_path / "s.sh").write_text("#!/bin/sh\necho ran; cat\n")
+    (tmp_path / "answers").write_text("yes\n")
+    assert bench.run("script: s.sh | tr a-z A-Z").result["stdout_lines"] == ["RAN"]
+    assert bench.run(f"script: s.sh < {tmp_path}/answers").result["stdout_lines"] == ["ran", "yes"]
+
+
 def test_script_options(bench: Bench, tmp_path: Path) -> None:
     (tmp_path / "s").write_text("pwd")
     assert bench.run(f"script: {{cmd: s, executable: sh, chdir: {tmp_path}}}").result["stdout_lines"] == [str(tmp_path)]

@@ -35,12 +35,13 @@ OPTIONS = {
 }
 _OPTIONS = Options("script", OPTIONS)
 
-# The script arrives on standard input, is stored in a private directory, and is removed after it runs.
+# The script arrives on standard input, is stored in a private directory, and is removed after it runs. Its arguments
+# end the line, since they may hold pipes, redirections and comments.
 _COMMAND_TEMPLATE = (
     'm=$(umask); umask 077; d=$(mktemp -d "${{TMPDIR:-/tmp}}/pyplay-XXXXXXXXXX") || exit 1; trap \'rm -rf "$d"\' EXIT; '
     "trap 'exit 129' HUP; trap 'exit 143' TERM; "
     'head -c {size} > "$d"/{name} && chmod 700 "$d"/{name} || exit 1; umask "$m"; '
-    '{chdir}{executable}"$d"/{name} {arguments} < /dev/null'
+    'exec < /dev/null; {chdir}{executable}"$d"/{name} {arguments}'
 )
 
 
