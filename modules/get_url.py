@@ -6,7 +6,7 @@ import re
 import time
 import urllib.parse
 
-from pyplay.remote.module_utils import files, urls
+from pyplay.remote.module_utils import files, phrases, urls
 
 OPTIONS = {
     "options": {
@@ -157,7 +157,7 @@ def run(module):
         if not dest_is_directory and os.path.exists(dest):
             checksum_matches = bool(digest) and files.checksum(dest, algorithm) == digest
             if not args["force"] and (checksum_matches or (not digest and not _may_be_newer(args))):
-                result["msg"] = "the file already exists"
+                result["msg"] = phrases.ALREADY_DOWNLOADED
                 return finish_with_attributes(module, result, dest)
     except ValueError:
         module.fail("the host does not support the checksum %r" % algorithm)
@@ -186,9 +186,11 @@ def fetch(module, result, request, expected, start):
     except urls.RequestFailed as error:
         result.update(elapsed=int(time.monotonic() - start), status_code=error.status)
         if error.status == 304:
-            result["msg"] = "the server has no newer file"
+            result["msg"] = phrases.NOT_MODIFIED
             return finish_with_attributes(module, result, dest)
-        module.fail("cannot fetch %s: %s" % (args["url"], error), **result)
+        if error.answer is None:
+            module.fail("%s, for %s" % (error, args["url"]), **result)
+        module.fail("%s: %s, for %s" % (phrases.REQUEST_FAILED, error, args["url"]), response=str(error), **result)
     with response:
         status = getattr(response, "status", None)
         result["status_code"] = status
@@ -196,7 +198,7 @@ def fetch(module, result, request, expected, start):
             dest = os.path.join(dest, file_name(response.geturl(), response.headers))
             result["dest"] = dest
             if os.path.exists(dest) and not args["force"] and expected[1] and _has_checksum(module, dest, expected):
-                result["msg"] = "the file already exists"
+                result["msg"] = phrases.ALREADY_DOWNLOADED
                 return finish_with_attributes(module, result, dest)
         if os.path.isdir(dest):
             module.fail("%s is a directory" % dest, **result)
@@ -204,11 +206,7 @@ def fetch(module, result, request, expected, start):
             result["checksum_dest"] = files.checksum(dest)
         store(module, result, response, dest, expected)
     result["elapsed"] = int(time.monotonic() - start)
-    size = result.pop("_size")
-    result["msg"] = "%s (%s bytes)" % (
-        getattr(response, "reason", None) or "OK",
-        response.headers.get("Content-Length", size),
-    )
+    result["msg"] = phrases.DOWNLOADED % response.headers.get("Content-Length", "unknown")
     return finish_with_attributes(module, result, dest)
 
 
@@ -220,14 +218,13 @@ def _has_checksum(module, path, expected):
 
 
 class ChecksumSink:
-    """Computes a download's checksum and size without writing it. It replaces `files.Replacement` in check mode."""
+    """Computes a download's checksum without writing it. It replaces `files.Replacement` in check mode."""
 
     def __init__(self):
         """Start empty."""
         import hashlib  # noqa: PLC0415  # not needed if nothing is downloaded
 
         self._hash = hashlib.sha1()
-        self.size = 0
 
     def __enter__(self):
         """Return itself."""
@@ -242,9 +239,8 @@ class ChecksumSink:
         return self._hash.hexdigest()
 
     def write(self, block):
-        """Add `block` to the checksum and size."""
+        """Add `block` to the checksum."""
         self._hash.update(block)
-        self.size += len(block)
 
 
 def store(module, result, response, dest, expected):
@@ -264,26 +260,20 @@ def store(module, result, response, dest, expected):
     with (
         ChecksumSink() if discards_content else files.Replacement(download_path, files.WantedAttributes.from_args(args))
     ) as new:
-        source = urls.body(response, args["decompress"])
         try:
-            for block in iter(lambda: source.read(files.CHUNK), b""):
+            for block in urls.blocks(urls.body(response, args["decompress"])):
                 new.write(block)
                 if digest:
                     digest.update(block)
-        except (OSError, EOFError) as error:
+        except OSError as error:
             module.fail("cannot fetch %s: %s" % (args["url"], error), **result)
         result["checksum_src"] = new.checksum
-        result["_size"] = new.size
         if not parent_exists:
             parent = os.path.dirname(dest)
-            module.fail(
-                "the directory of %s does not exist" % dest, lacks=("path", parent), **_without_private_keys(result)
-            )
+            module.fail("Destination %s does not exist" % parent, lacks=("path", parent), **result)
         if digest and digest.hexdigest() != expected[1]:
-            module.fail(
-                "%s has the checksum %s, not %s" % (args["url"], digest.hexdigest(), expected[1]),
-                **_without_private_keys(result),
-            )
+            text = phrases.WRONG_CHECKSUM % (args["url"], expected[1]) + " it was %s." % digest.hexdigest()
+            module.fail(text, **result)
         if result["checksum_dest"] == new.checksum:
             result["md5sum"] = files.md5_or_none(dest)
             return
@@ -299,10 +289,6 @@ def store(module, result, response, dest, expected):
                 new.pass_to(final)
                 final.commit()
         result["md5sum"] = files.md5_or_none(dest)
-
-
-def _without_private_keys(result):
-    return {key: value for key, value in result.items() if not key.startswith("_")}
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ import urllib.parse
 import urllib.request
 from email.utils import formatdate
 
-from pyplay.remote.module_utils import channel, files, forms, urls
+from pyplay.remote.module_utils import channel, files, forms, phrases, urls
 
 DEPRECATED_FOLLOW_VALUES = {"yes": "all", "no": "none"}
 OPTIONS = {
@@ -81,7 +81,7 @@ OPTIONS = {
     "diff": False,
     "platforms": "posix",
     "returns": {
-        "status": "The HTTP status.",
+        "status": "The HTTP status, or -1 if there was no response.",
         "url": "The final URL.",
         "content": "The response's body, if `return_content` is set or the status was not accepted.",
         "json": "The parsed body, if it is JSON.",
@@ -118,9 +118,9 @@ def build_body(module, headers):
     if args["src"] is not None:
         return read_source(module)
     body = args["body"]
-    if body is None:
-        return None
     kind = args["body_format"]
+    if body is None and kind not in ("json", "form-urlencoded"):
+        return None
     header_names = {name.lower() for name in headers}
     if kind == "json":
         text = body if isinstance(body, str) else json.dumps(body)
@@ -128,7 +128,7 @@ def build_body(module, headers):
         return text.encode("utf-8")
     if kind == "form-urlencoded":
         headers.update({} if "content-type" in header_names else {"Content-Type": "application/x-www-form-urlencoded"})
-        return encode_form(body).encode("utf-8")
+        return None if body is None else encode_form(body).encode("utf-8")
     if kind == "form-multipart":
         try:
             headers["Content-Type"], data = forms.multipart(body)
@@ -200,10 +200,7 @@ def store_large(path, blocks, wanted):
 
 
 def read_response(module, response, status, result):
-    """Add the response's headers and content to `result`, and store the content if `dest` is set.
-
-    Returns whether the status is one of those in `status_code`.
-    """
+    """Add the response's headers and content to `result`, and store the content if `dest` is set."""
     args = module.args
     accepted = status in args["status_code"]
     rest = urls.blocks(urls.body(response, args["decompress"]))
@@ -213,10 +210,12 @@ def read_response(module, response, status, result):
         module.fail(urls.TOO_LARGE + "; save it with `dest`, without `return_content`", status=status)
     if "Location" in response.headers:
         result["location"] = urllib.parse.urljoin(response.geturl(), response.headers["Location"])
+    values = {}
     for name, value in response.headers.items():
-        key = name.lower().replace("-", "_")
+        values.setdefault(name.lower().replace("-", "_"), []).append(value)
+    for key, repeated in values.items():
         if key not in _RESERVED_KEYS:  # a server must not override the module's own keys
-            result.setdefault(key, value)
+            result.setdefault(key, ", ".join(repeated))
     result.update(status=status, url=response.geturl())
     kind = response.headers.get_content_type()
     charset = response.headers.get_content_charset() or "utf-8"
@@ -235,8 +234,9 @@ def read_response(module, response, status, result):
         result["body"] = text
     if args["dest"] and accepted:
         result["path"], result["changed"] = store(module, data, rest, response, status)
-        result.update(files.describe(result["path"]))
-    return accepted
+    if args["dest"]:
+        path = result.setdefault("path", args["dest"])
+        result.update(files.describe(path) if os.path.exists(path) else {})
 
 
 def run(module):
@@ -245,7 +245,7 @@ def run(module):
     for name, skip_if_exists in (("creates", True), ("removes", False)):
         if args[name] and os.path.exists(args[name]) == skip_if_exists:
             word = "exists" if skip_if_exists else "does not exist"
-            return {"changed": False, "skipped": True, "stdout": "skipped, since %s %s" % (args[name], word)}
+            return {"changed": False, "stdout": "skipped, since '%s' %s" % (args[name], word)}
     if args["use_gssapi"]:
         module.fail("use_gssapi is not supported: it needs the Python package gssapi on the host")
     headers = {str(name): str(value) for name, value in args["headers"].items()}
@@ -273,27 +273,24 @@ def run(module):
     result = {"changed": False, "redirected": False, "elapsed": 0}
     try:
         response = urls.open_url(request)
-        status, msg = response.status, "OK (%s bytes)" % response.headers.get("Content-Length", "unknown")
+        status, msg = response.status, phrases.DOWNLOADED % response.headers.get("Content-Length", "unknown")
     except urls.RequestFailed as error:
-        result["elapsed"] = int(time.monotonic() - start)
-        if error.answer is None:
-            module.fail("cannot reach %s: %s" % (args["url"], error), status=-1, url=args["url"], **result)
         response, status, msg = error.answer, error.status, str(error)
-    with response:
-        accepted = read_response(module, response, status, result)
-    result.update(elapsed=int(time.monotonic() - start), msg=msg)
-    if status < 300:
+    if response is None:
+        result.update({"content": ""} if args["return_content"] else {}, status=status, url=request.url)
+    else:
+        try:
+            with response:
+                read_response(module, response, status, result)
+        except OSError as error:
+            module.fail("cannot read the response of %s: %s" % (request.url, error), status=status, url=request.url)
+    if response is not None and status < 300:
         result["cookies"] = {cookie.name: cookie.value for cookie in jar}
         result["cookies_string"] = "; ".join("%s=%s" % (cookie.name, cookie.value) for cookie in jar)
-    result["redirected"] = result["url"] != request.url
-    if not accepted:
-        expected = ", ".join(str(code) for code in args["status_code"])
-        module.fail("the server returned status %d, not %s: %s" % (status, expected, msg), **_without_msg(result))
-    return result
-
-
-def _without_msg(result):
-    return {key: value for key, value in result.items() if key != "msg"}
+    result.update(elapsed=int(time.monotonic() - start), redirected=result["url"] != request.url)
+    if status not in args["status_code"]:
+        module.fail("%s %s" % (phrases.WRONG_STATUS % (status, args["status_code"]), msg), **result)
+    return dict(result, msg=msg)
 
 
 if __name__ == "__main__":

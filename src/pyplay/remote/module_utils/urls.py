@@ -11,6 +11,8 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
+from pyplay.remote.module_utils import phrases
+
 MAX_BODY_BYTES = 1 << 27
 """The most bytes of a response to hold in memory. A module may run on the controller and ask an untrusted host."""
 TOO_LARGE = "the response has more than %d MiB" % (MAX_BODY_BYTES >> 20)
@@ -234,11 +236,11 @@ def open_url(request: Request) -> object:
     except urllib.error.HTTPError as error:
         raise RequestFailed("HTTP Error %d: %s" % (error.code, error.reason), error.code, error) from error
     except urllib.error.URLError as error:
-        raise RequestFailed("the request failed: %s" % (error.reason,)) from error
+        raise RequestFailed("%s: %s" % (phrases.REQUEST_FAILED, error)) from error
     except (OSError, ValueError) as error:
-        raise RequestFailed("the request failed: %s" % error) from error
+        raise RequestFailed("%s: %s" % (phrases.CONNECTION_FAILED, error)) from error
     except Exception as error:  # http.client's protocol errors are of many kinds
-        raise RequestFailed("the request failed: %s: %s" % (type(error).__name__, error)) from error
+        raise RequestFailed("%s: %s: %s" % (phrases.CONNECTION_FAILED, type(error).__name__, error)) from error
 
 
 def body(response: object, decompress: bool = True) -> object:
@@ -249,10 +251,13 @@ def body(response: object, decompress: bool = True) -> object:
 
 
 def blocks(stream: object) -> object:
-    """Yield the content of a stream that `body` returned. Raises IncompleteRead if it is shorter than announced."""
-    yield from iter(lambda: stream.read(_BLOCK_BYTES), b"")
+    """Yield the content of a stream that `body` returned. Raises OSError if it is shorter than announced."""
+    try:
+        yield from iter(lambda: stream.read(_BLOCK_BYTES), b"")
+    except (http.client.HTTPException, EOFError) as error:  # a chunked or compressed body ends early
+        raise OSError("Incomplete read: %s" % error) from error
     if getattr(stream, "length", None):
-        raise http.client.IncompleteRead(b"", stream.length)
+        raise OSError("Incomplete read: the last %d bytes are missing" % stream.length)
 
 
 def read_to_limit(source: object) -> bytes:
@@ -285,7 +290,7 @@ class Download:
         try:
             with os.fdopen(handle, "wb") as stream:
                 source = body(self.response, True if request is None else request.decompress)
-                for block in iter(lambda: source.read(_BLOCK_BYTES), b""):
+                for block in blocks(source):
                     stream.write(block)
         except BaseException:
             self.close()
