@@ -13,7 +13,7 @@ import errno
 import os
 import stat
 
-from pyplay.remote.module_utils import channel, files
+from pyplay.remote.module_utils import channel, files, phrases
 
 OPTIONS = {
     "options": {
@@ -32,7 +32,10 @@ OPTIONS = {
             "doc": "Replace a file that differs; if false, only create missing files.",
         },
         "validate": {"type": "str", "doc": "Command that validates the new file; %s is its path."},
-        "directory_mode": {"type": "raw", "doc": "Mode of the directories that are created or copied."},
+        "directory_mode": {
+            "type": "raw",
+            "doc": "Mode of new and copied directories; of a remote tree, its top only.",
+        },
         "follow": {"type": "bool", "default": False, "doc": "If `dest` is a link, replace its target."},
         "local_follow": {
             "type": "bool",
@@ -142,7 +145,7 @@ def resolve_destination(module, name):
         return os.path.join(dest, name)
     parent = os.path.dirname(dest)
     if parent and not os.path.isdir(parent) and not module.check_mode:
-        module.fail("the destination directory %s does not exist" % parent, checksum=module.args["checksum"])
+        module.fail(phrases.NO_DIRECTORY % parent, checksum=module.args["checksum"])
     return dest
 
 
@@ -160,11 +163,12 @@ def make_parents(module, path, mode=None):
         module.fail("cannot create the directory %s: %s" % (path, error.strerror or error))
 
 
-def put_file(module, source, path, wanted, directory=None):
+def put_file(module, source, path, wanted, directory=None, new_mode=None):
     """Write the content to `path` if it differs, and return the result for this file.
 
     `wanted` holds the attributes to set. `directory` is an optional file descriptor for the parent of `path`. If it is
-    given, the file is accessed through it, so that another user cannot swap the parent for a link.
+    given, the file is accessed through it, so that another user cannot swap the parent for a link. `new_mode` is a
+    mode that the file gets only if it is written.
     """
     args = module.args
     shown_path = path
@@ -188,6 +192,8 @@ def put_file(module, source, path, wanted, directory=None):
     if regular and not link and _checksum(module, path, access_path) == source.checksum:
         return _update_attributes(module, source, path, wanted, result, directory)
     result["changed"] = True
+    if new_mode is not None:
+        wanted = wanted.copy_with(mode=new_mode)
     if module.diff:
         result["diff"] = [content_diff(module, source, access_path, shown_path, regular)]
     if module.check_mode:
@@ -270,17 +276,28 @@ def _write(module, source, path, wanted, directory):
 
 
 def copy_tree(module, source, target):
-    """Copy a directory on the host; return whether the destination changed."""
+    """Copy a directory on the host; return whether the destination changed.
+
+    As in ansible-core, `directory_mode` or else `mode` applies to the top directory only. What is copied into it keeps
+    the mode of its source.
+    """
     from pyplay.remote.module_utils import trees  # noqa: PLC0415  # needed only for directories
 
+    args, source_mode = module.args, stat.S_IMODE(os.stat(source).st_mode)
+    mode = args["directory_mode"] or args["mode"]
+    wanted = files.WantedAttributes.from_args(args).copy_with(mode=source_mode if mode == "preserve" else mode)
     changed = False
     if not os.path.isdir(target):
         changed = True
         if module.check_mode:
             return changed
-        make_parents(module, target, stat.S_IMODE(os.stat(source).st_mode))
+        is_new_dest = not args["dest"].endswith("/") and not os.path.isdir(args["dest"])
+        make_parents(module, target, source_mode)
+        if is_new_dest:
+            files.apply(args["dest"], wanted, False, args["dest"])
     with trees.Tree(target) as tree:
-        return TreeCopier(module, source, tree).copy() or changed
+        changed = TreeCopier(module, source, tree).copy() or changed
+        return bool(files.apply(".", wanted, module.check_mode, target, tree.fd)) or changed
 
 
 class TreeCopier:
@@ -295,7 +312,7 @@ class TreeCopier:
         self.module = module
         self.source = source
         self.tree = tree
-        self.wanted = files.WantedAttributes.from_args(module.args)
+        self.wanted = files.WantedAttributes.from_args(module.args).copy_with(mode=None)
         self.follow = bool(module.args["local_follow"])
 
     def copy(self):
@@ -348,24 +365,19 @@ class TreeCopier:
         return False
 
     def make_directory(self, relative_path, target_path, mode):
-        """Create a directory in the target, and return a file descriptor for it.
-
-        The directory's mode is the `directory_mode` option if that is set, and otherwise `mode`.
-        """
+        """Create a directory in the target, and return a file descriptor for it."""
         parent, name = os.path.split(relative_path)
         target_fd = self.tree.enter(parent)
         try:
             os.mkdir(name, dir_fd=target_fd)
-            wanted = self.wanted.copy_with(mode=self.module.args["directory_mode"] or mode)
-            files.apply(name, wanted, False, target_path, target_fd)
+            files.apply(name, self.wanted.copy_with(mode=mode), False, target_path, target_fd)
             return os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=target_fd)
         finally:
             os.close(target_fd)
 
     def set_directory_attributes(self, target_fd, target_path):
         """Apply the wanted attributes to an existing directory; return whether anything changed."""
-        wanted = self.wanted.copy_with(mode=self.module.args["directory_mode"] or None)
-        return bool(files.apply(".", wanted, self.module.check_mode, target_path, target_fd))
+        return bool(files.apply(".", self.wanted, self.module.check_mode, target_path, target_fd))
 
     def copy_link(self, entry, target, target_fd):
         """Copy a link as a link, with the wanted owner; return whether that changes anything."""
@@ -383,7 +395,7 @@ class TreeCopier:
             )
         if not same and check:
             return True
-        wanted = self.wanted.copy_with(mode=None, attributes=None)
+        wanted = self.wanted.copy_with(attributes=None)
         return bool(files.apply(entry.name, wanted, check, target, target_fd)) or not same
 
     def copy_entry(self, entry, target, target_fd):
@@ -401,11 +413,9 @@ class TreeCopier:
             return False
         try:
             args = dict(self.module.args, content=None, remote_src=True, src=entry.path, checksum=None)
-            wanted = self.wanted
-            if wanted.mode == "preserve" or (wanted.mode is None and files.lstat(entry.name, target_fd) is None):
-                wanted = wanted.copy_with(mode=stat.S_IMODE(os.fstat(source_fd).st_mode))
             source = ContentSource(args, files.descriptor_path(source_fd, entry.path))
-            return put_file(self.module, source, target, wanted, target_fd)["changed"]
+            mode = stat.S_IMODE(os.fstat(source_fd).st_mode)
+            return put_file(self.module, source, target, self.wanted, target_fd, mode)["changed"]
         finally:
             os.close(source_fd)
 
@@ -449,7 +459,7 @@ def copy_on_host(module):
     if src is None:
         module.fail("remote_src needs src")
     if not os.path.exists(src):
-        module.fail("the source %s was not found on the host" % src, lacks=("path", src))
+        module.fail(phrases.NO_SOURCE % src + " on the host", lacks=("path", src))
     if not os.access(src, os.R_OK):
         module.fail("%s cannot be read" % src)
     if not os.path.isfile(src) and not os.path.isdir(src):
@@ -461,13 +471,13 @@ def copy_on_host(module):
         target = dest.rstrip("/") or "/"
         if not os.path.isdir(os.path.dirname(target)) and not dest.endswith("/"):
             parent = os.path.dirname(target)
-            module.fail("the destination directory %s does not exist" % parent, lacks=("path", parent))
+            module.fail(phrases.NO_DIRECTORY % parent, lacks=("path", parent))
         if not src.endswith("/"):
             target = os.path.join(target, os.path.basename(src))
         real_source, real_target = os.path.realpath(src), os.path.realpath(target)
         if (real_target + "/").startswith(real_source + "/"):
             module.fail("cannot copy the directory %s into itself" % src)
-        reported_dest = target if os.path.isdir(dest) and not src.endswith("/") else dest
+        reported_dest = target if (os.path.isdir(dest) or dest.endswith("/")) and not src.endswith("/") else dest
         reported_dest = os.path.join(dest, "") if os.path.isdir(dest) and src.endswith("/") else reported_dest
         changed = copy_tree(module, src, target)
         return dict(

@@ -21,7 +21,7 @@ import time
 import zipfile
 import zlib
 
-from pyplay.remote.module_utils import channel, files, process, staging, tar_options, trees
+from pyplay.remote.module_utils import channel, files, phrases, process, staging, tar_options, trees
 from pyplay.remote.module_utils.modes import current_umask
 from pyplay.remote.module_utils.module import missing_path
 
@@ -414,7 +414,7 @@ def differs(member, destination, args):
     if file_stat is None:
         return True
     if member.kind == "directory":
-        return not stat.S_ISDIR(file_stat.st_mode)
+        return not stat.S_ISDIR(file_stat.st_mode) or _directory_differs(member, file_stat, args)
     if member.kind == "link":
         return not stat.S_ISLNK(file_stat.st_mode) or destination.link(member.name) != member.link
     if member.kind != "file":
@@ -431,6 +431,16 @@ def differs(member, destination, args):
     elif int(file_stat.st_mtime) != int(member.mtime) and file_stat.st_mtime != round(member.mtime):
         return True  # BusyBox ignores the exact time in a pax header, and sets the rounded one
     if args["mode"] is None and member.mode is not None and stat.S_IMODE(file_stat.st_mode) != apply_umask(member.mode):
+        return True
+    return os.geteuid() == 0 and _has_other_owner(member, file_stat, args)
+
+
+def _directory_differs(member, file_stat, args):
+    """Whether tar would give an existing directory another mode or owner."""
+    keeps = any(option.startswith(("--no-", "--keep", "--skip", "-k")) for option in args["extra_opts"])
+    if member.uid is None or keeps or args["keep_newer"] or os.geteuid() not in (0, file_stat.st_uid):
+        return False
+    if args["mode"] is None and (file_stat.st_mode ^ apply_umask(member.mode)) & 0o777:
         return True
     return os.geteuid() == 0 and _has_other_owner(member, file_stat, args)
 
@@ -488,7 +498,7 @@ class LocalArchive:
         elif not remote and channel.connected():
             self._receive(module)
         elif not os.path.exists(self.path):
-            module.fail("the archive %s does not exist" % self.path, lacks=("path", self.path))
+            module.fail(phrases.NO_ARCHIVE % self.path, lacks=("path", self.path))
         self.path = os.path.abspath(self.path)
 
     def _download(self, module):
@@ -498,7 +508,7 @@ class LocalArchive:
         try:
             self.temporary = urls.Download(self.path, request=request)
         except (urls.RequestFailed, OSError) as error:
-            module.fail("cannot fetch %s: %s" % (self.path, error))
+            module.fail("%s %s" % (phrases.ARCHIVE_DOWNLOAD_FAILED % self.path, error))
         self.path = self.temporary.path
 
     def _receive(self, module):
@@ -510,7 +520,7 @@ class LocalArchive:
                     stream.write(piece)
             except KeyError:
                 self.close()
-                module.fail("the archive %s does not exist" % module.args["src"])
+                module.fail(phrases.NO_ARCHIVE % module.args["src"])
 
     def close(self):
         """Remove the archive that was fetched."""
@@ -531,7 +541,9 @@ def choose_handler(module, path):
         archive = kind(module, path)
         if archive.can_open():
             return archive
-    return module.fail("%s is not an archive that the host can unpack (tar, zip)" % module.args["src"])
+    return module.fail(
+        phrases.NO_HANDLER % module.args["src"] + " It is not an archive that tar or unzip can unpack here"
+    )
 
 
 def unpack(module, archive, members, destination):
@@ -573,11 +585,11 @@ def set_staged_attributes(module, members, top):
 def names_for_attributes(members):
     """Return the names that get the task's owner and mode.
 
-    As in Ansible, these are the members and their top-level directories. The list contains "" if --strip-components
-    removed a member's whole name. That entry stands for `dest` itself.
+    As in Ansible, these are the members and their top-level directories. `dest` itself is among them: as "." if the
+    names start with "./", and as "" if --strip-components removed a member's whole name.
     """
     names = [member.name.rstrip("/") for member in members]
-    return [name for name in dict.fromkeys(names + [name.split("/")[0] for name in names]) if name != "."]
+    return list(dict.fromkeys(names + [name.split("/")[0] for name in names]))
 
 
 def update_destination(module, archive, members, destination):
@@ -590,6 +602,7 @@ def update_destination(module, archive, members, destination):
             members={os.path.normpath(member.name) for member in real_members},
             different={os.path.normpath(member.name): destination.lstat(member.name) for member in different},
         )
+    different += [top for top in members if top.name in (".", "./") and differs(top, destination, module.args)]
     result = {}
     if module.diff and different:
         result["diff"] = {"prepared": "".join(diff_line(member, destination) for member in different)}
@@ -607,7 +620,7 @@ def run(module):
     if args["creates"] and os.path.exists(args["creates"]):
         module.skip("skipped, since %s exists" % args["creates"])
     if not os.path.isdir(dest):
-        module.fail("the destination %s is not a directory" % dest, lacks=("path", dest))
+        module.fail(phrases.NO_UNPACK_DIRECTORY % dest, lacks=("path", dest))
     with LocalArchive(module) as source:
         if os.path.getsize(source.path) == 0:
             module.fail("the archive %s is empty" % args["src"])
