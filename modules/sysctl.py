@@ -2,8 +2,9 @@
 
 import os
 import re
+import sys
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, phrases
 
 OPTIONS = {
     "options": {
@@ -22,7 +23,11 @@ OPTIONS = {
         },
         "sysctl_file": {"type": "path", "default": "/etc/sysctl.conf", "doc": "The configuration file to edit."},
         "sysctl_set": {"type": "bool", "default": False, "doc": "Also set the value in the running kernel."},
-        "reload": {"type": "bool", "default": True, "doc": "If `sysctl_file` changed, load it into the kernel."},
+        "reload": {
+            "type": "bool",
+            "default": True,
+            "doc": "Load `sysctl_file` if it changed, or if the kernel has another value.",
+        },
         "ignoreerrors": {"type": "bool", "default": False, "doc": "Ignore parameters that the kernel does not know."},
     },
     "required_if": [["state", "present", ["value"]]],
@@ -33,6 +38,9 @@ OPTIONS = {
     "platforms": "posix",
     "returns": {"changed": "Whether the file or the kernel was changed."},
 }
+
+# Some versions of procps report these errors and still exit with 0.
+_REFUSED = re.compile(r'^sysctl: setting key "[^"]+": (Invalid argument|Read-only file system)$', re.MULTILINE)
 
 
 def normalize_value(text):
@@ -73,13 +81,24 @@ def edit(text, name, value):
     return "".join(line + "\n" for line in new_lines)
 
 
-def read_kernel_value(name):
+def read_kernel_value(module, name):
     """Return the parameter's current value, or None if the kernel has no such parameter."""
+    if not sys.platform.startswith("linux"):
+        rc, out, _ = module.run_command(["sysctl", "-n", name])
+        return None if rc else out
     try:
         with open(proc_path(name)) as stream:
             return stream.read()
     except OSError:
         return None
+
+
+def run_sysctl(module, failure, *arguments):
+    """Run sysctl, and fail with a message that starts with `failure` if it could not set a value."""
+    argv = ["sysctl"] + (["-e"] if module.args["ignoreerrors"] else []) + list(arguments)
+    rc, out, err = module.run_command(argv)
+    if rc != 0 or _REFUSED.search(err):
+        module.fail("%s %s" % (failure, (err or out).strip()), cmd=" ".join(argv), rc=rc, stdout=out, stderr=err)
 
 
 def run(module):
@@ -100,20 +119,20 @@ def run(module):
     file_changed = before.splitlines() != after.splitlines()
     module.notes["content"] = after if file_changed else before
     kernel_changed = False
-    if args["sysctl_set"] and value is not None:
-        current = read_kernel_value(name)
-        if current is None and not args["ignoreerrors"]:
-            module.fail("the kernel has no parameter %s" % name)
-        # Ignore white space, because the kernel writes tabs between numbers.
-        kernel_changed = current is not None and current.split() != value.split()
+    current = None
+    if value is not None and (args["sysctl_set"] or args["reload"]):
+        current = read_kernel_value(module, name)
+        if current is None:  # a reload fails for it, unless such parameters are ignored
+            kernel_changed = args["reload"] and not args["ignoreerrors"]
+        else:  # ignore white space, because the kernel writes tabs between numbers
+            kernel_changed = current.split() != value.split()
     if not module.check_mode:
+        if kernel_changed and args["sysctl_set"] and current is not None:
+            run_sysctl(module, "setting %s failed:" % name, "-w", "%s=%s" % (name, value))
         if file_changed:
             files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
-        ignore = ["-e"] if args["ignoreerrors"] else []
-        if kernel_changed:
-            module.run_command(["sysctl"] + ignore + ["-w", "%s=%s" % (name, value)], check=not ignore)
-        if file_changed and args["reload"]:
-            module.run_command(["sysctl"] + ignore + ["-p", path], check=not ignore)
+        if (file_changed or kernel_changed) and args["reload"]:
+            run_sysctl(module, phrases.RELOAD_FAILED, "-p", path)
     result = {"changed": file_changed or kernel_changed}
     if module.diff:
         result["diff"] = {"before": before, "after": after, "before_header": path, "after_header": path}

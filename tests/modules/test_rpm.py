@@ -385,3 +385,17 @@ def test_sources_of_apt(load: Any, tmp_path: Path, key: Path) -> None:
     assert not path.exists()
     assert not ring.exists()
     assert run(name="PP debian X_y", state="absent")["changed"] is False
+
+
+@REAL
+def test_disable_gpg_check_overrides_the_repository(module: RunModule, repository: Path, tmp_path: Path) -> None:
+    (tmp_path / "dnf.conf").write_text(CONF.format(top=repository) + "gpgcheck=1\n")
+    options = {"name": "baz", "installroot": tmp_path, "conf_file": tmp_path / "dnf.conf", "releasever": "1"}
+    assert module("dnf", **options)["failed"]
+    assert module("dnf", disable_gpg_check=True, **options)["results"] == ["Installed: baz-1.0-1.noarch"]
+
+
+@REAL
+def test_a_glob_installs_its_other_matches(run_dnf: RunDnf) -> None:
+    run_dnf(name="bar")
+    assert both(run_dnf, name="ba*") == ["Installed: baz-1.0-1.noarch"]

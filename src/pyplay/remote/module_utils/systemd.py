@@ -3,6 +3,8 @@
 import os
 import re
 
+from pyplay.remote.module_utils import phrases
+
 _UNITS = ("service", "socket", "device", "mount", "automount", "swap", "target", "path", "timer", "slice", "scope")
 
 
@@ -61,8 +63,8 @@ class Systemd:
             return
         rc, out, err = self.query(verb, *names)
         if rc != 0:
-            what = " ".join((verb,) + names)
-            self.module.fail("systemctl %s failed: %s" % (what, (err or out).strip()))
+            what = phrases.SERVICE_FAILED % (verb, self.module.args["name"]) if names else "systemctl %s failed:" % verb
+            self.module.fail("%s %s" % (what, (err or out).strip()))
 
     def show(self):
         """Return the unit's properties, or fail the module if systemd cannot be queried.
@@ -161,30 +163,24 @@ def run(module):
     if not systemd.unit:
         return {"changed": False, "name": args["name"], "status": {}}
     result = {"name": args["name"], "changed": False, "status": {}}
-    wanted = {name: args[name] for name in ("state", "enabled", "masked") if args[name] is not None}
     if any(letter in systemd.unit for letter in "*?["):
         module.fail("%s is a pattern, but this module manages a single unit" % systemd.unit)
     properties = module.notes.get("status") or systemd.show()
     result["status"] = properties
     exists = properties.get("LoadState") != "not-found" or bool(properties.get("UnitFileState"))
-    if wanted and not exists and args["scope"] != "global":
-        if (
-            args["state"] == "stopped"
-            and not args["enabled"]
-            and not args["masked"]
-            and properties.get("ActiveState") == "active"
-        ):
-            exists = True
-        elif args["masked"] is None:
-            module.fail("there is no unit %s on the host" % systemd.unit, lacks=("unit", systemd.unit))
+    if args["state"] == "stopped" and not args["enabled"] and properties.get("ActiveState") == "active":
+        exists = True  # it outlived its unit file
     if args["masked"] is not None and mask(systemd, properties, args["masked"]):
-        result["changed"] = True
+        result["changed"] = True  # as in ansible-core, a missing unit is masked before the task fails for it
+    if (args["state"] or args["enabled"] is not None) and not exists and args["scope"] != "global":
+        text = phrases.NO_SERVICE % args["name"] + " host has no unit %s" % systemd.unit
+        module.fail(text, lacks=("unit", systemd.unit))
     if args["enabled"] is not None:
         result["changed"] = enable(systemd, args["enabled"]) or result["changed"]
         result["enabled"] = args["enabled"]
     if args["state"] is not None:
         if properties.get("LoadState") == "masked" and args["masked"] is not False and args["state"] != "stopped":
-            module.fail("the unit %s is masked and cannot be %s" % (systemd.unit, args["state"]))
+            module.fail(phrases.SERVICE_FAILED % ("start", args["name"]) + " Unit %s is masked." % systemd.unit)
         result["changed"] = set_state(systemd, properties, args["state"]) or result["changed"]
         result["state"] = "started" if args["state"] in ("restarted", "reloaded") else args["state"]
     return result

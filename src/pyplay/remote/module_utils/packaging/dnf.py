@@ -10,9 +10,12 @@ import os
 import re
 import time
 
+from pyplay.remote.module_utils import phrases
+
 _SECTION = re.compile(r"^(Installing|Upgrading|Removing|Downgrading|Reinstalling)\b.*:\s*$")
 _LOCKED = re.compile(r"exit_on_lock|is holding the lock|existing lock|[Tt]ransaction lock|Waiting for process with pid")
 _ROW = "%{name}|%{epoch}|%{version}|%{release}|%{arch}|%{repoid}"
+_GLOB = re.compile(r"[*?\[]")
 _UNKNOWN = "No package %s available."
 _NO_MATCH = re.compile(
     r"^(?:No match for argument: (.+?)|No packages to .* for argument: (.+?)|Unable to find a match: (.+?))\s*$"
@@ -127,6 +130,8 @@ class Dnf:
         settings = [] if self.five else ["exit_on_lock=1"]
         check = "0" if args["disable_gpg_check"] else "1"
         settings += [("pkg_gpgcheck" if self.five else "gpgcheck") + "=" + check, "localpkg_gpgcheck=" + check]
+        if args["disable_gpg_check"]:  # a repository's own setting overrides the general one
+            settings.append("*.%s=0" % ("pkg_gpgcheck" if self.five else "gpgcheck"))
         if not args["install_weak_deps"]:
             settings.append("install_weak_deps=0")
         if not args["sslverify"] or (not args["validate_certs"] and any("://" in name for name in args["name"])):
@@ -170,7 +175,7 @@ class Dnf:
         It may also be a glob, a path or a capability.
         """
         form = ["--qf", "%{NEVRA}\\n"]
-        if re.search(r"[*?\[]", name):
+        if _GLOB.search(name):
             return self.rpm(["-qa", name] + form)[1].split()
         for argv in (["-q", name], ["-q", "--whatprovides", name]):
             if argv[1] == name and re.search(r"\s|[/(]", name):
@@ -179,6 +184,15 @@ class Dnf:
             if rc == 0:
                 return out.split()
         return []
+
+    def is_incomplete_glob(self, name: str) -> bool:
+        """Whether `name` is a glob that matches an available package of which no version is installed."""
+        if not _GLOB.search(name):
+            return False
+        rc, out, err = self.call(["-q", "repoquery", "--qf", "%{name}" + ("\n" if self.five else ""), name])
+        if rc != 0:
+            fail_with_error(self.module, rc, out, err)
+        return not set(out.split()) <= set(self.rpm(["-qa", "--qf", "%{NAME}\\n"])[1].split())
 
     def all_installed(self) -> set:
         """Return all installed packages, except the GPG keys that rpm lists with them."""
@@ -246,7 +260,7 @@ def run_transaction(dnf: Dnf, argv: list, outcome: Outcome, removes: bool = Fals
     outcome.notes += unknown
     if rc != 0 and not (module.check_mode and transaction):
         if unknown and not removes:
-            text = "there are no such packages: %s" % " ".join(unknown)
+            text = "%s: %s" % (phrases.DNF_NO_PACKAGE, " ".join(unknown))
             module.fail(text, lacks=("package", unknown[0]), failures=unknown, rc=1, results=[])
         fail_with_error(module, rc, out, err)
     if downloads:
@@ -285,6 +299,8 @@ def ensure_present(dnf: Dnf, names: list, outcome: Outcome) -> None:
         elif dnf.installed(name):
             if latest:
                 upgrade.append(name)
+            if not args["update_only"] and dnf.is_incomplete_glob(name):
+                install.append(name)
         elif args["update_only"]:
             outcome.notes.append("Packages providing %s not installed due to update_only specified" % name)
         elif not _is_forbidden_downgrade(dnf, name):
@@ -389,7 +405,7 @@ def run(module: object, dnf: Dnf) -> dict:
     changed = len(results) > len(outcome.notes)
     msg = "" if changed else "Nothing to do"
     if changed and module.check_mode:
-        msg = "would change packages, but this is check mode"
+        msg = phrases.DNF_CHECK_MODE
     result = {"changed": changed, "msg": msg, "rc": 0, "results": results}
     if module.diff and changed:
         result["diff"] = {"prepared": "\n".join(results[len(outcome.notes) :])}

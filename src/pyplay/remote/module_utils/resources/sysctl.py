@@ -6,6 +6,8 @@ A *survey* finds the resources that a module call manages, and describes each on
 The identity is `FILE#NAME`, such as `/etc/sysctl.conf#net.ipv4.ip_forward`.
 """
 
+import os
+
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources import part
 
@@ -56,10 +58,12 @@ class Parameter(part.PartSurvey):
         target.writes.append("/proc/sys/" if args["reload"] else _proc_path(name))
         if self.present:
             target.wanted["value"] = self.code["normalize_value"](args["value"])
+        if self.present and (args["sysctl_set"] or args["reload"]):
+            target.reads.append(_proc_path(name))
+            self.exact = args["sysctl_set"]  # otherwise no attribute shows that the kernel's value calls for a reload
         if self.present and args["sysctl_set"]:
             target.observe = lambda: observe(target.identity)
             target.before = target.observe()
-            target.reads.append(_proc_path(name))
-            if not args["ignoreerrors"]:
+            if not args["ignoreerrors"] and (args["reload"] or os.path.exists(_proc_path(name))):
                 target.wanted["live"] = " ".join(target.wanted["value"].split())
         return self.with_file([target], creates=self.present)

@@ -1,0 +1,76 @@
+"""sysctl and systemd do not hide what their programs refuse. The programs are stand-ins that log their arguments."""
+
+import os
+from pathlib import Path
+
+import pytest
+
+READABLE = Path("/proc/sys/kernel/ostype")
+LINUX = pytest.mark.skipif(not READABLE.exists(), reason="needs /proc/sys")
+
+
+@pytest.fixture
+def stand_in(tmp_path, monkeypatch):
+    """Return a function that puts a program in PATH, and returns its log."""
+    monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
+
+    def make(name, script):
+        (tmp_path / name).write_text(f'#!/bin/sh\necho "$*" >> {tmp_path}/log\n{script}\n')
+        (tmp_path / name).chmod(0o755)
+        (tmp_path / "log").touch()
+        return tmp_path / "log"
+
+    return make
+
+
+@LINUX
+@pytest.mark.parametrize(
+    ("error", "status", "options"),
+    [
+        ('sysctl: permission denied on key "k"', 1, {}),
+        ('sysctl: permission denied on key "k"', 1, {"sysctl_set": True, "reload": False}),
+        ('sysctl: setting key "k": Invalid argument', 0, {}),
+    ],
+)
+def test_ignoreerrors_hides_no_refusal(module, stand_in, tmp_path, error, status, options):
+    stand_in("sysctl", f"echo '{error}' >&2; exit {status}")
+    for _ in range(2):
+        result = module(
+            "sysctl", name="kernel.ostype", value="x", sysctl_file=tmp_path / "conf", ignoreerrors=True, **options
+        )
+        assert result["failed"]
+        assert error in result["msg"]
+
+
+@LINUX
+@pytest.mark.parametrize(
+    ("name", "value", "options", "reloads"),
+    [
+        ("kernel.ostype", "Linux", {}, False),
+        ("kernel.ostype", "other", {}, True),
+        ("kernel.ostype", "other", {"reload": False}, False),
+        ("never.there", "1", {}, True),
+        ("never.there", "1", {"ignoreerrors": True}, False),
+    ],
+)
+def test_the_file_is_loaded_if_the_kernel_differs(module, stand_in, tmp_path, name, value, options, reloads):
+    log, conf = stand_in("sysctl", ""), tmp_path / "conf"
+    conf.write_text(f"{name}={value}\n")
+    assert module("sysctl", name=name, value=value, sysctl_file=conf, **options)["changed"] is reloads
+    assert log.read_text() == (f"-p {conf}\n" if reloads else "")
+
+
+@pytest.mark.parametrize(
+    ("options", "masks", "fails"),
+    [
+        ({"masked": True}, True, False),
+        ({"masked": True, "state": "stopped", "enabled": False}, True, True),
+        ({"masked": False}, False, False),
+        ({"masked": False, "enabled": False}, False, True),
+    ],
+)
+def test_a_missing_unit_can_be_masked_but_has_no_state(module, stand_in, options, masks, fails):
+    log = stand_in("systemctl", "echo LoadState=not-found")
+    result = module("systemd_service", name="ghost", **options)
+    assert ("mask ghost.service" in log.read_text()) is masks
+    assert result.get("msg", "").startswith("Could not find the requested service ghost:") is fails
