@@ -5,7 +5,7 @@ import os
 import random
 import time
 
-from pyplay.remote.module_utils import files, process
+from pyplay.remote.module_utils import files, phrases, process
 from pyplay.remote.module_utils.packaging import apt
 
 OPTIONS = {
@@ -157,7 +157,7 @@ class Apt:
         result = {"stdout": out, "stderr": err}
         if rc != 0:
             reason = [line for line in err.splitlines() if line.startswith("E: ")]
-            text = reason[0][3:] if reason else (err.strip() or out.strip()).rpartition("\n")[2]
+            text = " ".join(reason) if reason else (err.strip() or out.strip()).rpartition("\n")[2]
             if "--allow-downgrades" in err:
                 text += " (allow_downgrade: true allows it)"
             self.module.fail("'%s' failed: %s" % (" ".join(argv), text), rc=rc, **dict(result, **self.cache))
@@ -219,7 +219,8 @@ def update_cache(task):
         if rc == 0:
             return apt.cache_time() != before
     text = [line for line in err.splitlines() if line[:3] in ("E: ", "W: ")]
-    task.module.fail("cannot update the package lists: %s" % "; ".join(text or [out.strip()]), stdout=out, stderr=err)
+    phrase = phrases.APT_LOCKED if apt.is_locked(err) else phrases.APT_UPDATE_FAILED
+    task.module.fail("%s: %s" % (phrase, "; ".join(text or [out.strip()])), stdout=out, stderr=err)
     return False
 
 
@@ -238,7 +239,7 @@ def expand_globs(task, texts):
             all_names = all_names or apt.all_names()
             names = fnmatch.filter(all_names, spec.name)
         if not names and not (task.args["state"] == "absent" and fnmatch.filter(apt.all_names(), spec.name)):
-            task.module.fail("no package matches %r" % spec.name, lacks=("package", spec.name))
+            task.module.fail(phrases.NO_PACKAGES % spec.name, lacks=("package", spec.name))
         specs += [apt.Spec(spec.text.replace(spec.name, name, 1)) for name in sorted(names)]
     return specs
 
@@ -293,7 +294,7 @@ def _install_argument(task, spec, version, available):
             return ""  # it is installed, and the package lists have no other version
         if spec.version is None and apt.virtual(spec.name):
             return spec.name
-        task.module.fail("no package matching %r is available" % spec.name, lacks=("package", spec.name))
+        task.module.fail(phrases.NO_PACKAGE % spec.name, lacks=("package", spec.name))
     if spec.version is None:
         return "" if version == available.candidate else spec.name
     if spec.version_at_least and available.candidate and spec.accepts(available.candidate):
@@ -302,7 +303,7 @@ def _install_argument(task, spec, version, available):
         matching_versions = [item for item in available.versions if spec.accepts(item)]
         if not matching_versions:
             versions = ", ".join(available.versions)
-            text = "no version %r of %s is available; available versions: %s" % (spec.version, spec.name, versions)
+            text = phrases.NO_CANDIDATE % spec.text + "; available versions: %s" % versions
             task.module.fail(text, lacks=("package", spec.text), **task.cache)
         wanted_version = matching_versions[0]  # apt lists the newest first
     return "" if version == wanted_version else "%s=%s" % (spec.name, wanted_version)

@@ -4,7 +4,7 @@ import glob
 import os
 import re
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, phrases
 from pyplay.remote.module_utils.facts import distribution
 from pyplay.remote.module_utils.facts.root import Root
 from pyplay.remote.module_utils.packaging import apt
@@ -162,7 +162,7 @@ def update_package_lists(module, changes, lines_by_path):
         elif os.path.exists(path):
             os.unlink(path)
     module.fail(
-        "cannot update the package lists, so the sources were restored: %s" % err.strip(), stdout=out, stderr=err
+        "%s, so the sources were restored: %s" % (phrases.APT_UPDATE_FAILED, err.strip()), stdout=out, stderr=err
     )
 
 

@@ -2,7 +2,7 @@
 
 import re
 
-from pyplay.remote.module_utils import files, textfile
+from pyplay.remote.module_utils import files, phrases, textfile
 
 OPTIONS = {
     "options": {
@@ -159,12 +159,12 @@ def run(module):
     try:
         original = files.Original(path)
     except IsADirectoryError:
-        module.fail("Path %s is a directory, not a file" % path, rc=256)
+        module.fail(phrases.IS_DIRECTORY % path, rc=256)
     except OSError as error:
         module.fail("cannot read %s: %s" % (path, error.strerror or error), rc=256)
     before = original.data
     if before is None and not args["create"]:
-        module.fail("Path %s does not exist ! Use create=true to create it" % path, lacks=("path", path), rc=257)
+        module.fail(phrases.NO_PATH % path + " Use create=true to create it", lacks=("path", path), rc=257)
     try:
         lines = split_lines((before or b"").decode(encoding, "surrogateescape"))
     except (LookupError, UnicodeError) as error:

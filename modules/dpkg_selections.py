@@ -1,5 +1,7 @@
 """Set the dpkg selection of a package: install, hold, deinstall or purge."""
 
+from pyplay.remote.module_utils import phrases
+
 OPTIONS = {
     "options": {
         "name": {"type": "str", "required": True, "doc": "The package."},
@@ -27,9 +29,7 @@ def run(module):
     _, out, _ = module.run_command([dpkg, "--get-selections", name], check=True)
     words = out.split()
     if len(words) < 2:
-        module.fail(
-            "dpkg does not know the package %r, so it cannot be set to %r" % (name, wanted), lacks=("package", name)
-        )
+        module.fail(phrases.NO_SELECTION % (name, wanted), lacks=("package", name))
     before = words[1]
     changed = before != wanted
     if changed and not module.check_mode:

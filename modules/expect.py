@@ -5,7 +5,7 @@ import os
 import re
 import shlex
 
-from pyplay.remote.module_utils import commands
+from pyplay.remote.module_utils import commands, phrases
 from pyplay.remote.module_utils.module import missing_path
 
 OPTIONS = {
@@ -222,7 +222,7 @@ def run(module):
             module.fail(text, lacks=missing_path(error, args["chdir"]))
     reason = commands.reason_to_skip(args)
     if reason:
-        return {"changed": False, "cmd": line, "stdout": "skipped, since %s" % reason, "rc": 0}
+        return {"changed": False, "cmd": line, "stdout": "skipped, since %s %s" % reason, "rc": 0}
     start = dt.datetime.now()  # noqa: DTZ005  # results show the host's local time
     try:
         dialogue = Dialogue(shlex.split(line), questions, args["echo"])
@@ -242,7 +242,7 @@ def run(module):
         module.fail("no matching prompt appeared within %s seconds" % timeout, **result)
     result["rc"] = dialogue.child.returncode
     if result["rc"] != 0:
-        module.fail("the command exited with status %d (non-zero return code)" % result["rc"], **result)
+        module.fail("%s. Its status was %d." % (phrases.NON_ZERO, result["rc"]), **result)
     return result
 
 

@@ -5,7 +5,7 @@ import os
 import stat
 import time
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, phrases
 from pyplay.remote.module_utils.module import ModuleFailed
 
 OPTIONS = {
@@ -225,10 +225,10 @@ def ensure_file(task, file_stat):
         file_stat = task.follow_link()
     kind = files.kind_of(file_stat)
     if kind == "absent":
-        text = "the file %s does not exist, and state=file does not create it: use touch or copy" % task.path
+        text = phrases.NOT_A_FILE % (task.path, kind) + ": state=file creates nothing; use touch or copy"
         files.fail(task.path, text, lacks=("path", task.path))
     if kind in ("directory", "link") and task.module.args["state"] == "file":
-        files.fail(task.path, "%s is a %s, not a file" % (task.path, kind))
+        files.fail(task.path, phrases.NOT_A_FILE % (task.path, kind) + ": state=file needs a regular file")
     task.set_attributes(task.path)
     set_times(task, os.path.realpath(task.path) if kind == "link" else task.path)
     if kind == "hard" and task.module.args["state"] is None:
@@ -330,7 +330,7 @@ def ensure_link(task, file_stat):
     base = task.path if kind == "directory" else os.path.dirname(task.path)
     target = os.path.join(base, task.src)
     if has_src and not task.force and not os.path.exists(target):
-        msg = "the link target %s does not exist: set force to create the link anyway" % target
+        msg = "%s: %s; set force to create the link anyway" % (phrases.NO_LINK_TARGET, target)
         _fail_missing_target(task, msg, kind, target)
     if kind == "link":
         old = os.readlink(task.path)
@@ -350,12 +350,12 @@ def ensure_link(task, file_stat):
 def _check_replaceable(task, kind, new):
     """Fail unless the existing path, of type `kind`, may be replaced by a link. Record the change to type `new`."""
     if not task.force:
-        text = "%s already exists as a %s: set force to replace it" % (task.path, "file" if kind == "hard" else kind)
-        files.fail(task.path, text)
+        text = "%s already exists as a %s" % (task.path, "file" if kind == "hard" else kind)
+        if new == "link":
+            text = phrases.NOT_CONVERTED % (kind, task.path)
+        files.fail(task.path, text + ": set force to replace it")
     if kind == "directory" and os.listdir(task.path):
-        files.fail(
-            task.path, "the directory %s is not empty, so it is not replaced with a link" % task.path, src=task.src
-        )
+        files.fail(task.path, phrases.NOT_EMPTY % task.path + " to a link", src=task.src)
     task.record_state_change(kind, new)
 
 

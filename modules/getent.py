@@ -1,5 +1,7 @@
 """Look up entries of the host's databases (passwd, hosts, services …) through getent."""
 
+from pyplay.remote.module_utils import phrases
+
 OPTIONS = {
     "options": {
         "database": {"type": "str", "required": True, "doc": "The getent database."},
@@ -46,12 +48,12 @@ def run(module):
         return {"ansible_facts": {fact: entries}}
     if rc == 2 and args["key"] is not None:
         if not args["fail_key"]:
-            return {"ansible_facts": {fact: {args["key"]: None}}, "msg": "there is no such entry"}
+            return {"ansible_facts": {fact: {args["key"]: None}}, "msg": phrases.NO_KEY}
         kind = {"passwd": "user", "shadow": "user"}.get(args["database"], args["database"])
-        text = "the database %s has no entry %s" % (args["database"], args["key"])
+        text = "%s %s has no entry %s" % (phrases.NO_KEY, args["database"], args["key"])
         module.fail(text, lacks=(kind, args["key"]))
     reasons = {
-        1: "getent does not know the database %s" % args["database"],
+        1: "%s getent does not know %s" % (phrases.NO_DATABASE, args["database"]),
         3: "%s cannot be listed" % args["database"],
     }
     return module.fail(reasons.get(rc, "getent failed: %s" % err.strip()))

@@ -11,7 +11,7 @@ import shlex
 import shutil
 import tempfile
 
-from pyplay.remote.module_utils import files, git_revisions, pinning
+from pyplay.remote.module_utils import files, git_revisions, phrases, pinning
 
 OPTIONS = {
     "options": {
@@ -229,7 +229,7 @@ class Repository:
         """Fail unless `version` names a commit, or may do so after a fetch. `fetched` says that this has been tried."""
         args = self.args
         if revision.commit is None and (fetched or not git_revisions.needs_history(args["version"])):
-            text = "Failed to checkout %s: the repository %s has no such version" % (args["version"], args["repo"])
+            text = phrases.CHECKOUT_FAILED % args["version"] + ": the repository %s has no such version" % args["repo"]
             self.module.fail(
                 text, rc=1, cmd="%s ls-remote %s" % (self.git, args["repo"]), stdout="", stderr="", **result
             )
@@ -346,7 +346,7 @@ def fetch(repository, revision):
             options.append("--update-head-ok")  # `check_out` then brings the files up to date
     if not has_fetched(repository, refspecs + ([] if is_limited else ["refs/tags/*:refs/tags/*"])):
         arguments = ["fetch", "--force"] + options + [args["remote"]] + refspecs
-        repository.run_or_fail(*arguments, failure="Failed to download remote objects and refs")
+        repository.run_or_fail(*arguments, failure=phrases.FETCH_FAILED)
 
 
 def has_fetched(repository, refspecs):
@@ -387,7 +387,7 @@ def check_out(repository, revision, result, dirty=False):
         return
     name = branch[len("refs/heads/") :]
     arguments = ["checkout", "--force"] + (["-B", name] if branch else ["--detach"]) + [revision.commit, "--"]
-    repository.run_or_fail(*arguments, failure="Failed to checkout %s" % repository.args["version"])
+    repository.run_or_fail(*arguments, failure=phrases.CHECKOUT_FAILED % repository.args["version"])
     if revision.kind == "branch":  # git refuses this for a branch that a single-branch clone does not follow
         repository.run_git("branch", "--set-upstream-to", revision.local, name)
 
@@ -462,7 +462,7 @@ def update(repository, result):
         return
     dirty = repository.has_local_changes()
     if dirty:
-        text = "Local modifications exist in the destination: %s" % repository.dest
+        text = phrases.LOCAL_MODIFICATIONS % repository.dest
         if not args["force"]:
             module.fail(text + " (force=no). Commit or stash them, or set force to discard them", **result)
         result["msg"] = text

@@ -3,7 +3,7 @@
 import io
 import os
 
-from pyplay.remote.module_utils import files, textfile
+from pyplay.remote.module_utils import files, phrases, textfile
 
 OPTIONS = {
     "options": {
@@ -206,7 +206,7 @@ def check_options(module):
     """Fail if the options are incompatible."""
     args = module.args
     if os.path.isdir(args["path"]):
-        module.fail("Path %s is a directory, not a file" % args["path"], rc=256)
+        module.fail(phrases.IS_DIRECTORY % args["path"], rc=256)
     if args["state"] == "present":
         if args["backrefs"] and args["regexp"] is None:
             module.fail("regexp is required with backrefs")
@@ -226,7 +226,7 @@ def run(module):
     if lines is None and args["state"] == "absent":
         return {"changed": False, "msg": "there is no such file"}
     if lines is None and not args["create"]:
-        text = "Destination %s does not exist ! Use create=true to create it" % args["path"]
+        text = phrases.NO_DESTINATION % args["path"] + " Use create=true to create it"
         module.fail(text, lacks=("path", args["path"]), rc=257)
     new = list(lines or ())
     result = {"backup": ""}

@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, phrases
 
 OPTIONS = {
     "options": {
@@ -177,7 +177,8 @@ def run_or_fail(module, argv):
     program = module.find_program(argv[0], required=True)
     rc, out, err = module.run_command([program] + argv[1:])
     if rc != 0:
-        module.fail("%s failed for %s: %s" % (argv[0], module.args["path"], (err or out).strip()), rc=rc)
+        phrase = phrases.UNMOUNT_FAILED if argv[0] == "umount" else phrases.MOUNT_FAILED
+        module.fail("%s %s" % (phrase % module.args["path"], (err or out).strip()), rc=rc)
 
 
 def mount(module, without_fstab):

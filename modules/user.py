@@ -5,7 +5,7 @@ import re
 import shutil
 import tempfile
 
-from pyplay.remote.module_utils import account_programs, accounts, directories, files, pinning
+from pyplay.remote.module_utils import account_programs, accounts, directories, files, phrases, pinning
 
 OPTIONS = {
     "options": {
@@ -177,7 +177,7 @@ class Account:
                 continue
             group = accounts.find_group(name.strip(), self.args["local"])
             if group is None:
-                self.module.fail("the group %s does not exist" % name.strip(), lacks=("group", name.strip()))
+                self.module.fail(phrases.NO_GROUP % name.strip(), lacks=("group", name.strip()))
             names.add(group.gr_name)
         return names
 
@@ -185,7 +185,7 @@ class Account:
         """Return the entry of the requested primary group; fail if it is missing."""
         group = accounts.find_group(self.args["group"], self.args["local"])
         if group is None:
-            self.module.fail("the group %s does not exist" % self.args["group"], lacks=("group", self.args["group"]))
+            self.module.fail(phrases.NO_GROUP % self.args["group"], lacks=("group", self.args["group"]))
         return group
 
 

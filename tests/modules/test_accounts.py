@@ -172,7 +172,7 @@ def test_what_busybox_wrote_to_its_files(module: RunModule, family: Callable[[st
         ("busybox", "user", {"password_expire_max": 5}, "chage"),
         ("shadow", "user", {"append": True}, "groups"),
         ("shadow", "group", {"state": "absent", "force": True}, "parameters are mutually exclusive: force, local"),
-        ("shadow", "user", {"group": "nope"}, "the group nope does not exist"),
+        ("shadow", "user", {"group": "nope"}, "Group nope does not exist"),
     ],
 )
 def test_what_a_family_cannot_do(

@@ -172,7 +172,7 @@ def test_an_existing_file_cannot_be_given_to_a_missing_account(
     wanted: dict[str, Any] = {name: "no-such-account"}
     for check in (True, False):
         result = module("file", check=check, path=path, **wanted)
-        assert f"cannot make 'no-such-account' the {name}" in result["msg"]
+        assert f"failed to look up {kind} no-such-account" in result["msg"]
         assert result.get("_lacks") == ([kind, "no-such-account"] if check else None)
 
 

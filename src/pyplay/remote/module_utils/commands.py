@@ -3,7 +3,7 @@
 import os
 import time
 
-from pyplay.remote.module_utils import process
+from pyplay.remote.module_utils import phrases, process
 from pyplay.remote.module_utils.module import missing_path
 
 
@@ -22,12 +22,12 @@ def run(module: object, cmd: object, command: object, executable: object = None)
         except OSError as error:
             reason = error.strerror or error
             del result["msg"], result["rc"]
-            text = "Unable to change directory to %s: %s" % (args["chdir"], reason)
+            text = "%s. %s: %s" % (phrases.NO_WORKING_DIRECTORY, args["chdir"], reason)
             module.fail(text, lacks=missing_path(error, args["chdir"]), **result)
     reason = reason_to_skip(args)
     if reason:
-        verdict = "would not run" if module.check_mode else "did not run"
-        result.update(rc=0, stdout="skipped, since %s" % reason, msg="%s, since %s" % (verdict, reason))
+        msg = phrases.NOT_RUN % (("Would" if module.check_mode else "Did",) + reason)
+        result.update(rc=0, stdout="skipped, since %s %s" % reason, msg=msg)
         return result
     if module.check_mode:
         result.update(rc=0, msg="Command would have run if not in check mode", changed=True)
@@ -37,13 +37,13 @@ def run(module: object, cmd: object, command: object, executable: object = None)
     return _execute(module, result, command, executable)
 
 
-def reason_to_skip(args: dict) -> str:
-    """Return why `creates` or `removes` makes the command unnecessary, or "" if it must run."""
+def reason_to_skip(args: dict) -> tuple:
+    """Return why `creates` or `removes` makes the command unnecessary, as (path, its state), or () if it must run."""
     if args["creates"] and _glob_matches(args["creates"]):
-        return "%s exists" % args["creates"]
+        return args["creates"], "exists"
     if args["removes"] and not _glob_matches(args["removes"]):
-        return "%s does not exist" % args["removes"]
-    return ""
+        return args["removes"], "does not exist"
+    return ()
 
 
 def _glob_matches(pattern: str) -> bool:
@@ -78,7 +78,7 @@ def _execute(module: object, result: dict, command: object, executable: object) 
         result["rc"] = error.errno or 1
         for key in ("msg", "start", "end", "delta"):
             del result[key]
-        module.fail("Error executing command: cannot run %s: %s" % (name, error.strerror or error), **result)
+        module.fail("%s. Cannot run %s: %s" % (phrases.NOT_STARTED, name, error.strerror or error), **result)
     seconds = time.monotonic() - start_monotonic  # unaffected by clock changes
     end = time.time()
     if args["strip_empty_ends"]:
@@ -87,7 +87,7 @@ def _execute(module: object, result: dict, command: object, executable: object) 
     result.update(start=_format_time(start), end=_format_time(end), delta=_format_duration(seconds))
     if rc != 0:
         result.pop("msg")
-        module.fail("the command exited with status %d (non-zero return code)" % rc, **result)
+        module.fail("%s. Its status was %d." % (phrases.NON_ZERO, rc), **result)
     return result
 
 

@@ -16,6 +16,7 @@ import stat
 import sys
 import time
 
+from pyplay.remote.module_utils import phrases
 from pyplay.remote.module_utils.modes import ModeError, current_umask, format_mode, parse_mode
 from pyplay.remote.module_utils.module import ModuleFailed, with_lacks
 
@@ -355,7 +356,7 @@ def user_id(owner: object, path: str, lenient: bool) -> object:
     except KeyError:
         if lenient:
             return text
-        return fail(path, "cannot make %r the owner: there is no such user on the host" % text, lacks=("user", text))
+        return fail(path, phrases.NO_OWNER % text + " on the host", lacks=("user", text))
 
 
 def group_id(group: object, path: str, lenient: bool) -> object:
@@ -372,7 +373,7 @@ def group_id(group: object, path: str, lenient: bool) -> object:
     except KeyError:
         if lenient:
             return text
-        return fail(path, "cannot make %r the group: there is no such group on the host" % text, lacks=("group", text))
+        return fail(path, phrases.NO_FILE_GROUP % text + " on the host", lacks=("group", text))
 
 
 def unknown_names(wanted: object) -> list:

@@ -4,6 +4,8 @@ import glob
 import os
 import re
 
+from pyplay.remote.module_utils import phrases
+
 
 class InitScript:
     """A System V script in /etc/init.d. It is run through service(8), and enabled by links in /etc/rcN.d."""
@@ -14,7 +16,7 @@ class InitScript:
         self.name = module.args["name"]
         self.script = "/etc/init.d/" + self.name
         if not os.path.exists(self.script):
-            text = "there is no service %s: %s does not exist" % (self.name, self.script)
+            text = phrases.NO_SERVICE % self.name + " %s does not exist" % self.script
             module.fail(text, lacks=("unit", self.name))
 
     def _extra_arguments(self) -> list:
@@ -68,7 +70,7 @@ class InitScript:
         rc, out, err = self._call(verb)
         if rc != 0:
             text = (err or out).strip()
-            self.module.fail("service %s %s failed: %s" % (self.name, verb, text), rc=rc, stdout=out, stderr=err)
+            self.module.fail(phrases.SERVICE_FAILED % (verb, self.name) + " " + text, rc=rc, stdout=out, stderr=err)
         return rc, out, err
 
 
@@ -98,7 +100,7 @@ class RcScript(InitScript):
         self.module = module
         self.name = module.args["name"]
         if not any(os.path.exists(folder + self.name) for folder in ("/etc/rc.d/", "/usr/local/etc/rc.d/")):
-            text = "there is no service %s in /etc/rc.d or /usr/local/etc/rc.d" % self.name
+            text = phrases.NO_SERVICE % self.name + " it is not in /etc/rc.d or /usr/local/etc/rc.d"
             module.fail(text, lacks=("unit", self.name))
 
     def _variable(self) -> tuple:

@@ -21,7 +21,7 @@ import _signal  # `signal` wraps `_signal` in enums. Using them would make a for
 import os
 import sys
 
-from pyplay.remote.module_utils import json_text, no_log, options, rules
+from pyplay.remote.module_utils import json_text, no_log, options, phrases, rules
 
 LACKS = "_lacks"
 """The result key that says what is missing on the host, if that made a module fail in check mode.
@@ -158,7 +158,8 @@ class Module:
 
         path = process.find(name, extra)
         if path is None and required:
-            raise ModuleFailed("the required program %r is not installed" % name, with_lacks(("program", name), {}))
+            text = phrases.NO_PROGRAM % name + ": it is not installed, or not in PATH"
+            raise ModuleFailed(text, with_lacks(("program", name), {}))
         return path
 
 

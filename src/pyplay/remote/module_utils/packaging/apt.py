@@ -166,6 +166,11 @@ def cache_time() -> int:
     return 0
 
 
+def is_locked(err: str) -> bool:
+    """Whether the error output of an APT program says that it could not get a lock."""
+    return bool(_LOCKED.search(err))
+
+
 def run_when_unlocked(argv: list, timeout: float) -> tuple:
     """Run an APT program and return (rc, stdout, stderr).
 
@@ -174,7 +179,7 @@ def run_when_unlocked(argv: list, timeout: float) -> tuple:
     deadline = time.monotonic() + timeout
     while True:
         rc, out, err = process.run(argv, environment=ENVIRONMENT)
-        if rc == 0 or not _LOCKED.search(err) or time.monotonic() > deadline:
+        if rc == 0 or not is_locked(err) or time.monotonic() > deadline:
             return rc, out, err
         time.sleep(1)
 
