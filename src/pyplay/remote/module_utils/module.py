@@ -21,7 +21,7 @@ import _signal  # `signal` wraps `_signal` in enums. Using them would make a for
 import os
 import sys
 
-from pyplay.remote.module_utils import json_text, no_log, options, phrases, rules
+from pyplay.remote.module_utils import json_text, no_log, open_files, options, phrases, rules
 
 LACKS = "_lacks"
 """The result key that says what is missing on the host, if that made a module fail in check mode.
@@ -70,6 +70,7 @@ class Module:
 
         `raw_args` includes the internal arguments, such as `_ansible_check_mode` and `_ansible_diff`.
         """
+        open_files.limit_open_files(raw_args)
         self.name = raw_args.get("_ansible_module_name") or name
         self.check_mode = bool(raw_args.get("_ansible_check_mode", False))
         self.diff = bool(raw_args.get("_ansible_diff", False))
