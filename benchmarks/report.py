@@ -2,8 +2,8 @@
 
     python benchmarks/report.py [benchmarks/results.json] [docs/reference/performance.md]
 
-The text between `<!-- NAME: begin -->` and `<!-- NAME: end -->` is replaced for the marks, forks, figures and growth;
-the rest is written by hand. The plots are updated only if matplotlib is installed.
+The text between `<!-- NAME: begin -->` and `<!-- NAME: end -->` is replaced for forks, figures and growth.
+The marks are printed. The plots are updated only if matplotlib is installed.
 """
 
 from __future__ import annotations
@@ -80,8 +80,8 @@ def put(text: str, name: str, content: str) -> str:
 def main(figures: Path, page: Path) -> None:
     """Put tables and plots into the page."""
     kept = json.loads(figures.read_text())
-    text = put(page.read_text(), "marks", "\n".join(marks.table(Figures(kept))))
-    text = put(text, "figures", "\n".join(lines(kept)))
+    print("\n".join(marks.table(Figures(kept))))
+    text = put(page.read_text(), "figures", "\n".join(lines(kept)))
     if "forks" in kept:
         text = put(text, "forks", "\n".join(forks.rows(kept["forks"])))
     if "growth" in kept:

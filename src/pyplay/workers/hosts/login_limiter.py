@@ -25,7 +25,7 @@ MIN_WINDOW = 2
 """The initial and minimum window size, in hosts."""
 
 MAX_WINDOW = 40
-"""The maximum number of concurrent logins; more are no faster (see docs/internals/optimizations.md)."""
+"""The maximum number of concurrent logins; more are no faster (see docs/internals/workers.md)."""
 
 GROWTH = 2
 """The number of slots that a quick login adds."""

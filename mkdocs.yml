@@ -1,0 +1,62 @@
+site_name: pyplay
+site_description: An agentless configuration manager that runs Ansible's playbooks
+strict: true
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+use_directory_urls: false  # so that site/index.html works without a server
+theme:
+  name: material
+  font: false
+  features: [navigation.tabs, navigation.footer, content.code.copy]
+markdown_extensions:
+  - pymdownx.superfences
+  - toc: {permalink: true}
+nav:
+  - Home: index.md
+  - Tutorial: tutorial/index.md
+  - Guides:
+      - guides/coming-from-ansible.md
+      - guides/trouble.md
+      - guides/plan.md
+      - guides/pull-requests.md
+      - guides/terraform.md
+      - guides/ledger.md
+      - guides/removing.md
+      - guides/lifecycle.md
+      - guides/graph.md
+      - guides/playsets.md
+      - guides/install.md
+      - guides/mirror.md
+      - guides/modules-guide.md
+  - Reference:
+      - reference/command-line.md
+      - reference/settings.md
+      - reference/modules.md
+      - reference/variables-and-templates.md
+      - reference/facts.md
+      - reference/output.md
+      - reference/connections.md
+      - reference/ssh-options.md
+      - reference/tested-hosts.md
+      - reference/plugins.md
+      - reference/plugin-compatibility.md
+      - reference/resources.md
+      - reference/plan-format.md
+      - reference/playset-file.md
+      - reference/mirror-protocol.md
+      - reference/limits.md
+      - reference/security.md
+      - reference/reliability.md
+      - reference/compatibility.md
+      - reference/performance.md
+  - Internals:
+      - internals/architecture.md
+      - internals/engine.md
+      - internals/workers.md
+      - internals/runner.md
+      - internals/templating.md
+      - internals/defences.md
+      - internals/optimizations.md
