@@ -270,6 +270,10 @@ class KeptDeltas:
     def apply(self, delta: Any) -> None:
         self.deltas.append((delta.host, delta.layer, delta.values))
 
+    @property
+    def position(self) -> int:
+        return len(self.deltas)
+
     def append(self, delta: Any) -> int:
         return len(self.deltas)
 

@@ -30,6 +30,11 @@ class DeltaStore(Protocol):
 class DeltaLog(Protocol):
     """The writing end of the log that workers read."""
 
+    @property
+    def position(self) -> int:
+        """The length of the log."""
+        ...
+
     def append(self, delta: Delta) -> int:
         """Write one change and return the length of the log after it."""
         ...
@@ -50,18 +55,22 @@ class FactKeeper(Protocol):
 class Recorder:
     """Applies each change to the store and logs it once for all workers.
 
-    `position` is the current length of the log. Facts are also passed to `keeper`, the fact cache, as they arrive.
+    Facts are also passed to `keeper`, the fact cache, as they arrive.
     """
 
     def __init__(self, store: DeltaStore, log: DeltaLog, keeper: FactKeeper | None = None) -> None:
         self._store, self._log, self._keeper = store, log, keeper
-        self.position = 0
+
+    @property
+    def position(self) -> int:
+        """The current length of the log, to which callback plugins may have added too."""
+        return self._log.position
 
     def write(self, host: str, layer: str, values: Mapping[str, Any]) -> None:
         """Record `values` for `host`. `layer` is the kind of variables, such as facts (see `variables.log.LAYERS`)."""
         delta = Delta(host, layer, values)
         self._store.apply(delta)
-        self.position = self._log.append(delta)
+        self._log.append(delta)
         if self._keeper is not None:
             if layer == "facts":
                 self._keeper.save(host, {**self._store.facts(host), CHECKED: True})

@@ -14,6 +14,7 @@ from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.render import source_line
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.collection_homes import home_hint
+from pyplay.source.vault import Secret
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
 from pyplay.startup.patterns import late_pattern
@@ -140,6 +141,8 @@ def _syntax_error(
 
 def _suggest_fix(text: str, origin: Origin | None, templar: Renderer) -> str:
     """Return a hint that shows the corrected line of a template with a syntax error, or "" if no fix is found."""
+    if isinstance(text, Secret):  # once corrected, it would not be recognized and masked
+        return ""
     jinja: Any = templar.environment.jinja
     is_expression = "{{" not in text and "{%" not in text
 

@@ -260,7 +260,7 @@ class Templar:
     def _render_secret(self, value: Secret) -> Any:
         """Render text from an encrypted file, remembering both it and the result as secrets."""
         self.environment.secrets.add(value)
-        if not has_template(value):
+        if value.literal or not has_template(value):
             return value
         result = self._render_template(value)
         if isinstance(result, str):

@@ -1,4 +1,4 @@
-"""Apply the inventory changes of `add_host`, `group_by` and `meta: refresh_inventory`.
+"""Apply the inventory changes of `add_host`, `group_by`, `meta: refresh_inventory` and callback plugins.
 
 The controller and every worker have their own copy of the inventory. Each applies the same changes with this code.
 """
@@ -20,6 +20,7 @@ def change_inventory(inventory: Inventory, values: Mapping[str, Any]) -> None:
 
     - "add_host": {name, groups, vars}
     - "add_group": {host, group, parents}
+    - "host_vars", "group_vars": {name, vars}, for a host or group that exists
     - "refresh": a whole new inventory, which replaces the old one
     """
     for kind, change in values.items():
@@ -27,6 +28,11 @@ def change_inventory(inventory: Inventory, values: Mapping[str, Any]) -> None:
             inventory.add_host(change["name"], change.get("groups") or (), change.get("vars"))
         elif kind == "add_group":
             _add_group(inventory, change)
+        elif kind == "host_vars" and (host := inventory.get_host(change["name"])):
+            host.own_vars().update(change["vars"])
+            inventory.version += 1
+        elif kind == "group_vars" and change["name"] in inventory.groups:
+            inventory.set_group_vars(change["name"], change["vars"])
         elif kind == "refresh":
             inventory.replace_with(change)
 

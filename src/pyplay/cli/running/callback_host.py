@@ -18,10 +18,11 @@ from pyplay.report.callbacks.warnings import DisplayWarnings
 from pyplay.report.events import Fanout, Reporter, Warned
 from pyplay.report.masking import mask_value
 from pyplay.source import outside
+from pyplay.templating.plugins import ara
 from pyplay.templating.plugins.containment import contain_errors
 from pyplay.templating.shims.command_line import command_line
 from pyplay.templating.shims.display import redirect
-from pyplay.variables.log import LogReader
+from pyplay.variables.log import Delta, LogReader
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -92,17 +93,18 @@ class CallbackHost:
         """
         if not self._callback.load(self._session.plugins.classes, named=named, stdout=stdout):
             return False
-        self._reporter.add(CallbackReporter(self._callback, self._run))
+        self._plugin_reporter = CallbackReporter(self._callback, self._run)
+        self._reporter.add(self._plugin_reporter)
         if stdout:
             self._warnings.activate()
             self._reporter.add(self._warnings)
             redirect(self._display, self._warnings.write, self._console)
         return True
 
-    def take(self, encoded: bytes) -> None:
+    def take(self, encoded: bytes) -> list[Delta]:
         """Decode an `EventMessage`, update this process's state from it, and pass its event to the plugin.
 
-        Raises AuthorError if the plugin cannot continue.
+        Return the changes that the plugin makes to the run. Raises AuthorError if the plugin cannot continue.
         """
         message: EventMessage = self._shared_tasks.codec.decode(encoded)
         for text in message.secrets:
@@ -115,6 +117,11 @@ class CallbackHost:
         # pyplay's own code may fail here too, if the plugin has patched a library that it uses.
         with contain_errors(self._file, f"the event {message.name}", 0):
             getattr(self._reporter, message.name)(message.event)
+        deltas = [Delta("", "inventory", change) for change in self._run.changes]
+        self._run.changes.clear()
+        if message.name == "play_started" and (access := ara.access_of(self._plugin_reporter.play_uuid(message.event))):
+            deltas.append(Delta("", "play", {ara.PLAY_VALUE: access}))
+        return deltas
 
     def _add_role(self, path: str) -> None:
         self._session.plugins.add_base_directory(path)

@@ -159,7 +159,9 @@ class CallbackProcesses(Reporter):
             sys.stdout.flush()
             for process in list(self.processes):
                 try:
-                    process.call(f"the event {name}", "take", message, seconds=seconds)
+                    for delta in process.call(f"the event {name}", "take", message, seconds=seconds):
+                        self._session.store.apply(delta)
+                        self._log.append(delta)
                 except AuthorError as error:
                     self.warning(as_warning(error, _CONTINUES_WITHOUT))
                     self.processes.remove(process)

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
     from pyplay.report.callbacks.console import Console
     from pyplay.templating.shims.config import PluginConfig
+    from pyplay.templating.shims.plugin_options import PluginOptions
 
 
 def ignore(*_: Any, **__: Any) -> None:
@@ -54,13 +55,20 @@ class CallbackBase(callback_base.CallbackBase):
     def _plugin_options(self) -> dict[str, Any]:
         return {}
 
+    @cached_property
+    def _pyplay_options(self) -> PluginOptions:
+        config = self._pyplay_config
+        return config.new_options(config.get_configuration_definitions("callback", self._load_name))
+
+    def _table(self) -> PluginOptions:
+        return self._pyplay_options  # not `_options`, in which many callbacks keep the command line options
+
     def set_options(self, task_keys: Any = None, var_options: Any = None, direct: Any = None) -> None:
         """Read all options. Their definitions are looked up again, because a plugin may have added definitions."""
-        config = self._pyplay_config
-        self._options = config.new_options(config.get_configuration_definitions("callback", self._load_name))
+        vars(self).pop("_pyplay_options", None)
         super().set_options(task_keys, var_options, direct)
-        for name in self._options.definitions:
-            value, origin = self._options.get(name)
+        for name in self._table().definitions:
+            value, origin = self._table().get(name)
             is_template = origin.startswith(("env", "ini")) and isinstance(value, str) and has_template(value)
             self._plugin_options[name] = Trusted(value) if is_template else value
 

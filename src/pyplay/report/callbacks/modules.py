@@ -14,6 +14,7 @@ from pyplay.report.colour import COLOUR_CODES, colour_code
 from pyplay.source.config.fragments import builtin_fragment, callback_options
 from pyplay.source.prefixes import short_name
 from pyplay.templating.bases.serializing import copy_as_plain, strip_internal_keys
+from pyplay.templating.task_bases.play_context import PlayContext
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -52,6 +53,7 @@ def register_modules(
             "module_response_deepcopy": copy_as_plain,
             "strip_internal_keys": strip_internal_keys,
         },
+        "playbook.play_context": {"PlayContext": partial(_play_context, run)},
         "utils.color": {
             **{name: getattr(console, name) for name in ("stringc", "colorize", "hostcolor")},
             "parsecolor": colour_code,
@@ -65,6 +67,15 @@ def register_modules(
     plugin_env.importer.import_module("ansible.plugins.loader").callback_loader.get = partial(
         _load_callback, plugins, classes
     )
+
+
+def _play_context(run: RunAccess, play: views.Play | None = None, *_: Any, **__: Any) -> PlayContext:
+    """Implement `PlayContext(play, passwords)`, with the settings of the run and the connection of `play`."""
+    settings, options = run.settings, run.options
+    return PlayContext(
+        connection=play.connection if play else options.connection, timeout=settings.timeout,
+        check_mode=options.check, diff=options.diff, verbosity=options.verbosity,
+    )  # fmt: skip
 
 
 def _get_shared_manager(manager: Any, *_: Any, **__: Any) -> Any:

@@ -72,6 +72,10 @@ class CallbackReporter(Reporter):
         self._notified.clear()
         self._send("playbook_on_play_start", view)
 
+    def play_uuid(self, play: events.PlayStart) -> str:
+        """Return the identifier under which the plugin knows a play."""
+        return self._plays[play.subject.play]._uuid  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # Ansible's name
+
     def no_hosts_matched(self, event: events.Event) -> None:
         """Announce that the play has no hosts."""
         del event

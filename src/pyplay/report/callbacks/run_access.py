@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from contextlib import suppress
+from dataclasses import field
 from functools import cached_property
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.render import Renderer
@@ -16,9 +18,10 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.templating.bases.managers import VariableManager
 from pyplay.templating.bases.members import Host
 from pyplay.templating.shims.lookup_base import DataLoader
+from pyplay.variables.changes import change_inventory
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
     from pyplay.diagnostics.model import Origin
     from pyplay.engine.context import Variables
@@ -34,7 +37,8 @@ if TYPE_CHECKING:
 class RunAccess:
     """The state of the run that callback plugins may read.
 
-    `tasks` maps ids to tasks, and grows as includes are loaded. `mask` removes secrets from a text.
+    `tasks` maps ids to tasks, and grows as includes are loaded. `mask` removes secrets from a text. `changes`
+    collects what a plugin sets on hosts and groups, until its process passes them to the controller.
     """
 
     settings: Settings
@@ -44,6 +48,7 @@ class RunAccess:
     playbooks: Sequence[LoadedPlaybook]
     tasks: Mapping[int, Task]
     mask: Callable[[str], str]
+    changes: list[Mapping[str, Any]] = field(default_factory=list[Any])
 
     @cached_property
     def plays(self) -> list[Play]:
@@ -58,7 +63,13 @@ class RunAccess:
     @cached_property
     def variable_manager(self) -> VariableManager:
         """The `_variable_manager` of plays and tasks."""
-        return VariableManager(self._variables_of, self.inventory, self.options)
+        return VariableManager(self._variables_of, self.inventory, self.options, self._change)
+
+    def _change(self, change: Mapping[str, Any]) -> None:
+        """Apply a plugin's change to this process's inventory, and keep it for the controller. Raises TypeError."""
+        change = _as_data(change)
+        change_inventory(self.inventory, change)
+        self.changes.append(change)
 
     def _variables_of(self, host: str | None, play: Play | None, task: Task | None) -> dict[str, Any]:
         scope = self.variables.templar(host, play or self.plays[0], task).scope
@@ -84,7 +95,7 @@ class RunAccess:
 
     def host(self, name: str) -> Host:
         """Return the `Host` object that plugins get for the host `name`."""
-        return Host(name, inventory=self.inventory)
+        return Host(name, inventory=self.inventory, on_change=self._change)
 
     def render(self, play: Play, raw: Any) -> Any:
         """Render `raw`, the value of one of `play`'s keywords. If rendering fails, return `raw` unchanged."""
@@ -92,6 +103,17 @@ class RunAccess:
             return Renderer(self.variables, play).value(raw)
         except AuthorError:
             return raw
+
+
+def _as_data(value: Any) -> Any:
+    """Return a copy of `value` that a variable can hold. Text keeps its trust and its secrecy. Raises TypeError."""
+    if is_map(value):
+        return {_as_data(key): _as_data(member) for key, member in value.items()}
+    if isinstance(value, list | tuple | set):
+        return [_as_data(member) for member in cast("Iterable[Any]", value)]
+    if value is None or isinstance(value, str | int | float | dt.date):
+        return value
+    raise TypeError(f"a variable cannot hold a value of type {type(value).__name__}")
 
 
 def _mappings_by_position(items: Any) -> Iterator[tuple[tuple[int, int], Any]]:

@@ -13,7 +13,7 @@ from collections.abc import Hashable, Iterable, Mapping, MutableMapping, Sequenc
 from typing import Any
 
 from pyplay.source.text import Trusted, may_be_evaluated
-from pyplay.source.vault import VaultText
+from pyplay.source.vault import Secret, VaultText
 from pyplay.templating.filters.merging import merge
 from pyplay.templating.sealed import DecryptedText
 from pyplay.templating.shims.errors import AnsibleError
@@ -209,7 +209,11 @@ def is_trusted_as_template(value: Any) -> bool:
 
 
 def wrap_var(value: Any) -> Any:
-    """Return `value` with all its strings made untrusted, so that they are never rendered."""
+    """Return `value` with all its strings made untrusted, so that they are never rendered. Secrets stay masked."""
+    if isinstance(value, VaultText):
+        return value.reveal()
+    if isinstance(value, Secret):
+        return Secret(str(value), value.origin, literal=True)
     if isinstance(value, str):
         return str(value)
     if isinstance(value, MutableMapping):

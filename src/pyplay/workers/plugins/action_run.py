@@ -18,6 +18,7 @@ from pyplay.shipping.fact_rules import named_facts
 from pyplay.shipping.sanitizer import sanitize
 from pyplay.source.shapes import is_map
 from pyplay.templating.bases.managers import VariableManager
+from pyplay.templating.plugins import ara
 from pyplay.templating.plugins.class_plugins import LoadedPlugin, describe_exception
 from pyplay.templating.plugins.forking import MAX_PRINTED_BYTES, ChildEndedError
 from pyplay.templating.shims.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleConnectionFailure
@@ -121,8 +122,11 @@ class ActionRun:
         context.check_mode, context.diff = call.check_mode, call.diff
         context.no_log, context.verbosity = self._request.private, call.verbosity
         variables = TaskVars.of(call.templar, host.check_known)
+        task = TaskView(call, self._request, context, loader, self._manager(host))
+        if access := cast("Any", self._context.variables).store.play_value(ara.PLAY_VALUE):
+            vars(task.play).update(_uuid=access.play_uuid, _ara_client=ara.connect(access))
         plugin = loaded.create(
-            task=TaskView(call, self._request, context, loader, self._manager(host)),
+            task=task,
             connection=ConnectionView(host, call, route, context),
             play_context=context,
             loader=loader,
