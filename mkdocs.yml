@@ -7,6 +7,10 @@ validation:
   unrecognized_links: warn
   anchors: warn
 use_directory_urls: false  # so that site/index.html works without a server
+hooks: [docs/hooks.py]
+exclude_docs: |
+  /hooks.py
+  __pycache__/
 theme:
   name: material
   font: false
