@@ -194,7 +194,7 @@ class Store:
             layers = {layer: self._stored(layer, host) for layer in _VERSIONED_LAYERS}
             versions = self._stored(VERSIONS, host)
             if host not in self._versions:
-                self._versions[host] = [each for pair in layers.items() for each in current(versions, *pair)]
+                self._versions[host] = current(self._layers[VERSIONS][host], layers) if versions else []
             return self._versions[host]
 
     def _in_view(self, view: View, layer: str, host: str) -> Mapping[str, Any]:

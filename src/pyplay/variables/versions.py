@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.templating.views import View
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Iterable, Mapping
 
 VERSIONS = "versions"
 
@@ -42,9 +42,19 @@ class Versions(NamedTuple):
         return f"{self.layer} {self.name}"
 
 
-def current(versions: Mapping[str, Versions], layer: str, values: Mapping[str, Any]) -> Iterator[Versions]:
-    """Yield the versions of the variables of `layer`, except those that were set again since. `values` is the layer."""
-    return (each for each in versions.values() if each.layer == layer and values.get(each.name, ABSENT) == each.stored)
+def current(versions: dict[str, Versions], layers: Mapping[str, Mapping[str, Any]]) -> list[Versions]:
+    """Return the `versions` that still belong to the values in `layers`. Those of a variable set again are left out.
+
+    Each is updated in place to share its stored value with its layer, so that large values are compared only once.
+    """
+    valid: list[Versions] = []
+    for key, each in versions.items():
+        value = layers[each.layer].get(each.name, ABSENT)
+        if value is not each.stored and value == each.stored:
+            versions[key] = each._replace(stored=value)
+        if value is versions[key].stored:
+            valid.append(versions[key])
+    return valid
 
 
 def in_view(view: View, versions: Iterable[Versions], values: Mapping[str, Any]) -> Mapping[str, Any]:
