@@ -17,6 +17,7 @@ from jinja2.runtime import Context
 from jinja2.utils import missing
 
 from pyplay.source.reads import check_user_written
+from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.scope import MISSING
 
 if TYPE_CHECKING:
@@ -104,6 +105,7 @@ class ScopeContext(Context):
         self.globals_keys: set[str] = set(globals or ())
         self.blocks = {key: [block] for key, block in blocks.items()} if blocks else {}
         self.templar = templar
+        self._containers: dict[str, Any] = {}
 
     @cached_property
     def eval_ctx(self) -> EvalContext:
@@ -118,7 +120,12 @@ class ScopeContext(Context):
             return self.parent[key]
         if self.templar is None:
             return globals_of(self.environment).get(key, missing)
-        return self.templar.variable(key)
+        if key in self._containers:  # Jinja asks again in each turn of a loop, and must get the same object
+            return self._containers[key]
+        value = self.templar.variable(key)
+        if value.__class__ in (LazyMap, LazyList):
+            self._containers[key] = value
+        return value
 
     def resolve_or_undefined(self, key: str) -> Any:
         """Return the value of `key`, or an `Undefined` with that name."""

@@ -187,17 +187,21 @@ class LazyList(list[Any]):
         """Return a shallow copy that is also lazy."""
         return LazyList(self._render, RAW_LIST.__getitem__(self, slice(None)))
 
+    def _rendered_copy(self) -> list[Any]:
+        """Return the elements rendered, as a list. One that was not read before is a new object each time."""
+        return [raw if type(raw) in ATOMS else self._render(raw) for raw in RAW_LIST.__iter__(self)]
+
     def __add__(self, other: Any) -> list[Any]:
-        return RAW_LIST.__getitem__(self._render_all(), slice(None)) + other
+        return self._rendered_copy() + other
 
     def __radd__(self, other: Any) -> list[Any]:
-        return other + RAW_LIST.__getitem__(self._render_all(), slice(None))
+        return other + self._rendered_copy()
 
     def __mul__(self, times: SupportsIndex) -> list[Any]:
-        return RAW_LIST.__mul__(self._render_all(), times)
+        return LazyList(self._render, RAW_LIST.__mul__(self, times))._rendered_copy()
 
     def __rmul__(self, times: SupportsIndex) -> list[Any]:
-        return RAW_LIST.__mul__(self._render_all(), times)
+        return LazyList(self._render, RAW_LIST.__mul__(self, times))._rendered_copy()
 
     def __eq__(self, other: object) -> bool:
         return RAW_LIST.__eq__(self._render_all(), other)

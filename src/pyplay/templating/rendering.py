@@ -10,6 +10,7 @@ import threading
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Protocol
 
+from pyplay.templating.identity import IDENTITIES, Identities, may_write_yaml
 from pyplay.templating.lookups.base import TemplarLike
 from pyplay.templating.undefined import Undefined, deferred_error
 
@@ -50,21 +51,31 @@ class RenderState(threading.local):
         self.templar: Renderer | None = None
         self.imports: dict[jinja2.Template, Any] = {}
         self._depth = self._failures = 0
+        self._identities_depth = 0  # the depth of the template for which identities are tracked, or 0
 
-    def enter(self, template: str, notices: list[Diagnostic]) -> str:
-        """Start rendering `template`. Return the enclosing template, which the caller must pass to `leave`."""
+    def enter(self, template: str, notices: list[Diagnostic], content: str = "") -> str:
+        """Start rendering `template`. Return the enclosing template, which the caller must pass to `leave`.
+
+        For a template file, `template` carries only the origin, and `content` is the text.
+        """
         if not self.stack:
             self.sink = notices
         if not self._depth:  # unlike `stack`, the depth also counts template files
             self._failures = 0
             self._secrets.start_template()
         self._depth += 1
+        if not self._identities_depth and may_write_yaml(content or template):
+            self._identities_depth = self._depth
+            IDENTITIES.set(Identities())
         outer, self.template = self.template, template
         return outer
 
     def leave(self, outer: str) -> None:
         """Finish the current template. `outer` is the value that `enter` returned."""
         self.template = outer
+        if self._depth == self._identities_depth:
+            self._identities_depth = 0
+            IDENTITIES.set(None)
         self._depth -= 1
 
     def tolerate(self, error: Exception) -> Undefined:

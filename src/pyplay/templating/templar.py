@@ -21,6 +21,7 @@ from pyplay.templating import conditional, errors, lookup_call, text_files
 from pyplay.templating.atoms import ATOMS, AtomList
 from pyplay.templating.context import VarsView
 from pyplay.templating.defined import defined_members
+from pyplay.templating.identity import IDENTITIES
 from pyplay.templating.integers import MAY_HOLD_INTEGERS, check_integers
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.lookups.search import find_file, search_directories
@@ -234,7 +235,8 @@ class Templar:
         if isinstance(value, (LazyMap, LazyList)):
             return cast("Any", value)
         if isinstance(value, AtomList):
-            return AtomList(value)  # a copy, which the template may change
+            # a copy, which the template may change; only a lazy one keeps its identity
+            return AtomList(value) if IDENTITIES.get() is None else LazyList(self.render, value)
         if isinstance(value, VaultText):  # as in ansible-core, its content is not a template
             try:
                 secret = value.reveal()

@@ -76,7 +76,7 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
         templar = templar.with_search_directory(os.path.dirname(outside.abspath(path)))  # noqa: PTH120  # plain strings
     origin = Origin(path) if path else None
     state = templar.environment.state
-    outer = state.enter(Trusted("", origin), templar.notices)
+    outer = state.enter(Trusted("", origin), templar.notices, body)
     try:
         compiled = templar.environment.compile_template(body, set_options, path)
         newline = str(set_options.get("newline_sequence") or "\n")

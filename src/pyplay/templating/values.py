@@ -22,6 +22,7 @@ from markupsafe import Markup
 from pyplay.source import limits
 from pyplay.source.text import Computed, TemplateKey, Trusted
 from pyplay.templating.atoms import ATOMS, AtomList, Placeholder
+from pyplay.templating.identity import IDENTITIES
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
 from pyplay.templating.result_size import PIECE_SIZE, TooLargeError, output_too_large
@@ -81,6 +82,14 @@ def plain_keeping_trust(value: Any, cache: ConversionCache | None = None) -> Any
 
 def _plain_container(value: Any, convert: Converter, cache: ConversionCache | None) -> Any:
     """Convert a non-string `value`, applying `convert` to its members."""
+    identities = IDENTITIES.get()
+    if identities is None or not isinstance(value, _CONTAINERS):
+        return _plain_copy(value, convert, cache)
+    source = cast("object", value)
+    return identities.record(_plain_copy(source, convert, cache), source)
+
+
+def _plain_copy(value: Any, convert: Converter, cache: ConversionCache | None) -> Any:
     kind = value.__class__
     if isinstance(value, dict):
         cache = {} if cache is None else cache
@@ -140,6 +149,10 @@ def _convert_once(raw: Any, member: Any, convert: Converter, cache: ConversionCa
     """Convert `member`, which is the rendered form of `raw`. If `raw` is a container, cache the result by its id."""
     if not isinstance(raw, _CONTAINERS):
         return convert(member, cache)
+    if convert is not finish and (identities := IDENTITIES.get()) is not None:
+        if identities.of(member) is None:
+            return convert(member, cache)
+        raw = member  # two aliases of one YAML value have separate identities
     cached = cache.get(id(raw))  # pyright: ignore[reportUnknownArgumentType]  # any container
     if cached is not None:
         return cached[1]

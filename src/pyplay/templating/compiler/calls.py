@@ -23,6 +23,7 @@ from pyplay.source.outside import view
 from pyplay.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
 from pyplay.templating.atoms import ATOMS
 from pyplay.templating.guarded import guard
+from pyplay.templating.identity import identified
 from pyplay.templating.marks import external_state_of, is_builtin_function, is_lazy
 from pyplay.templating.sealed import Sealed
 from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, deferred_error, is_failed
@@ -140,7 +141,7 @@ def wrap_function(
                 # `default` must not hide a vault value that could not be decrypted.
                 if args and type(args[0]) is Sealed and not is_marked_lazy:
                     args[0].fail()
-                return args[0] if args and is_failed(args[0]) else run(*args, **kwargs)
+                return args[0] if args and is_failed(args[0]) else identified(run(*args, **kwargs))
             result = run(
                 *[arg if type(arg) in ATOMS else prepare(arg) for arg in args],
                 **{key: prepare(arg) for key, arg in kwargs.items()} if kwargs else {},
@@ -149,7 +150,7 @@ def wrap_function(
                 result = list(cast("Iterator[Any]", result))
             if secrets and (derives_secrets or (kind == "filter" and _splits_text(name, args, secrets))):
                 secrets.derive(map(prepare, (*args, *kwargs.values())), result)
-            return result  # noqa: TRY300  # the statements above may raise the same error
+            return identified(result)
         except UndefinedUse as error:
             return error.undefined  # it can be replaced by `default`, and fails if it is used
         except (PyplayError, jinja2.UndefinedError, CallFailedError):

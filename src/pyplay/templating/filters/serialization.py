@@ -23,6 +23,7 @@ from pyplay.templating.filters.plain import (
     type_name,
 )
 from pyplay.templating.filters.yaml_dump import Dumper
+from pyplay.templating.identity import with_shared_containers
 
 _TAGLESS = "tagless"
 _INTERNAL_PROFILES = (
@@ -198,8 +199,8 @@ def to_yaml(
     dumper = Dumper.for_vaults(vault_behavior)
     try:
         text = cast("str | bytes", yaml.dump(
-            value, Dumper=dumper, indent=indent, sort_keys=bool(sort_keys), default_flow_style=default_flow_style,
-            allow_unicode=True, encoding=encoding, **options,
+            with_shared_containers(value), Dumper=dumper, indent=indent, sort_keys=bool(sort_keys),
+            default_flow_style=default_flow_style, allow_unicode=True, encoding=encoding, **options,
         ))  # fmt: skip
     except (yaml.YAMLError, TypeError) as error:
         raise FilterError(f"{error}") from error
