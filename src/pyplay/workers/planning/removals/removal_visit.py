@@ -92,6 +92,8 @@ class RemovalVisit:
         seen, known = await connect.identify(route), self._ledger.document(MACHINE, first.machine).body
         if not all(may_use(known, seen, each.key, each.claim) for each in removals):
             return [Outcome(Status.FAILED, _OTHER_MACHINE)] * len(removals)
+        for each in removals:
+            connect(route).check_allowed(each.claim.module)
         before, halts = await _run_actions(connect, self._ledger, () if self._check else first.before)
         if halts:
             return [Outcome(Status.FAILED, "it is not removed", complaints=before, halts=True)]
