@@ -57,3 +57,4 @@ jobs:
         with:
           python-version: "3.12"
       - run: make test-parity
+      - run: make docs
