@@ -149,6 +149,10 @@ class SecretTexts:
             self._originals = originals
         return self._originals.mask(text)
 
+    def replace(self, text: str, placeholder: str) -> str:
+        """Return `text` with `placeholder` in place of each secret. Asterisks that `text` already holds are kept."""
+        return MASK.join(self.mask(part).replace(MASK, placeholder) for part in text.split(MASK))
+
     def add_scalar(self, value: float | dt.date) -> None:
         """Add a secret number or date."""
         for word in _texts_of(value):

@@ -17,7 +17,6 @@ from pyplay.templating.filters.registry import FILTERS
         ("combine", ["a", {}], {}, "expected dicts but got str"),
         ("strftime", ["%Y", "x"], {}, "Invalid value for epoch value"),
         ("regex_replace", ["aa", "a", "b"], {"mandatory_count": 1}, "1 times, but matches 2 times"),
-        ("regex_escape", ["a"], {"re_type": "posix_extended"}, "Regex type (posix_extended) not yet implemented"),
         ("password_hash", ["a"], {"salt_size": [9]}, "salt_size must be an integer"),
         ("password_hash", ["a"], {"salt": "a b"}, "invalid characters in salt"),
         ("password_hash", ["a", "bcrypt"], {"salt": "abc"}, "invalid salt size supplied (3), expected 22"),

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options
+from pyplay.remote.module_utils.no_log import texts_in  # pyright: ignore[reportUnknownVariableType]  # host-side code has no full types
 from pyplay.remote.module_utils.options import validate  # pyright: ignore[reportUnknownVariableType]  # host-side code has no full types
+from pyplay.source.shapes import is_list, is_map
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING
 
@@ -57,6 +59,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
     checked: Any = validate(
         {"options": options_of(spec), **{rule: args[rule] for rule in _RULES if rule in args}}, values
     )
+    for secret in _no_log_texts(spec, values):
+        call.templar.environment.secrets.add(secret)
     if not checked.faults:
         return {"msg": "The arg spec validation passed", "validate_args_context": context}
     faults = [str(fault) for fault in checked.faults]
@@ -66,6 +70,17 @@ async def run(call: ActionCall) -> dict[str, Any]:
         argument_spec_data=spec,
         validate_args_context=context,
     )
+
+
+def _no_log_texts(spec: Mapping[str, Any], values: Any) -> Iterator[str]:
+    """Yield the texts in `values` that belong to `no_log` options, at any depth, whether or not they are valid."""
+    for name, option in spec.items() if is_map(values) else ():
+        given = [values[key] for key in (name, *(option.get("aliases") or ())) if key in values]
+        for value in given or [option.get("default")]:
+            if option.get("no_log"):
+                yield from cast("list[str]", texts_in(value))
+            for member in value if is_list(value) else [value]:
+                yield from _no_log_texts(option.get("options") or {}, member)
 
 
 def _values_to_check(call: ActionCall, spec: Mapping[str, Any], provided: Mapping[str, Any]) -> dict[str, Any]:

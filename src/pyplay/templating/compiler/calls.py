@@ -99,7 +99,15 @@ _REARRANGING_FILTERS = frozenset({
 
 
 _SPLITTING_FILTERS = frozenset({"first", "last", "list", "random", "reverse", "shuffle", "slice", "string"})
-_NON_DERIVING_FILTERS = _REARRANGING_FILTERS - _SPLITTING_FILTERS | {"attr", "bool", "count", "length", "wordcount"}
+_NON_DERIVING_FILTERS = _REARRANGING_FILTERS - _SPLITTING_FILTERS | {
+    "attr",
+    "bool",
+    "count",
+    "length",
+    "mask_secrets",
+    "register_secret",
+    "wordcount",
+}
 """Built-in filters that pass a secret on unchanged, or only count.
 
 The result of any other filter is secret if an argument is, because it may reveal the secret or be able to replace it.

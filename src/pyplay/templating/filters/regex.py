@@ -9,6 +9,7 @@ from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.matching import run_pattern
 from pyplay.templating.filters.plain import short_repr, type_name
 
+_POSIX_EXTENDED_SPECIAL = re.compile(r"([].[^$*\\+?|(){}])")
 _POSIX_BASIC_SPECIAL = re.compile(r"([].[^$*\\])")
 _GROUP_BY_NUMBER = re.compile(r"\\(\d+)")
 _GROUP_BY_NAME = re.compile(r"\\g<(\S+)>")
@@ -87,11 +88,11 @@ def _group(argument: Any) -> int | str:
 
 
 def regex_escape(value: Any, re_type: str = "python") -> str:
-    """Escape a string for use in a regular expression of `re_type`: python or posix_basic."""
+    """Escape a string for use in a regular expression of `re_type`: python, posix_basic or posix_extended."""
     if re_type == "python":
         return re.escape(str(value))
     if re_type == "posix_basic":
         return _POSIX_BASIC_SPECIAL.sub(r"\\\1", str(value))
     if re_type == "posix_extended":
-        raise FilterError(f"Regex type ({re_type}) not yet implemented", help="python or posix_basic")
-    raise FilterError(f"Invalid regex type ({re_type})", help="python or posix_basic")
+        return _POSIX_EXTENDED_SPECIAL.sub(r"\\\1", str(value))
+    raise FilterError(f"Invalid regex type ({re_type})", help="python, posix_basic or posix_extended")

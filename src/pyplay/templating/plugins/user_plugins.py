@@ -36,6 +36,7 @@ if TYPE_CHECKING:
     from pyplay.templating.plugins.cache_plugins import PluginCache
     from pyplay.templating.plugins.class_plugins import ClassPlugins
     from pyplay.templating.plugins.inventory_plugins import InventoryPlugins, PluginParser
+    from pyplay.templating.secrets import SecretTexts
     from pyplay.templating.shims.environment import PluginEnvironment
 
     OnWarning = Callable[[Diagnostic], None]
@@ -226,6 +227,7 @@ class UserPlugins:
         collections: Collections | None = None,
         owns_process: bool = False,
         options: RunOptions | None = None,
+        secrets: SecretTexts | None = None,
     ) -> None:
         """Set up the plugin tables. No plugin is loaded yet.
 
@@ -233,6 +235,7 @@ class UserPlugins:
         true, all code in the process sees them, including the libraries that plugins use.
         """
         self._settings, self._owns_process, self._options = settings, owns_process, options
+        self._secrets = secrets
         self._lock = threading.RLock()
         has_collections_path = getattr(settings, "collections_path", None) is not None
         self._collections = Collections.of(settings) if collections is None and has_collections_path else collections
@@ -323,6 +326,7 @@ class UserPlugins:
 
     def _get_or_create_env(self) -> PluginEnvironment:
         if self._cached_env is None:
+            from pyplay.templating.shims import secrets as secrets_shim  # noqa: PLC0415  # only if there are plugins
             from pyplay.templating.shims.environment import PluginEnvironment  # noqa: PLC0415  # only if there are plugins
             from pyplay.templating.shims.libraries import serve_libraries  # noqa: PLC0415  # only if there are plugins
 
@@ -335,6 +339,8 @@ class UserPlugins:
                 finder=self,
                 options=self._options,
             )
+            if (secrets := self._secrets) is not None:
+                self._cached_env.offer({"ansible.module_utils.secrets": lambda: secrets_shim.contents(secrets)})
             if self._owns_process:
                 serve_libraries(self._cached_env.importer)
         return self._cached_env

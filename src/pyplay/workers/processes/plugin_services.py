@@ -65,6 +65,7 @@ class PluginServices:
             collections=self.collections,
             owns_process=True,
             options=self._options,
+            secrets=self._secrets,
         )
         for directory in self.directories:
             plugins.add_base_directory(directory)

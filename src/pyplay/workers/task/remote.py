@@ -22,7 +22,7 @@ from pyplay.shipping.allowance import cost_of
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
 from pyplay.shipping.sanitizer import limit_facts
-from pyplay.source.shapes import is_map
+from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import may_be_evaluated, origin_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
@@ -67,6 +67,7 @@ if TYPE_CHECKING:
 
 _CARRIER = "ansible.builtin.ping"  # carries the calls that identify a machine, read resources or remove them
 _OPEN_FILES = "ansible_python_module_rlimit_nofile"
+_MAX_MODULE_SECRETS = 1000
 _CHUNK = 1 << 16
 _MAX_INLINE_PARSE_BYTES = 1 << 16  # larger results are parsed in a thread; this many bytes take about a millisecond
 _STDERR_PREFIX = "E-"  # prefixes the marker that is written to standard error
@@ -182,6 +183,9 @@ class TaskRemote:
         except RunnerEnded as error:
             raise await self._diagnose_ended_runner(error, destination) from error
         result = await self._parse(answer)
+        if is_list(texts := result.pop("_secrets", None)):  # from `ansible.module_utils.secrets`
+            for text in texts[:_MAX_MODULE_SECRETS]:
+                self._request.templar.environment.secrets.add(str(text), derived=True)  # a host chooses them
         if "ansible_facts" in result:
             rule = self._fact_rule(name, module, args)
             limit_facts(result, rule.allowed)

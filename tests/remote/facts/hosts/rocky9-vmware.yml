@@ -371,6 +371,7 @@ facts:
         ids: [dm-name-rl-root]
         labels: []
         masters: []
+        paths: []
         uuids: [99999999-2222-3333-4444-555555555555]
       vendor: null
       model: null
@@ -392,6 +393,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: VMware
       model: Virtual disk
@@ -412,6 +414,7 @@ facts:
             ids: []
             labels: [BOOT]
             masters: []
+            paths: []
             uuids: [11111111-2222-3333-4444-555555555555]
           start: '2048'
           sectors: 2097152
@@ -424,6 +427,7 @@ facts:
             ids: []
             labels: []
             masters: [dm-0]
+            paths: []
             uuids: []
           start: '2099200'
           sectors: 207616000
@@ -436,6 +440,7 @@ facts:
       dm-0: [dm-name-rl-root]
     labels:
       sda1: [BOOT]
+    paths: {}
     uuids:
       sda1: [11111111-2222-3333-4444-555555555555]
       dm-0: [99999999-2222-3333-4444-555555555555]

@@ -218,6 +218,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: Amazon Elastic Block Store
@@ -238,6 +239,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: []
           start: '227328'
           sectors: 16549855
@@ -250,6 +252,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: []
           start: '2048'
           sectors: 225280
@@ -261,6 +264,7 @@ facts:
   device_links:
     ids: {}
     labels: {}
+    paths: {}
     uuids: {}
     masters: {}
   lvm: N/A

@@ -317,6 +317,7 @@ facts:
     labels:
       sr0: [cidata]
       vda3: [root]
+    paths: {}
     uuids:
       sr0: [2026-01-01-00-00-00-00]
       vda3: [5e0f5e0f-1111-4222-8333-944455556666]
@@ -329,6 +330,7 @@ facts:
         ids: [ata-QEMU_DVD-ROM_QM00001]
         labels: [cidata]
         masters: []
+        paths: []
         uuids: [2026-01-01-00-00-00-00]
       vendor: QEMU
       model: QEMU DVD-ROM
@@ -350,6 +352,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: '0x1af4'
       model: null
@@ -370,6 +373,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: []
           start: '2048'
           sectors: 2048
@@ -382,6 +386,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: [7B77-95E7]
           start: '4096'
           sectors: 409600
@@ -394,6 +399,7 @@ facts:
             ids: []
             labels: [root]
             masters: []
+            paths: []
             uuids: [5e0f5e0f-1111-4222-8333-944455556666]
           start: '413696'
           sectors: 41527296
@@ -407,6 +413,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -423,6 +430,7 @@ facts:
       holders: []
       partitions: {}
   distribution: AlmaLinux
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/redhat-release
   distribution_file_variety: RedHat

@@ -469,6 +469,7 @@ facts:
   device_links:
     ids: {}
     labels: {}
+    paths: {}
     uuids: {}
     masters: {}
   devices:
@@ -478,6 +479,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -499,6 +501,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -520,6 +523,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -540,6 +544,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: []
           start: '192'
           sectors: 14424288
@@ -553,6 +558,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -574,6 +580,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: ATA
       model: QEMU HARDDISK
@@ -594,6 +601,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: []
           start: '0'
           sectors: 1000
@@ -602,6 +610,7 @@ facts:
           uuid: null
           holders: []
   distribution: AlmaLinux
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/redhat-release
   distribution_file_variety: RedHat

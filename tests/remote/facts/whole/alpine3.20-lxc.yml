@@ -131,6 +131,7 @@ facts:
   default_ipv6: {}
   devices: {}
   distribution: Alpine
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/alpine-release
   distribution_file_variety: Alpine

@@ -200,6 +200,7 @@ facts:
     ids: {}
     labels:
       xvda1: [\x2f]
+    paths: {}
     uuids:
       xvda1: [7156d3c2-0000-4aaa-8bbb-ccccdddd0001]
     masters: {}
@@ -210,6 +211,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -230,6 +232,7 @@ facts:
             ids: []
             labels: [\x2f]
             masters: []
+            paths: []
             uuids: [7156d3c2-0000-4aaa-8bbb-ccccdddd0001]
           start: '4096'
           sectors: 16773087
@@ -238,6 +241,7 @@ facts:
           uuid: 7156d3c2-0000-4aaa-8bbb-ccccdddd0001
           holders: []
   distribution: Amazon
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/os-release
   distribution_file_variety: Amazon

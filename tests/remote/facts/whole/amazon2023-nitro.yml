@@ -255,6 +255,7 @@ facts:
       nvme0n1p1: [nvme-Amazon_Elastic_Block_Store_vol0a1b-part1]
     labels:
       nvme0n1p1: [\x2f]
+    paths: {}
     uuids:
       nvme0n1p1: [aaaa1111-bbbb-2222-cccc-333344445555]
     masters: {}
@@ -265,6 +266,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: Amazon Elastic Block Store
@@ -285,6 +287,7 @@ facts:
             ids: [nvme-Amazon_Elastic_Block_Store_vol0a1b-part1]
             labels: [\x2f]
             masters: []
+            paths: []
             uuids: [aaaa1111-bbbb-2222-cccc-333344445555]
           start: '24576'
           sectors: 16752607
@@ -294,6 +297,7 @@ facts:
           holders: []
       serial: vol0a1b2c3d4e5f60718
   distribution: Amazon
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/os-release
   distribution_file_variety: Amazon

@@ -346,6 +346,7 @@ facts:
     ids: {}
     labels:
       nvme0n1p1: [ESP]
+    paths: {}
     uuids:
       nvme0n1p1: [A4C4-0001]
       nvme0n1p2: [a4c4a4c4-0000-4000-8000-000000000002]
@@ -359,6 +360,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: [a4c4a4c4-0000-4000-8000-000000000003]
       vendor: null
       model: null
@@ -380,6 +382,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: WD PC SN740
@@ -400,6 +403,7 @@ facts:
             ids: []
             labels: [ESP]
             masters: []
+            paths: []
             uuids: [A4C4-0001]
           start: '2048'
           sectors: 1048576
@@ -412,6 +416,7 @@ facts:
             ids: []
             labels: []
             masters: [dm-0]
+            paths: []
             uuids: [a4c4a4c4-0000-4000-8000-000000000002]
           start: '1050624'
           sectors: 999162511
@@ -421,6 +426,7 @@ facts:
           holders: [root]
       serial: 2301X
   distribution: Archlinux
+  distribution_cpe_name: null
   distribution_file_path: /etc/arch-release
   distribution_file_variety: Archlinux
   distribution_major_version: NA

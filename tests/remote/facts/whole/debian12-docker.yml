@@ -140,6 +140,7 @@ facts:
   default_ipv6: {}
   devices: {}
   distribution: Debian
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/os-release
   distribution_file_variety: Debian

@@ -277,6 +277,7 @@ facts:
   device_links:
     ids: {}
     labels: {}
+    paths: {}
     uuids: {}
     masters: {}
   devices:
@@ -286,6 +287,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -307,6 +309,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -328,6 +331,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -349,6 +353,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -369,6 +374,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: []
           start: '2048'
           sectors: 2048
@@ -381,6 +387,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: []
           start: '4096'
           sectors: 409600
@@ -389,6 +396,7 @@ facts:
           uuid: null
           holders: []
   distribution: Debian
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/os-release
   distribution_file_variety: Debian

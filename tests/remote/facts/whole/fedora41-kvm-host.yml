@@ -458,6 +458,7 @@ facts:
     ids: {}
     labels:
       nvme0n1p3: [fedora]
+    paths: {}
     uuids:
       nvme0n1p1: [F41A-0001]
       nvme0n1p2: [f41b0000-0000-4000-8000-000000000002]
@@ -472,6 +473,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: [f41f0000-0000-4000-8000-0000000000dd]
       vendor: null
       model: null
@@ -493,6 +495,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: Samsung SSD 980 PRO 1TB
@@ -513,6 +516,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: [F41A-0001]
           start: '2048'
           sectors: 1228800
@@ -525,6 +529,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: [f41b0000-0000-4000-8000-000000000002]
           start: '1230848'
           sectors: 2097152
@@ -537,6 +542,7 @@ facts:
             ids: []
             labels: [fedora]
             masters: []
+            paths: []
             uuids: [f41f0000-0000-4000-8000-000000000003]
           start: '3328000'
           sectors: 1950195712
@@ -551,6 +557,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: ATA
       model: WDC WD40EFRX-68N
@@ -571,6 +578,7 @@ facts:
             ids: []
             labels: []
             masters: [md127]
+            paths: []
             uuids: []
           start: '2048'
           sectors: 7814033408
@@ -584,6 +592,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -600,6 +609,7 @@ facts:
       holders: []
       partitions: {}
   distribution: Fedora
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/redhat-release
   distribution_file_variety: RedHat

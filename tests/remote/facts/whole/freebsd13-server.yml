@@ -213,6 +213,7 @@ facts:
     da0: [da0s1, da0s1a]
     nda0: [nda0p1]
   distribution: FreeBSD
+  distribution_cpe_name: null
   distribution_major_version: '13'
   distribution_release: 13.4-RELEASE-p1
   distribution_version: '13.4'

@@ -626,6 +626,7 @@ facts:
       sda: [scsi-36d0946606b1f2c00, wwn-0x6d0946606b1f2c00]
     labels:
       sda1: [EFI]
+    paths: {}
     uuids:
       dm-0: [0f9d2c77-77a1-4f0c-9c5e-2f5e7b7f1a11]
       sda1: [3F2A-11BC]
@@ -642,6 +643,7 @@ facts:
         ids: [dm-name-rhel-root, dm-uuid-LVM-aaa]
         labels: []
         masters: []
+        paths: []
         uuids: [0f9d2c77-77a1-4f0c-9c5e-2f5e7b7f1a11]
       vendor: null
       model: null
@@ -663,6 +665,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: [77f1b2aa-93b2-4d2f-8c76-6e2b0b1f2c22]
       vendor: null
       model: null
@@ -684,6 +687,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: [aa11b2aa-93b2-4d2f-8c76-6e2b0b1f2c33]
       vendor: null
       model: null
@@ -705,6 +709,7 @@ facts:
         ids: [scsi-36d0946606b1f2c00, wwn-0x6d0946606b1f2c00]
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: DELL
       model: PERC H740P Mini
@@ -725,6 +730,7 @@ facts:
             ids: []
             labels: [EFI]
             masters: []
+            paths: []
             uuids: [3F2A-11BC]
           start: '2048'
           sectors: 1228800
@@ -737,6 +743,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: [c1f0c6f1-9a0a-4a7e-8f39-5d1b7e6a2b10]
           start: '1230848'
           sectors: 2097152
@@ -749,6 +756,7 @@ facts:
             ids: [lvm-pv-uuid-xYz123]
             labels: []
             masters: [dm-0, dm-1, dm-2]
+            paths: []
             uuids: [xYz123-AbCd-EfGh-IjKl-MnOp-QrSt-UvWx01]
           start: '3328000'
           sectors: 1167667200
@@ -758,6 +766,7 @@ facts:
           holders: [rhel-root, rhel-swap, rhel-var_log]
       wwn: '0x6d0946606b1f2c00'
   distribution: RedHat
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/redhat-release
   distribution_file_search_string: Red Hat

@@ -417,6 +417,7 @@ facts:
     ids:
       dm-0: [dm-name-3600a0980383, wwn-0x600a0980383]
     labels: {}
+    paths: {}
     uuids:
       sda2: [51350000-0000-4000-8000-000000000001]
       dm-0: [51350000-0000-4000-8000-0000000000aa]
@@ -430,6 +431,7 @@ facts:
         ids: [dm-name-3600a0980383, wwn-0x600a0980383]
         labels: []
         masters: []
+        paths: []
         uuids: [51350000-0000-4000-8000-0000000000aa]
       vendor: null
       model: null
@@ -452,6 +454,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: Msft
       model: Virtual Disk
@@ -472,6 +475,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: []
           start: '2048'
           sectors: 16384
@@ -484,6 +488,7 @@ facts:
             ids: []
             labels: []
             masters: []
+            paths: []
             uuids: [51350000-0000-4000-8000-000000000001]
           start: '18432'
           sectors: 62896095
@@ -497,6 +502,7 @@ facts:
         ids: []
         labels: []
         masters: [dm-0]
+        paths: []
         uuids: []
       vendor: NETAPP
       model: LUN
@@ -518,6 +524,7 @@ facts:
         ids: []
         labels: []
         masters: [dm-0]
+        paths: []
         uuids: []
       vendor: NETAPP
       model: LUN
@@ -534,6 +541,7 @@ facts:
       holders: [3600a0980383]
       partitions: {}
   distribution: SLES
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/os-release
   distribution_file_variety: SUSE

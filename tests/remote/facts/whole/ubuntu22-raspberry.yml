@@ -292,6 +292,7 @@ facts:
     labels:
       mmcblk0p1: [system-boot]
       mmcblk0p2: [writable]
+    paths: {}
     uuids:
       mmcblk0p1: [4D3B-86C0]
       mmcblk0p2: [79af43d1-801b-4c28-81d5-724c930bcc83]
@@ -303,6 +304,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -324,6 +326,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -345,6 +348,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -365,6 +369,7 @@ facts:
             ids: []
             labels: [system-boot]
             masters: []
+            paths: []
             uuids: [4D3B-86C0]
           start: '2048'
           sectors: 524288
@@ -377,6 +382,7 @@ facts:
             ids: []
             labels: [writable]
             masters: []
+            paths: []
             uuids: [79af43d1-801b-4c28-81d5-724c930bcc83]
           start: '526336'
           sectors: 61807583
@@ -391,6 +397,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: []
       vendor: null
       model: null
@@ -407,6 +414,7 @@ facts:
       holders: []
       partitions: {}
   distribution: Ubuntu
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/os-release
   distribution_file_variety: Debian

@@ -185,6 +185,7 @@ facts:
   device_links:
     ids: {}
     labels: {}
+    paths: {}
     uuids:
       sdc: [d0b5d0b5-0000-4000-8000-000000000001]
     masters: {}
@@ -195,6 +196,7 @@ facts:
         ids: []
         labels: []
         masters: []
+        paths: []
         uuids: [d0b5d0b5-0000-4000-8000-000000000001]
       vendor: Msft
       model: Virtual Disk
@@ -211,6 +213,7 @@ facts:
       holders: []
       partitions: {}
   distribution: Ubuntu
+  distribution_cpe_name: null
   distribution_file_parsed: true
   distribution_file_path: /etc/os-release
   distribution_file_variety: Debian

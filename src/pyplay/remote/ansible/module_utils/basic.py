@@ -63,6 +63,7 @@ from .common.validation import check_missing_parameters, safe_eval
 from .common.warnings import deprecate, get_deprecation_messages, get_warning_messages, warn
 from .errors import AnsibleFallbackNotFound, AnsibleValidationErrorMultiple, UnsupportedError
 from .parsing.convert_bool import BOOLEANS, BOOLEANS_FALSE, BOOLEANS_TRUE, boolean
+from .secrets import registered_secrets
 from .six import PY2, PY3, b, binary_type, integer_types, iteritems, string_types, text_type
 
 # Other names that modules expect to import from `ansible.module_utils.basic`, directly or with `*`.
@@ -405,11 +406,10 @@ class AnsibleModule(FileAttributes):
         """Write to the host's syslog, with secrets masked. Does nothing if the task has `no_log`."""
         if self.no_log:
             return
-        text = remove_values(to_text(msg, errors="surrogate_or_replace"), self.no_log_values)
+        hidden = self.no_log_values.union(registered_secrets())
+        text = remove_values(to_text(msg, errors="surrogate_or_replace"), hidden)
         if log_args:
-            printable = (
-                "%s=%s" % (name, remove_values(str(value), self.no_log_values)) for name, value in log_args.items()
-            )
+            printable = ("%s=%s" % (name, remove_values(str(value), hidden)) for name, value in log_args.items())
             text = "%s (%s)" % (text, " ".join(printable))
         if self._target_log_info:
             text = "%s %s" % (self._target_log_info, text)
@@ -489,6 +489,8 @@ class AnsibleModule(FileAttributes):
         flags = {name: result[name] for name in ("changed", "failed", "skipped") if name in result}
         result = remove_values(result, self.no_log_values)
         result.update(flags)
+        if registered_secrets():
+            result["_secrets"] = registered_secrets()
         sys.stdout.write("\n%s\n" % jsonify(result))
         sys.stdout.flush()
 

@@ -483,3 +483,22 @@ def make_context(cafile=None, cadata=None, capath=None, ciphers=None, validate_c
     if ciphers:
         context.set_ciphers(":".join(ciphers))
     return context
+
+
+def mask_url(url):
+    """Return `url` with its user name and password masked. Raises ValueError, without the URL, if it is invalid."""
+    try:
+        parts = urlparse(url)
+    except ValueError:
+        raise ValueError("mask_url could not parse the url provided") from None
+    if not (parts.username or parts.password):
+        return url
+    login = "****:****" if parts.password else "****"
+    return urlunparse(parts._replace(netloc="%s@%s" % (login, parts.netloc.rpartition("@")[2])))
+
+
+def is_fetch_success(info, additional_codes=None):
+    """Whether the `info` from `fetch_url` reports success: status 200 for HTTP, no status for FTP, else either."""
+    status, url = info.get("status", -1), info.get("url", "").lower()
+    expected = [200] if url.startswith("http") else [None] if url.startswith("ftp") else [200, None]
+    return status in expected or status in (additional_codes or ())

@@ -48,7 +48,13 @@ _TABLE = (
     (
         "distribution",
         "min",
-        ("distribution_version", "distribution_release", "distribution_major_version", "os_family"),
+        (
+            "distribution_version",
+            "distribution_release",
+            "distribution_major_version",
+            "distribution_cpe_name",
+            "os_family",
+        ),
         (),
         _simple(distribution.collect),
     ),

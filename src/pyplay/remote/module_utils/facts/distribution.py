@@ -72,7 +72,11 @@ def os_release(root: Root) -> dict:
 
 
 def collect(root: Root) -> dict:
-    """Return the distribution's name, version, release name and family."""
+    """Return the distribution's name, version, release name, family and CPE name."""
+    return dict(_identify(root), distribution_cpe_name=os_release(root).get("CPE_NAME") or None)
+
+
+def _identify(root: Root) -> dict:
     kernel = root.uname()
     if kernel.sysname != "Linux":
         return _other_system(root, kernel)
@@ -145,6 +149,8 @@ def _name(root: Root, release: dict) -> tuple:
         return KNOWN["sles_sap"]
     if distribution_id == "linuxmint" and "LMDE" in name:
         return "Linux Mint Debian Edition", "Debian"
+    if release.get("PLATFORM_ID", "").startswith("platform:uel"):  # the server edition of UOS is not a Debian
+        return "UnionTech", "RedHat"
     if distribution_id in KNOWN:
         known_name, family = KNOWN[distribution_id]
         return known_name or name, family

@@ -5,7 +5,7 @@ import os
 from pyplay.remote.module_utils.facts.root import Root
 from pyplay.remote.module_utils.usage import usage, usage_in_time
 
-_LINKS = (("ids", "by-id"), ("labels", "by-label"), ("uuids", "by-uuid"))
+_LINKS = (("ids", "by-id"), ("labels", "by-label"), ("paths", "by-path"), ("uuids", "by-uuid"))
 _REMOTE = ("nfs", "cifs", "smb", "fuse", "ceph", "gluster", "9p", "afs", "beegfs", "lustre")
 
 
@@ -39,7 +39,7 @@ def _udev_names(root: Root, directory: str) -> dict:
 
 
 def _links_of(links: dict, device: str) -> dict:
-    return {kind: sorted(links[kind].get(device, [])) for kind in ("ids", "labels", "masters", "uuids")}
+    return {kind: sorted(links[kind].get(device, [])) for kind in sorted(links)}
 
 
 def devices(root: Root) -> dict:

@@ -62,6 +62,54 @@ class ImmutableDict(Hashable, Mapping):
         return ImmutableDict((key, value) for key, value in self._store.items() if key not in removed)
 
 
+class OrderedSet(MutableSet):
+    """A set that keeps its items in the order in which they were added. Two are equal only in the same order."""
+
+    def __init__(self, iterable=None):
+        self._items = dict.fromkeys(iterable or ())
+
+    def __class_getitem__(cls, _):
+        return cls
+
+    def __repr__(self):
+        return "OrderedSet(%r)" % list(self)
+
+    def __eq__(self, other):
+        return list(self) == list(other) if isinstance(other, OrderedSet) else NotImplemented
+
+    __hash__ = None
+
+    def __contains__(self, value):
+        return value in self._items
+
+    def __iter__(self):
+        return iter(self._items)
+
+    def __len__(self):
+        return len(self._items)
+
+    def __and__(self, other):
+        return OrderedSet(value for value in self if value in other)
+
+    def add(self, value):
+        """Add `value` at the end, unless it is present."""
+        self._items[value] = None
+
+    def discard(self, value):
+        """Remove `value` if it is present."""
+        self._items.pop(value, None)
+
+    def copy(self):
+        """Return a shallow copy."""
+        return OrderedSet(self)
+
+    intersection = __rand__ = __and__
+    union, update = MutableSet.__or__, MutableSet.__ior__
+    difference, difference_update = MutableSet.__sub__, MutableSet.__isub__
+    symmetric_difference, symmetric_difference_update = MutableSet.__xor__, MutableSet.__ixor__
+    issubset, issuperset, intersection_update = MutableSet.__le__, MutableSet.__ge__, MutableSet.__iand__
+
+
 def is_string(seq):
     """Whether `seq` is a str or bytes."""
     return isinstance(seq, (str, bytes))

@@ -13,7 +13,7 @@ def is_netmask(val):
     if len(parts) != 4:
         return False
     try:
-        return all(int(part) in VALID_MASKS for part in parts)
+        return all(int(part) in VALID_MASKS for part in parts) and "01" not in to_bits(str(val))
     except ValueError:
         return False
 
@@ -81,6 +81,7 @@ def to_bits(val):
     return "".join("{0:08b}".format(int(part)) for part in val.split("."))
 
 
-def is_mac(mac_address):
-    """Whether this is a MAC address."""
-    return re.match(r"[0-9a-f]{2}([-:])[0-9a-f]{2}(\1[0-9a-f]{2}){4}$", mac_address.lower()) is not None
+def is_mac(mac_address, *, strict=False):
+    """Whether this is a MAC address. A newline may follow it, unless `strict` is true."""
+    match = re.fullmatch if strict else re.match
+    return match(r"[0-9a-f]{2}([-:])[0-9a-f]{2}(\1[0-9a-f]{2}){4}$", mac_address.lower()) is not None

@@ -5,8 +5,8 @@ import platform
 from .. import distro
 from ._utils import get_all_subclasses
 
-__all__ = ["get_all_subclasses", "get_distribution", "get_distribution_codename", "get_distribution_version",
-           "get_platform_subclass"]  # fmt: skip
+__all__ = ["get_all_subclasses", "get_distribution", "get_distribution_codename", "get_distribution_cpe_name",
+           "get_distribution_version", "get_platform_subclass"]  # fmt: skip
 
 _NAMES = {"Amzn": "Amazon", "Rhel": "Redhat"}
 
@@ -40,6 +40,11 @@ def get_distribution_codename():
     release = distro.os_release_info()
     name = release.get("version_codename") or release.get("ubuntu_codename") or distro.codename()
     return name or None
+
+
+def get_distribution_cpe_name():
+    """Return the CPE_NAME in os-release, or None if there is none."""
+    return distro.os_release_info().get("cpe_name") or None
 
 
 def get_platform_subclass(cls):

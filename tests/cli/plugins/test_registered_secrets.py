@@ -1,0 +1,30 @@
+"""Secrets that roles, templates, modules and plugins register, and the other additions of ansible-core 2.22."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+
+import yaml
+
+HELPERS = [
+    "a _", ["cabd", "cb", "a", "ad", "cabz", "cabz"], False, "OrderedSet(['c', 'a', 'b'])", True, False, False, True,
+    True, ["https://****:****@h:1/x?y", "ftp://****@h", "http://h/a@b"],
+    [True, False, True, False, False, True, True, False, True, True, True, False],
+]  # fmt: skip
+"""What the project's module gets from `module_utils` under ansible-core 2.22.0."""
+
+
+def test_registered_secrets_keep_their_value_and_are_masked(pyplay) -> None:
+    pyplay.write(yaml.safe_load(Path(__file__).with_name("secrets_project.yml").read_text()))
+    done = pyplay("site.yml", "-v")
+    assert (done.code, re.findall(r"from-\w+", done.out + done.err)) == (0, []), done.out + done.err
+    assert [json.loads(text) for text in re.findall(r'^    "msg": (".*")$', done.out, re.MULTILINE)] == [
+        '******** [{"key": "********", "name": "shown"}]',
+        f"{json.dumps(HELPERS)} ******** 11 ******** ******** ********",
+        r"******** x $REDACTED$ y _ 12345 a\.b\*c\+d\?e\(f\)\[g\]\{h\}\|i\^j\$k\\l-m /",
+        "abc",
+    ]
+    assert "Secret must not be empty" in done.out
+    assert ("Secret must be a string" in done.err, "fewer than 4 characters" in done.err) == (True, True)
