@@ -230,9 +230,11 @@ class Repository:
         args = self.args
         if revision.commit is None and (fetched or not git_revisions.needs_history(args["version"])):
             text = phrases.CHECKOUT_FAILED % args["version"] + ": the repository %s has no such version" % args["repo"]
-            self.module.fail(
-                text, rc=1, cmd="%s ls-remote %s" % (self.git, args["repo"]), stdout="", stderr="", **result
-            )
+            if self.exists():
+                arguments = ["rev-parse", "--verify", args["version"] + "^{commit}"]
+                rc, out, err = self.run_git(*arguments)
+                result = dict(result, rc=rc, stdout=out, stderr=err, cmd=" ".join([self.git] + arguments))
+            self.module.fail(text, **result)
 
 
 def branch_of(revision):
