@@ -59,7 +59,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     checked: Any = validate(
         {"options": options_of(spec), **{rule: args[rule] for rule in _RULES if rule in args}}, values
     )
-    for secret in _no_log_texts(spec, values):
+    for secret in _no_log_texts(args["argument_spec"], values):
         call.templar.environment.secrets.add(secret)
     if not checked.faults:
         return {"msg": "The arg spec validation passed", "validate_args_context": context}

@@ -75,6 +75,8 @@ class Session:
         self.args = CommandValues(params)
         environ = dict(os.environ) if outside.view().is_live else outside.environ()  # a dict is faster to query
         self.settings: Settings = load_settings(environ, outside.getcwd())
+        if not outside.view().is_live:
+            self.settings = _with_current_filters(self.settings)
         limits.install(self.settings)
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
         self._relocate: Callable[[Diagnostic], Diagnostic] = lambda diagnostic: diagnostic  # see `relocate_warnings`
@@ -377,3 +379,13 @@ def _missing_playbook_error(path: str) -> Diagnostic:
     """Return the error for a playbook that is missing or is not a file."""
     path_exists = outside.exists(path)
     return Diagnostic("missing-playbook", f"the playbook {path} {'is not a file' if path_exists else 'was not found'}")
+
+
+def _with_current_filters(settings: Settings) -> Settings:
+    """Return a plan's `settings` with today's `plugin_filters_cfg`, so that a block also holds for an older plan."""
+    snapshot_view = outside.install(outside.InputView())
+    try:
+        current = load_settings(os.environ, outside.getcwd()).plugin_filters_cfg
+    finally:
+        outside.install(snapshot_view)
+    return settings if current in (None, settings.plugin_filters_cfg) else settings.changed(plugin_filters_cfg=current)

@@ -25,7 +25,7 @@ class _WatchedVars(dict[str, Any]):
     def __setitem__(self, name: str, value: Any) -> None:
         self.update({name: value})
 
-    def __ior__(self, other: Any) -> Self:  # pyright: ignore[reportIncompatibleMethodOverride]  # dict's is overloaded
+    def __ior__(self, other: Any) -> Self:
         self.update(other)
         return self
 
