@@ -16,7 +16,6 @@ from pyplay.source import outside
 from pyplay.source.prefixes import CORE_PREFIXES, OVERRIDE_PREFIX, short_name
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import origin_of
-from pyplay.source.yaml import load_file
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -68,6 +67,8 @@ def read_reject_list(configured: str | None) -> RejectList:
     path = configured or DEFAULT_FILE
     if not os.path.exists(path):  # noqa: PTH110  # the controller avoids pathlib
         return RejectList(path, {})
+    from pyplay.source.yaml import load_file  # noqa: PLC0415  # workers otherwise need no YAML parser
+
     with outside.view().live():
         document = load_file(path)
     if not is_map(document) or str(document.get("filter_version")).strip() != "1.0":
