@@ -19,6 +19,15 @@ RACES = {
     "a job of others": {"slow": True, "tasks": [{"flag": {"path": "$D/raced"}, **JOB}, LATER]},
     "a script": {"slow": True, "files": {"s": ""}, "tasks": [{"script": "s removes=$D/raced"}, LATER]},
 }
+RACING_CALLBACK = """
+import os, subprocess
+from ansible.plugins.callback import CallbackBase
+
+class CallbackModule(CallbackBase):
+    def v2_playbook_on_task_start(self, task, is_conditional):
+        if race := os.environ.pop("RACE", None):
+            subprocess.run(race, shell=True, check=True)
+"""
 MISSING = [
     {"name": "$D/no", "copy": {"content": "a", "dest": "$D/no/f"}},
     {"name": "nobody-at-all", "file": {"path": "$D/d", "state": "directory", "owner": "nobody-at-all"}},
@@ -32,11 +41,15 @@ REMOVAL = {"name": "removal", "file": {"path": "$D/gone", "state": "absent"}}
 @pytest.mark.parametrize("case", rows(RACES))
 def test_nothing_runs_after_a_contradiction(machine: Machine, tmp_path: Path) -> None:
     project = Project(machine, tmp_path)
+    # The race comes after the first comparison, so that the task's own check has to catch it.
+    callback = project.directory / "callback_plugins/race.py"
+    callback.parent.mkdir()
+    callback.write_text(RACING_CALLBACK)
     project.plan()
-    machine.shell("echo mine >raced")
-    applied = project.pyplay("apply", "x.plan")
+    applied = project.pyplay("apply", "x.plan", RACE=machine.command("echo mine >raced"))
     assert applied.returncode
     assert "no longer matches the plan" in applied.stdout
+    assert "Compare the host" not in applied.stdout
     assert machine.shell("ls; cat raced").split() == [*machine.case.get("left", "raced").split(), "mine"]
 
 

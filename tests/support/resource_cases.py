@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import shlex
 import shutil
 import sys
 from dataclasses import dataclass
@@ -65,10 +66,14 @@ class Machine:
         own = {"HOME": self.directory, "PATH": f"{self.directory}/bin:{os.environ['PATH']}"}
         self.environment = {} if self.lab else own
 
-    def shell(self, script: str) -> str:
+    def command(self, script: str) -> str:
+        """Return a command line for this machine that runs `script` where the case runs."""
         whole = f"D={self.directory}\n{(FOLDER / 'prelude.sh').read_text()}\nmkdir -p $D; cd $D\n{script}"
         there = [str(LAB), "exec", HOST, "--"] if self.lab else []
-        done = run_command([*there, "sh", "-c", whole])
+        return shlex.join([*there, "sh", "-c", whole])
+
+    def shell(self, script: str) -> str:
+        done = run_command(["sh", "-c", self.command(script)])
         assert done.returncode == 0, done.stderr
         return done.stdout
 
