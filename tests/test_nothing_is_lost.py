@@ -187,7 +187,7 @@ PLACES = [
     Place("cached facts", OURS, "source/json_cache.py", flush_the_fact_cache),
     Place("an installed role or collection, by install", OURS, "content/install.py content/roles.py",
           "test_work_is_kept_and_named_unless_forced"),
-    Place("an installed role or collection, by remove", NAMED, "content/installed.py"),
+    Place("an installed role or collection, by remove", NAMED, "content/installed.py", "test_work_is_removed_only_by_force"),
     Place("what a killed install left", OURS, "content/place.py", clean_up_after_an_install),
     Place("pins in the lock", OURS, "content/lock.py", "test_requirements_files_share_a_lock"),
     Place("the requirements.yml of a download", OURS, "cli/commands/galaxy.py",

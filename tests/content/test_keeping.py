@@ -54,6 +54,19 @@ def test_work_is_kept_and_named_unless_forced(project: InProcess, kind: str, wor
 
 
 @pytest.mark.parametrize("kind", PLACES)
+@pytest.mark.parametrize("work", ["new.py", ".git/HEAD"])
+def test_work_is_removed_only_by_force(project: InProcess, kind: str, work: str) -> None:
+    path = install_old_and_require_new(project, kind) / work
+    path.parent.mkdir(exist_ok=True)
+    path.write_text("work")
+    words = ["remove", "acme.app", *["--role"] * (kind == "roles")]
+    assert "nothing was removed" in project(*words, code=1)
+    assert path.read_text() == "work"
+    project(*words, "--force")
+    assert not path.exists()
+
+
+@pytest.mark.parametrize("kind", PLACES)
 def test_a_directory_of_somebody_else_is_kept(project: InProcess, kind: str) -> None:
     notes = project.root / PLACES[kind] / "notes"
     notes.parent.mkdir(parents=True)

@@ -6,8 +6,9 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.errors import ContentError
-from pyplay.content.installed import ROLE_INFO_FILE
+from pyplay.content.installed import ROLE_INFO_FILE, InstalledContent
 from pyplay.content.metadata import FILES, MANIFEST, check_files, tree_hash
+from pyplay.content.names import ContentKind
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.yaml import load_file
@@ -37,11 +38,11 @@ def collection_loss(directory: Path) -> str:
     return f"has been edited: {', '.join(changes[:_MAX_LISTED])}{more}" if changes else ""
 
 
-def role_loss(directory: Path, is_published: Callable[[str], bool]) -> str:
+def role_loss(directory: Path, is_published: Callable[[str], bool] | None) -> str:
     """Return why replacing the role in `directory` would lose something, or "" if it would not.
 
     `is_published` says whether files with a given hash can be fetched again. It is asked if they are not the recorded
-    ones. Neither ansible-galaxy nor pyplay 0.1 records any.
+    ones. Neither ansible-galaxy nor pyplay 0.1 records any. Without `is_published`, such a role counts as unedited.
     """
     if reason := _checkout(directory):
         return reason
@@ -53,9 +54,18 @@ def role_loss(directory: Path, is_published: Callable[[str], bool]) -> str:
         info = None
     recorded = info.get(HASH_KEY) if is_map(info) else None
     present = tree_hash(directory, leave_out=ROLE_INFO_FILE.as_posix())
-    if present == recorded or is_published(present):
+    if present == recorded or (is_published(present) if is_published else not recorded):
         return ""
     return "has been edited" if recorded else "differs from its source, and may have been edited"
+
+
+def check_removable(content: InstalledContent) -> None:
+    """Raise ContentError if removing `content` would lose somebody's work."""
+    if content.path.is_symlink():
+        return
+    loss = collection_loss(content.path) if content.kind is ContentKind.COLLECTION else role_loss(content.path, None)
+    if loss:
+        raise ContentError.of("not-ours", f"{content.path} {loss}; nothing was removed", help="--force removes it")
 
 
 def _checkout(directory: Path) -> str:

@@ -19,6 +19,7 @@ from pyplay.content.install import Installer
 from pyplay.content.lock import write_lock
 from pyplay.content.metadata import read_collection
 from pyplay.content.names import ContentKind
+from pyplay.content.ownership import check_removable
 from pyplay.content.pack import build_collection
 from pyplay.content.requirements import parse_collection, parse_role, validate_requirement
 from pyplay.diagnostics.render import escape
@@ -149,13 +150,17 @@ def info(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: Any)
 @command.command(cls=o.Command, context_settings=HELP)
 @_ROLE
 @_PATH
+@o.option("-f", "--force", is_flag=True, help="Also remove checkouts, and content that was edited or not installed.")
 @o.shared(o.COMMON)
 @_NAMES
-def remove(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: Any) -> int:
+def remove(names: tuple[str, ...], *, role: bool, force: bool, path: str | None, **_flags: Any) -> int:
     """Remove installed roles or collections."""
     kind = ContentKind.ROLE if role else ContentKind.COLLECTION
     roots = current_environment().roots(kind, path)
-    for item in [installed.find(name, kind, roots) for name in names]:
+    items = [installed.find(name, kind, roots) for name in names]
+    for item in () if force else items:
+        check_removable(item)
+    for item in items:
         installed.remove(item)
         _print_line(f"removed {item.name} from {item.path}")
     return 0
