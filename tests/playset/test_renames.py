@@ -26,6 +26,7 @@ def outcome(site):
 @pytest.mark.parametrize(("before", "after", "template", "keys", "expected"), [
     ((1, 2), (1, 2), SHOP, {}, {"shop-1": "app-1", "shop-2": "app-2"}),
     ((1,), (3,), {}, {}, {"app-3": "app-1"}),
+    ((1,), (3,), {}, {"prune_resources": True}, {"app-3": "create", "app-1": "forget"}),
     ((1, 2), (3,), {}, {}, {"app-3": "create", "app-1": "forget", "app-2": "forget"}),
     ((1,), (1,), SHOP | {"hosts": "h2"}, {}, {"shop-1": "create", "app-1": "forget"}),
     ((1,), (1,), SHOP | {"hosts": "region_eu:!h2"}, {}, {"shop-1": "app-1"}),
@@ -33,7 +34,7 @@ def outcome(site):
     ((1,), (1,), SHOP | {"playbook": "app/other.yml"}, MOVED, {"shop-1": "app-1"}),
     ((1,), (1,), SHOP | {"hosts": "h2"}, {"moved": [{"from": "app-1", "to": "x"}, {"from": "x", "to": "shop-1"}]}, {"shop-1": "app-1"}),
     ((1,), (1,), SHOP, {"prune": False}, {"shop-1": "create", "app-1": "forget"}),
-], ids=["told apart by parameters", "other parameters", "ambiguous", "other hosts", "another pattern", "another playbook",
+], ids=["told apart by parameters", "other parameters", "that would prune", "ambiguous", "other hosts", "another pattern", "another playbook",
         "moved", "moved twice", "the old one stays"])  # fmt: skip
 def test_what_counts_as_a_rename(site, before, after, template, keys, expected):
     site.write({"app/other.yml": "[]"})
@@ -87,3 +88,14 @@ def test_resources_follow_a_rename_and_are_listed_before_they_are_destroyed(site
     with site.open() as project:
         assert [has_resources(project.ledger, name) for name in ("app-1", "shop-1")] == [False, True]
         assert not project.stores["shop"].read().renaming
+
+
+def test_a_plan_sees_no_conflict_with_an_application_that_it_destroys_first(site):
+    site.write(
+        {"app/site.yml": f"[{{hosts: all, gather_facts: false, tasks: [copy: {{dest: {site.root}/f, content: x}}]}}]"}
+    )
+    site.define(numbered(1), template={"hosts": "h1"}, preserve_on_deletion=False)
+    site.run("playset sync")
+    site.define(numbered(1), template=SHOP | {"hosts": "h1:h2"}, preserve_on_deletion=False)
+    plan = json.loads(site.run("playset plan --json"))
+    assert ([each["name"] for each in plan["destroy"]], "error" in plan["apply"][0]) == (["app-1"], False)

@@ -142,7 +142,9 @@ def _find_renames(
 
     taken = {*renames, *renames.values()}
     gone, new = ({name: spec for name, spec in group.items() if name not in taken} for group in (gone, new))
-    return renames | matched_renames(gone, new, hosts_of)
+    # Under other parameters, a successor would prune resources that the removal would have left on the hosts.
+    exactly = playset.prune_resources and playset.preserve_on_deletion
+    return renames | matched_renames(gone, new, hosts_of, exactly=exactly)
 
 
 def _hosts(spec: Spec, context: Context) -> tuple[str, ...]:

@@ -47,11 +47,11 @@ def _bad_move(old: str, target: str, reason: str) -> PlaysetError:
 
 
 def matched_renames(
-    gone: Mapping[str, Spec], new: Mapping[str, Spec], hosts_of: Callable[[str], Sequence[str]]
+    gone: Mapping[str, Spec], new: Mapping[str, Spec], hosts_of: Callable[[str], Sequence[str]], *, exactly: bool
 ) -> dict[str, str]:
     """Return the new name for each old name, where exactly one of each runs the same playbook on the same hosts.
 
-    If several do, those that also have the same parameters are paired.
+    If several do, those that also have the same parameters are paired. With `exactly`, only those ever are.
     """
     if not gone or not new:
         return {}
@@ -62,7 +62,7 @@ def matched_renames(
         if (hosts := hosts_of(name))
     }
     exact = {name: place + digest(specs[name]["parameters"]) for name, place in places.items()}
-    return dict(_pairs(places, gone)) | dict(_pairs(exact, gone))
+    return dict(() if exactly else _pairs(places, gone)) | dict(_pairs(exact, gone))
 
 
 def _pairs(keys: Mapping[str, str], gone: Collection[str]) -> Iterator[tuple[str, str]]:

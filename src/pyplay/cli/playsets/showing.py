@@ -144,6 +144,7 @@ def _pending_work(project: Project, result: Reconciled, *, probe: bool) -> tuple
         for member in leaving
     ]
     if probe:
+        project.jobs.reservations.expect_removals(member.name for member in leaving)
         stacks = {new: old for old, new in rollout.renaming.items()}
         calls = [partial(project.jobs.preview, playset, m.target, stacks.get(m.name, m.name)) for m in members]
         calls += [partial(project.jobs.preview_destroy, playset, m.live or m.target) for m in leaving]

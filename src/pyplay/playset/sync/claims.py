@@ -13,7 +13,7 @@ from pyplay.playset.sync.store import APPLICATION
 from pyplay.remote.module_utils.no_log import MASK
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.ledger.base import Ledger
 
@@ -26,6 +26,7 @@ class Reservations:
     def __init__(self, ledger: Ledger) -> None:
         self._ledger, self._lock = ledger, threading.Lock()
         self._planned: dict[Key, str] = {}
+        self._leaving: set[str] = set()
 
     def take(self, name: str, plan: Mapping[str, Any], shared: Sequence[str]) -> None:
         """Reserve the resources of a plan for the application `name`. `plan` is the plan's JSON document.
@@ -45,6 +46,10 @@ class Reservations:
                 raise PlaysetError.of(SHARED, message, help=hint)
             self._planned |= dict.fromkeys(keys, name)
 
+    def expect_removals(self, names: Iterable[str]) -> None:
+        """Treat the resources of the applications `names` as free. A preview needs this, since it removes nothing."""
+        self._leaving.update(names)
+
     def release(self, name: str) -> None:
         """Drop the application's reservations. The ledger now records whatever it applied."""
         with self._lock:
@@ -60,7 +65,9 @@ class Reservations:
         for scope in sorted({key.scope for key in keys}):
             entries = self._ledger.entries(scope)
             for key in sorted(keys & entries.keys()):
-                stacks = sorted({claim.stack for claim in entries[key].claims if not claim.implied} - {name})
+                stacks = sorted(
+                    {claim.stack for claim in entries[key].claims if not claim.implied} - {name} - self._leaving
+                )
                 yield from ((key, stack) for stack in stacks if self._ledger.document(APPLICATION, stack).version)
 
 

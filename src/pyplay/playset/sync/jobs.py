@@ -42,7 +42,7 @@ class ProcessJobs:
     """Carries out jobs with `pyplay plan`, `apply`, `playbook` and `destroy`."""
 
     def __init__(self, setup: Setup, children: Children, ledger: Ledger) -> None:
-        self._setup, self._children, self._ledger, self._reservations = setup, children, ledger, Reservations(ledger)
+        self._setup, self._children, self._ledger, self.reservations = setup, children, ledger, Reservations(ledger)
 
     def run(self, playset: Playset, member: Member) -> Outcome:
         """Do the member's job."""
@@ -53,7 +53,7 @@ class ProcessJobs:
             outcome = _outcome_of(error)
             return replace(outcome, health=Health.UNKNOWN) if member.job is Job.DRIFT else outcome
         finally:
-            self._reservations.release(member.name)
+            self.reservations.release(member.name)
 
     def preview(self, playset: Playset, application: Application, stack: str) -> dict[str, Any]:
         """Plan `application` without applying it, and return `{"plan": …}` or `{"error": …}`.
@@ -64,7 +64,7 @@ class ProcessJobs:
         try:
             with self._commands(playset, application, "plan") as commands:
                 plan = commands.plan(stack=stack)
-            self._reservations.take(stack, plan, playset.shared_resources)
+            self.reservations.take(stack, plan, playset.shared_resources)
         except (CommandError, AuthorError, OSError) as error:
             return {"error": _outcome_of(error).reason}
         return {"plan": plan}
@@ -84,7 +84,7 @@ class ProcessJobs:
     def _run_job(self, member: Member, commands: Commands) -> Outcome:
         job, playset, application = member.job, commands.playset, commands.application
         if job is Job.SYNC:
-            self._reservations.take(application.name, commands.plan(save=True), playset.shared_resources)
+            self.reservations.take(application.name, commands.plan(save=True), playset.shared_resources)
             return commands.apply()
         if job is Job.DRIFT:
             return drift_outcome(commands.plan())
