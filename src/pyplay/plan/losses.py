@@ -1,9 +1,11 @@
-"""The directories that a plan removes, and the check that nothing was added to them since."""
+"""The directories that a plan removes, and the check that nothing was added or written to them since."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.plan.model import Verdict
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.lifecycle.rules import FORCE_DESTROY
 from pyplay.resources.model import Change
 
@@ -29,11 +31,21 @@ def inventory_of(resource: Resource, planned_at: float) -> Mapping[str, Any] | N
     return resource.contents or ({"since": planned_at} if f"{resource.id.identity}/" in resource.writes else None)
 
 
+def may_write_anywhere(step: Step) -> bool:
+    """Whether `step` may write to files that the plan does not list, as a command or a stopping service does."""
+    return (
+        step.verdict in (Verdict.ACTION, Verdict.UNDECIDED)
+        or traits_of(step.action).text == "command"
+        or any(resource.changes and resource.id.kind not in ("path", "part") for resource in step.resources)
+    )
+
+
 def added_lines(resource: Resource) -> list[str]:
     """Return lines that name what the host has found to be new in the directory `resource`, if anything."""
     if not (added := (resource.contents or {}).get("added")):
         return []
     return [
-        f"path {resource.id.identity}: its removal would also delete what is new since the plan: {', '.join(added)}",
+        f"path {resource.id.identity}: its removal would also delete what is changed or new since the plan: "
+        + ", ".join(added),
         f"for a cache or logs, allow that with `lifecycle: {{{FORCE_DESTROY}: true}}` on the task",
     ]

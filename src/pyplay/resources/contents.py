@@ -28,7 +28,8 @@ def validate_contents(reported: Any) -> dict[str, Any] | None:
         return None
     counts = {**{name: reported[name] for name in COUNTS}, "complete": reported.get("complete") is True}
     if isinstance(names := reported.get("names"), str) and _NAMES.fullmatch(names):
-        return {**counts, "names": names}
+        has_versions = isinstance(versions := reported.get("versions"), str) and _NAMES.fullmatch(versions)
+        return {**counts, "names": names, **({"versions": versions} if has_versions else {})}
     return (
         {**counts, "since": since}
         if isinstance(since := reported.get("since"), float) and math.isfinite(since)

@@ -101,6 +101,28 @@ def test_a_directory_shows_its_size_and_must_not_gain_files(pyplay: Any) -> None
     assert "force_destroy: true" in done.out
 
 
+def test_the_files_of_a_directory_to_remove_must_not_change(pyplay: Any) -> None:
+    hosts = ["grown", "replaced", "cache", "task", "command", "quiet"]
+    pyplay.write({f"{host}/sub/db": "old" for host in hosts})
+    append = f"echo more >>{OWN}/sub/db"
+    plan(
+        pyplay,
+        ",".join(hosts),
+        {"copy": {"dest": f"{OWN}/sub/db", "content": "ours"}, "when": "inventory_hostname == 'task'"},
+        {"shell": append, "when": "inventory_hostname == 'command'"},
+        {"shell": append, "changed_when": False, "when": "inventory_hostname == 'quiet'"},
+        {
+            "file": {"path": OWN, "state": "absent"},
+            "lifecycle": {"force_destroy": "{{ inventory_hostname == 'cache' }}"},
+        },
+    )
+    pyplay.write({"grown/sub/db": "old and new", "cache/sub/db": "old and new", "other": "new"})
+    (pyplay.root / "other").replace(pyplay.root / "replaced/sub/db")
+    done = pyplay("apply", "saved")
+    assert stopped(done.out) == {host for host in hosts if (pyplay.root / host).exists()} == {"grown", "replaced"}
+    assert "changed or new since the plan: sub/db" in done.out
+
+
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_every_strategy_stops_the_host_first(pyplay: Any, strategy: str) -> None:
     plan(pyplay, "a,b", COMMAND, {"copy": {"dest": OWN, "content": ""}}, strategy=strategy)

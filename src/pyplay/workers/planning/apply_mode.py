@@ -12,13 +12,14 @@ is the database in which an apply records the resources that it manages.
 from __future__ import annotations
 
 from functools import cached_property, partial
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.registry import action_of
 from pyplay.plan.approvals import Approvals, stable_address
 from pyplay.plan.contradictions import describe_mismatch, edited_lines, halting_result, has_same_state
-from pyplay.plan.losses import inventory_of, is_forced
+from pyplay.plan.losses import inventory_of, is_forced, may_write_anywhere
 from pyplay.plan.model import Call, HostStatus, Plan, Step, Verdict
 from pyplay.plan.removals.model import Status
 from pyplay.plan.values import differences, to_stored
@@ -356,7 +357,11 @@ class AppliedItem(RecordedItem):
         """Return what the directories held that the call removes, unless an earlier task may have added to them."""
         is_settled = self._settled and self._planned_step is not None and self._planned_step.settled
         pairs = ((each.id, inventory_of(each, self._apply_options.planned_at)) for each in planned.resources)
-        return {key: inventory for key, inventory in pairs if inventory and is_settled}
+        inventories = {key: inventory for key, inventory in pairs if inventory and is_settled}
+        earlier = takewhile(lambda step: step is not self._planned_step, self._approvals.host(self._host).steps)
+        if inventories and any(map(may_write_anywhere, earlier)):  # the first check has compared the files
+            return {key: {**inventory, "versions": None} for key, inventory in inventories.items()}
+        return inventories
 
     def _is_expected_unchanged(self, planned: Call, args: Mapping[str, Any]) -> bool:
         """Whether the host may just confirm the plan for this call, instead of listing its resources.

@@ -75,7 +75,8 @@ def _remove(target, item):
     if item.get("with_data") and stat.S_ISDIR(target.file_stat.st_mode):
         if _observe(target)["owner"] != item["applied"].get("owner"):
             raise LeftInPlace("its owner has changed")
-        added = added_to(target.path, item["inventory"]) if item.get("inventory") else []
+        # Only names count: earlier removals, such as that of an authorized key, edit files in a home.
+        added = added_to(target.path, dict(item["inventory"], versions=None)) if item.get("inventory") else []
         if added:
             raise LeftInPlace("it has gained files: " + ", ".join(added))
         lost = inventory_of(target.path) if target.context.check else None
