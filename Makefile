@@ -53,7 +53,7 @@ coverage: $(VENV)/.installed-dev
 	$(BIN)/coverage run -m pytest -q -m '$(PLAIN)' $(PARALLEL) $(TESTS)
 	$(BIN)/coverage combine -q
 	$(BIN)/coverage html -q
-	$(BIN)/coverage report
+	$(BIN)/coverage report --format=total
 
 bench-scaling: $(VENV)/.installed-dev
 	$(PYTEST) -q benchmarks/scaling

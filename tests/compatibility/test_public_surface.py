@@ -22,4 +22,4 @@ def test_no_public_name_is_lost() -> None:
         for subject, names in released.items()
         if (missing := names - today.get(subject, set())) and (can_mount() or not subject.startswith("run "))
     }
-    assert not lost
+    assert not lost, "a release has made these names public: keep them working, for example as aliases"

@@ -30,7 +30,7 @@ REASONS = {
     },
     "a host's name, but only as a quoted string": {"workers/task/delegate_vars.py": 3, "workers/task/keywords.py": 1},
     "a playbook or a plugin asks for it": {
-        "templating/filters/marks.py": 1, "templating/shims/lookup_base.py": 1, "templating/shims/values.py": 1,
+        "templating/filters/marks.py": 1, "templating/shims/lookup_base.py": 1, "templating/shims/values.py": 2,
     },
 }  # fmt: skip
 

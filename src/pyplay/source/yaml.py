@@ -227,7 +227,7 @@ class _Builder:
         if isinstance(value, str):
             return value if self.plain else self.make_text(value, origin)
         if depth > self.max_depth + 1:
-            raise limits.too_deep(origin)
+            raise limits.too_deep(origin._replace(line=self.first_line))
         if is_list(value):
             return SourceList([self._from_json(item, depth + 1) for item in value], origin)
         if is_map(value):

@@ -106,6 +106,7 @@ def test_equal_options_share_one_connection_and_others_do_not(tmp_path: Path) ->
         pytest.param(r"login as demo was refused \(tried: the password\)", {"private_key_file": None, "password": "no"}, {}, id="wrong password"),
         pytest.param(r"login as nobody was refused", {"user": "nobody"}, {"keys": False}, id="keys not taken"),
         pytest.param(r"/nonexistent/key \(no such file\)", {"private_key_file": "/nonexistent/key"}, {}, id="missing key"),
+        pytest.param("on a terminal and confirm it", {"ssh_common_args": "-F none -o UserKnownHostsFile=/dev/null -o HostKeyAlias=other"}, {}, id="unknown key of an alias"),
         pytest.param(r"ssh-keyscan -p \d+ 127.0.0.1 >> ~/.ssh/known_hosts", {"ssh_common_args": "-F none -o UserKnownHostsFile=/dev/null"}, {}, id="unknown key"),
         pytest.param(r"ssh_args: ssh has no option -Z", {"ssh_args": "-Z 1"}, {}, id="unknown option"),
         pytest.param("cannot be resolved", {"address": "no.such.host.invalid"}, {}, id="unknown name"),

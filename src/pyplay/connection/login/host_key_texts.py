@@ -28,6 +28,8 @@ def unknown_key_message(target: SshTarget, key: str) -> str:
     file = target.known_hosts_file
     file = "~/.ssh/known_hosts" if file in (None, "/dev/null") else shlex.quote(file)
     shown = f" ({key})" if key else ""
+    if target.jumps or target.proxy_command or target.key_name != target.address:  # ssh-keyscan knows none of these
+        return f"the host key is not known{shown}. If you trust it, run pyplay or ssh on a terminal and confirm it"
     command = f"ssh-keyscan {port}{shlex.quote(target.address)} >> {file}"
     return f"the host key is not known{shown}. If you trust it, run: {command}"
 

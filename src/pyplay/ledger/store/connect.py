@@ -22,6 +22,6 @@ def connect(location: str, workspace: str, key: Sealer) -> SqlLedger:
     try:
         from pyplay.ledger.store.postgres import Postgres  # noqa: PLC0415  # an optional dependency
     except ImportError as error:
-        hint = "pip install 'pyplay[postgres]'"
+        hint = "add 'psycopg[binary]' to pyplay's environment, as with: pipx inject pyplay 'psycopg[binary]'"
         raise LedgerError.of("ledger", "a PostgreSQL ledger needs the psycopg package", help=hint) from error
     return SqlLedger(Postgres(location), workspace, Codec(key))
