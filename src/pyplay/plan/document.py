@@ -79,6 +79,12 @@ def _step(
         for diff in step.diffs
         if not resources or not (isinstance(diff.get("after"), Mapping) or "prepared" in diff)
     ]
+    may_remove = [
+        _resource(resource, None if step.private else hide, has_ledger=has_ledger)
+        for call in step.probes
+        for resource in call.resources
+        if resource.id.kind == "path" and resource.change is Change.REMOVE
+    ]
     return {
         "address": hide(step.address + step.key),
         "task": hide(step.name),
@@ -96,6 +102,7 @@ def _step(
         "resources": [
             _resource(resource, None if step.private else hide, has_ledger=has_ledger) for resource in resources
         ],
+        **({"may_remove": may_remove} if may_remove else {}),
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
         "diff": "" if step.private or not diffs else diff_text(list(map(without_former_secrets, hide(diffs)))),
     }

@@ -50,7 +50,7 @@ class Call:
     resources: tuple[Resource, ...] = ()
     failed: bool = False
     secret: tuple[str, ...] = ()  # the arguments that the ledger stores encrypted
-    binding: str = ""  # see `Claim.binding`. It is empty in a plan, whose steps are shared among hosts.
+    binding: str = ""  # see `Claim.binding`. In a plan, whose steps are shared, only `Step.probes` have it.
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -70,6 +70,8 @@ class Step:
         scope: The machine on which the step runs: a delegate or `CONTROLLER`. Empty for the host itself.
         arguments: The rendered arguments, with `values.Pending` for unknown values. None if all are unknown.
         calls: The module calls that the step makes.
+        probes: The check-mode calls that looked at the files of an undecided step. They predict nothing: only the
+            state that they found counts.
         verdict: What the step does.
         settled: Whether no earlier step can affect what the probe saw.
         reason: Why the step is undecided, unsettled or a failure.
@@ -102,6 +104,7 @@ class Step:
     scope: str = ""
     arguments: Mapping[str, Any] | None = None
     calls: tuple[Call, ...] = ()
+    probes: tuple[Call, ...] = ()
     verdict: Verdict = Verdict.NONE
     settled: bool = True
     reason: str = ""

@@ -61,7 +61,7 @@ def observations_of(host: HostPlan, *, no_refresh: bool) -> Iterator[Observation
     for step in host.steps:
         if step.verdict is Verdict.FAILURE or (no_refresh and step.settled and step.verdict is Verdict.NONE):
             continue
-        for call in step.calls:
+        for call in (*step.calls, *step.probes):
             yield from (Observation(step, call, each) for each in call.resources if _is_comparable(step, each))
 
 

@@ -151,6 +151,8 @@ class PlanText:
             yield self._format_line(
                 verdict, subject + (", may change" if verdict == "none" and not settled else ""), task_label
             )
+        for resource in step.get("may_remove", ()):
+            yield _detail_line(f"if it runs, it removes {_format_loss(resource['loss'])}")
         yield from diff_lines(self._output, step["diff"])
         if step["replacement"]:
             yield from self._replacement_lines(step["replacement"])

@@ -123,6 +123,38 @@ def test_the_files_of_a_directory_to_remove_must_not_change(pyplay: Any) -> None
     assert "changed or new since the plan: sub/db" in done.out
 
 
+@pytest.mark.parametrize("ledger", ["apply", "never"])
+def test_the_files_of_undecided_tasks_are_compared(pyplay: Any, ledger: str) -> None:
+    pyplay.environ["PYPLAY_LEDGER"] = ledger
+    edits = {name: name for name in ("copied", "rendered", "lines", "text")} | {"gains": "old/new", "grows": "old/a"}
+    hosts = [*edits, "same"]
+    names = ("copied", "rendered", "lines", "text", "old/a", "cache/a")
+    pyplay.write({f"{host}/{name}": "a=1\n" for host in hosts for name in names})
+    lookup = "{{ lookup('pipe', 'touch ' ~ playbook_dir ~ '/looked-up') }}"
+    pyplay.write({"conf.j2": lookup})
+    undecided = [
+        {"copy": {"dest": f"{OWN}/copied", "content": "a=2"}},
+        {"template": {"dest": f"{OWN}/rendered", "src": "conf.j2"}},
+        {"lineinfile": {"path": f"{OWN}/lines", "regexp": "^a=", "line": "a=2"}},
+        {"replace": {"path": f"{OWN}/text", "regexp": "=.*", "replace": "=2"}},
+        {"file": {"path": f"{OWN}/old", "state": "absent"}},
+        {"file": {"path": f"{OWN}/cache", "state": "absent"}, "lifecycle": {"force_destroy": True}},
+        {"lineinfile": {"path": f"{OWN}/made", "line": "its probe fails"}},
+        {"copy": {"dest": f"{OWN}/argument", "content": lookup}},
+        {"copy": {"dest": f"{OWN}/keyword", "content": ""}, "environment": {"A": lookup}},
+    ]
+    command = {"shell": f"cd {OWN}; echo ours | tee made old/ours old/a copied", "register": "ran"}
+    shown = plan(pyplay, ",".join(hosts), command, {"block": undecided, "when": "ran.stdout == 'ours'"})
+    assert f"{len(undecided) * len(hosts)} undecided; {len(hosts)} actions" in shown
+    assert "if it runs, it removes a directory with 1 file (4 bytes); cannot be undone" in shown
+    assert not (pyplay.root / "looked-up").exists()
+    pyplay.write({f"{host}/{name}": "a=hotfix\n" for host, name in edits.items()} | {"same/cache/new": ""})
+    done = pyplay("apply", "saved", "--strict")
+    assert (done.code, stopped(done.out)) == (6, set(edits)), done.out + done.err
+    assert all((pyplay.root / host / name).read_text() == "a=hotfix\n" for host, name in edits.items())
+    assert [host for host in hosts if (pyplay.root / host / "keyword").exists()] == ["same"]
+
+
 @pytest.mark.parametrize("strategy", ["linear", "free", "graph"])
 def test_every_strategy_stops_the_host_first(pyplay: Any, strategy: str) -> None:
     plan(pyplay, "a,b", COMMAND, {"copy": {"dest": OWN, "content": ""}}, strategy=strategy)

@@ -43,7 +43,8 @@ class FirstCheck:
         self._places = _places(plan)
         # the machines on which each host has something to compare, until its first batch that can do so
         self._waiting = {
-            name: {step.scope or name for step in host.steps if step.calls} for name, host in planned_hosts(plan)
+            name: {step.scope or name for step in host.steps if step.calls or step.probes}
+            for name, host in planned_hosts(plan)
         }
         self._awaited: set[str] = set()  # the places of those machines
         self._exposed: set[str] = set()  # the places that a batch may have changed

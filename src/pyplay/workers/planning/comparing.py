@@ -135,6 +135,8 @@ class ComparisonRun(TaskRun):
         strict = self._terms.strict
         for each in observations:
             key = each.resource.id
+            if each.step.probes and each.call.binding != seen.get("binding"):  # a task has yet to set the address
+                continue
             if key in found and not each.resource.endpoint:
                 differences = each.differences_from(found[key], strict=strict)
             elif each.resource.change is Change.READ or each.call.failed or not each.step.route:

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionCall, ActionFailed
 from pyplay.actions.registry import action_of
@@ -24,11 +24,13 @@ from pyplay.plan.forecast import (
     NEW_FACTS,
     OPEN_ENDED,
     REGROUPS,
+    SILENT,
     Forecast,
 )
 from pyplay.plan.model import CONTROLLER, WHOLE_TASK, Step, Verdict
 from pyplay.plan.values import to_stored
 from pyplay.playbook.action_table import traits_of
+from pyplay.resources.bounds import cost_of_keeping
 from pyplay.source.blocking import BlockingLookup, without_blocking
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
@@ -54,6 +56,7 @@ from pyplay.workers.planning.probes import (
     without_stale_values,
 )
 from pyplay.workers.planning.recording import talks, uses_result
+from pyplay.workers.planning.undecided import can_observe, observe
 from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.facts import facts_as_variables
 from pyplay.workers.task.keywords import FalseCondition, lenient_flag, notifications_of
@@ -65,6 +68,7 @@ if TYPE_CHECKING:
 
     from pyplay.templating.templar import Templar
     from pyplay.workers.task.background import Background
+    from pyplay.workers.task.remote import TaskRemote
 
 
 class PlannedItem(ProbedItem):
@@ -134,7 +138,9 @@ class PlannedItem(ProbedItem):
             self._doubt = self._doubt or Doubt(f"a host that cannot be used before '{creator}'")
         if self._doubt is not None:
             if traits_of(self._task.resolved_action).layer != "include_vars":
-                return self._leave_undecided(self._doubt)
+                result = self._leave_undecided(self._doubt)
+                await self._observe_files()
+                return result
             result, _ = await self._call_catching_errors()  # read the file only to learn the variable names
             return self._leave_undecided(self._doubt, result.get("ansible_facts") or {})
         result, final = await self._attempt()
@@ -178,6 +184,32 @@ class PlannedItem(ProbedItem):
         except AuthorError:  # the handler names are unknown, so any handler may run
             self._planned = replace(self._planned, open_ended=True)
         return {"changed": may_change, "failed": False, PREDICTED_RESULT_KEY: unknown.derived(defined=self._reached)}
+
+    async def _observe_files(self) -> None:
+        """Add to the undecided step the present state of the files that it would manage, if that can be had."""
+        step, args, context = self._planned, self._arguments or {}, self._context
+        if step is None or step.verdict is not Verdict.UNDECIDED or step.harmless or not can_observe(self._task, args):
+            return
+        if step.lifecycle.get("ignore_changes") or self._forecast.task_with_mark(ABSENT, SILENT):
+            return
+        request = self._request()
+        remote = cast("TaskRemote", context.remote(request))
+        call = ActionCall(
+            task=self._task, host=self._host, delegate=self._outcome.delegate, args=dict(args), templar=request.templar,
+            remote=remote, check_mode=True, diff=False, verbosity=0, search_path=tuple(request.templar.search_path),
+            settings=context.settings, prompter=context.prompter, vault=context.vault, defaults=lambda _: {},
+            render=context.evaluator.run,
+        )  # fmt: skip
+        try:
+            with suppress(AuthorError, BecomeError, BlockingLookup, RunnerError):
+                remote.prepare_without_lookups()
+                probes = await observe(call, reads_source=not self._journal.forecast(CONTROLLER).first)
+                context.allowance_of(self._host).keep(sum(cost_of_keeping(each.resources) for each in probes))
+                if probes:
+                    self._take_route(*await remote.route())
+                    self._planned = replace(step, probes=probes, route=self._route)
+        except HostUnreachable:
+            self._effects.mark(self._machine(), SILENT)
 
     def _undecided_step(self, doubt: Doubt, **fields: Any) -> Step:
         verdict = Verdict.CONTINGENT if doubt.contingent else Verdict.UNDECIDED

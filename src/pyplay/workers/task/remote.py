@@ -22,6 +22,7 @@ from pyplay.shipping.allowance import cost_of
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.shipping.result import MAX_VALUES, CallResult, has_too_many_lines, parse_result
 from pyplay.shipping.sanitizer import limit_facts
+from pyplay.source.blocking import without_blocking
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import may_be_evaluated, origin_of
 from pyplay.startup.dataclass import replace
@@ -392,6 +393,10 @@ class TaskRemote:
                 )
             self._destination = destination
         return self._destination
+
+    def prepare_without_lookups(self) -> None:
+        """Resolve the destination. Raises BlockingLookup instead of running a lookup that may have side effects."""
+        self._destination, self._environment = without_blocking(self._read_destination, repeatable=False)
 
     def _interpreters(self, module: BuiltModule, kind: str) -> dict[str, str] | None:
         """Return the overrides for the module's interpreter, from `ansible_ruby_interpreter` and the like."""
