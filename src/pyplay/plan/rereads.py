@@ -157,7 +157,7 @@ def _decoded(content: Any) -> Any:
 
 
 def _shown(planned: Any, now: Any, mask: Callable[[str], str]) -> tuple[str, str]:
-    """Return both values as masked JSON. Long values are cut to the place where they begin to differ."""
+    """Return both values as masked JSON. Long values are cut to where the difference begins and ends."""
     old, new = (
         mask(json.dumps(mask(value) if isinstance(value, str) else value, ensure_ascii=False, default=_unnamed))
         for value in (planned, now)
@@ -165,8 +165,14 @@ def _shown(planned: Any, now: Any, mask: Callable[[str], str]) -> tuple[str, str
     common = len(commonprefix((old, new)))  # noqa: RUF071  # texts, not paths
     start = max(0, common - _WIDTH // 2) if max(len(old), len(new)) > _WIDTH else 0
 
+    same_end = len(commonprefix((old[common:][::-1], new[common:][::-1])))  # noqa: RUF071
+
     def cut(text: str) -> str:
-        return ("…" if start else "") + text[start : start + _WIDTH] + ("…" if text[start + _WIDTH :] else "")
+        end = max(start + _WIDTH, len(text) - same_end)
+        shown = text[start:end]
+        if len(shown) > _WIDTH * 3 // 2:
+            shown = f"{shown[:_WIDTH]}…{shown[-_WIDTH // 2 :]}"
+        return ("…" if start else "") + shown + ("…" if text[end:] else "")
 
     return cut(old), cut(new)
 
