@@ -178,12 +178,12 @@ class Announcer:
             event = HostEnd(time=time(), subject=self._subject_of(result.task_id), result=shown, action=action)
             self._reporter.include_resolved(event)
 
-    def notified(self, task_id: int, host: str, handlers: Sequence[Task]) -> None:
-        """Announce that a task has notified `handlers`."""
+    def notified(self, task_id: int, host: str, handlers: Sequence[Task], withdrawn: Sequence[Task] = ()) -> None:
+        """Announce that a task has notified `handlers`, in place of `withdrawn`."""
         if self._detailed:
-            ids = tuple(handler.id for handler in handlers)
+            ids, gone = (tuple(handler.id for handler in group) for group in (handlers, withdrawn))
             self._reporter.notified(
-                Notification(time=time(), subject=self._subject_of(task_id), host=host, handlers=ids)
+                Notification(time=time(), subject=self._subject_of(task_id), host=host, handlers=ids, withdrawn=gone)
             )
 
     def handlers_flushed(self, hosts: Sequence[str]) -> None:

@@ -220,9 +220,11 @@ class Results:
             if self._is_waiting(host, old)
         ]
         for host, old, new, results in moves:
-            for handler in {*old} - {*new}:
+            hidden = [handler for handler in old if handler not in new]
+            for handler in hidden:
                 iterator.remove_pending((host,), handler)
             iterator.notify((host,), new)
+            self._context.reporter.notified(results[-1].task_id, host, new, hidden)
             for result in results:
                 self._context.observer.notified(result, new)
 

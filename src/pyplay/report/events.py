@@ -191,10 +191,14 @@ class ForHosts(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Notification(Event):
-    """The task has notified handlers on `host`. `handlers` holds their task ids."""
+    """The task has notified handlers on `host`. `handlers` holds their task ids.
+
+    `withdrawn` are handlers that were notified before, and that those of an included role now hide.
+    """
 
     host: str
     handlers: tuple[int, ...]
+    withdrawn: tuple[int, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

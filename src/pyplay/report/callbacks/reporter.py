@@ -166,7 +166,8 @@ class CallbackReporter(Reporter):
 
     def notified(self, event: events.Notification) -> None:
         """Store a notification until handlers are flushed. A notification from a handler is sent at once."""
-        self._notified.setdefault(event.host, {}).update(dict.fromkeys(event.handlers))
+        waiting = [handler for handler in self._notified.get(event.host, ()) if handler not in event.withdrawn]
+        self._notified[event.host] = dict.fromkeys((*waiting, *event.handlers))
         if event.subject.task in self._handler_task_ids:
             self._send_notifications(event.host)
 
