@@ -69,7 +69,7 @@ class Machine:
     def command(self, script: str) -> str:
         """Return a command line for this machine that runs `script` where the case runs."""
         whole = f"D={self.directory}\n{(FOLDER / 'prelude.sh').read_text()}\nmkdir -p $D; cd $D\n{script}"
-        there = [str(LAB), "exec", HOST, "--"] if self.lab else []
+        there = ["env", f"LAB_DIR={LAB_DIR}", str(LAB), "exec", HOST, "--"] if self.lab else []
         return shlex.join([*there, "sh", "-c", whole])
 
     def shell(self, script: str) -> str:
