@@ -12,8 +12,8 @@ from report_shapes import SHAPES, process
 from timing import is_linear
 
 from pyplay.plan.former_secrets import without_former_secrets
+from pyplay.plan.replacements.extent import outermost
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.resources.bounds import outermost
 from pyplay.resources.model import ResourceId
 from pyplay.shipping.result import CallResult, parse_result
 from pyplay.templating.secrets import SecretTexts
