@@ -27,7 +27,6 @@ from pyplay.engine.strategy.registry import STRATEGIES
 from pyplay.inventory.model import Inventory
 from pyplay.playbook.model import Block, Play, Role, Task, TaskKind
 from pyplay.source.text import Trusted
-from pyplay.tasks.lookahead.messages import RoundAhead
 
 if TYPE_CHECKING:
     from pyplay.contract.events import PlayStart, TaskStart
@@ -99,7 +98,7 @@ class ScriptedPool:
     script: Script
     tasks: dict[int, Task]
     order: list[tuple[str, str]] = field(default_factory=list)  # (task, host) as dispatched
-    rounds: list[RoundAhead] = field(default_factory=list)
+    rounds: list[Round] = field(default_factory=list)
     peak: int = 0
     released: list[str] = field(default_factory=list)
     reset: list[str] = field(default_factory=list)
@@ -113,9 +112,7 @@ class ScriptedPool:
 
     def dispatch(self, work: Round) -> None:
         task = self.tasks[work.task_id]
-        self.rounds.append(
-            work if isinstance(work, RoundAhead) else RoundAhead(work.task_id, work.hosts, work.position)
-        )
+        self.rounds.append(work)
         for host in work.hosts:
             self.order.append((task.name or task.action, host))
             self.waiting.append((host, task))

@@ -11,7 +11,6 @@ from pyplay.contract.messages import TaskResult
 from pyplay.executor.frames import FrameReader
 from pyplay.executor.outbox import Outbox
 from pyplay.executor.wire import Secrets
-from pyplay.tasks.lookahead.messages import EarlyResults
 from pyplay.templating.secrets import SecretTexts
 
 if TYPE_CHECKING:
@@ -54,7 +53,8 @@ def result(host: str, value: Any = 1) -> TaskResult:
 
 
 def test_a_result_that_cannot_be_encoded_fails_only_its_task() -> None:
-    (bad, good) = frames_of(lambda outbox, _: outbox.put(result("a", lambda: None), result("b")), SecretTexts())[0]
+    results = result("first"), result("a", lambda: None), result("b")
+    _, (bad, good) = frames_of(lambda outbox, _: [*map(outbox.put, results)], SecretTexts())
     assert (bad.host, bad.failed) == ("a", True)
     assert "cannot be stored" in bad.result["msg"]
     assert good.result == {"value": 1}
@@ -68,13 +68,6 @@ def test_answers_of_a_long_iteration_are_sent_before_its_end() -> None:
 
     hosts = [[answer.host for answer in frame] for frame in frames_of(send, SecretTexts())]
     assert hosts == [["h0"], ["h1", "h2", "h3", "h4"], ["h5", "h6"]]
-
-
-def test_early_results_are_sent_with_the_previous_result() -> None:
-    early_results = EarlyResults((result("h"),))
-    assert frames_of(lambda outbox, _: outbox.put(result("h"), early_results), SecretTexts()) == [
-        [result("h"), early_results]
-    ]
 
 
 def test_secrets_are_sent_before_messages_that_may_show_them() -> None:

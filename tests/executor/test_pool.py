@@ -22,7 +22,6 @@ from pyplay.executor.frames import frame
 from pyplay.executor.wire import PromptRequest, RunRound
 from pyplay.executor.worker import run_worker
 from pyplay.executor.zygote import Zygote
-from pyplay.tasks.lookahead.messages import RoundAhead
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -137,36 +136,6 @@ def test_progress_is_reported_when_a_host_begins(make_pool: Callable[..., Worker
     pool = make_pool("debug: {msg: x}", progress=True)
     pool.dispatch(Round(0, ("h1",), 0))
     assert isinstance(answers(pool, 1)[0], Progress)
-
-
-SKIPPED = "command: 'true'\nwhen: false"
-
-
-def test_an_early_result_needs_no_round(make_pool: Callable[..., WorkerPool]) -> None:
-    pool = make_pool(SKIPPED, SKIPPED, "debug: {msg: x}", "debug: {msg: y}", size=1, progress=True)
-    pool.dispatch(RoundAhead(0, ("h1",), 0, ahead=(1, 2)))
-    first = answers(pool, 1)
-    assert [type(answer) for answer in first] == [Progress, TaskResult]
-    for number in (1, 2):
-        pool.dispatch(Round(number, ("h1",), 0))
-        assert not any(worker.running for worker in pool._workers)
-        progress, result = pool.receive(0)
-        assert progress == Progress("h1", number)
-        assert isinstance(result, TaskResult)
-        assert (result.task_id, result.skipped) == (number, number == 1)
-    pool.dispatch(Round(3, ("h1",), 0))
-    assert results(pool, 1)["h1"].result["msg"] == "y"
-
-
-def test_an_early_result_is_dropped_if_another_task_comes(make_pool: Callable[..., WorkerPool]) -> None:
-    pool = make_pool(SKIPPED, SKIPPED, SKIPPED, "debug: {msg: y}", size=1)
-    pool.dispatch(RoundAhead(0, ("h1", "h2"), 0, ahead=(1, 2)))
-    answers(pool, 2)
-    pool.dispatch(Round(3, ("h1",), 0))
-    assert results(pool, 1)["h1"].result["msg"] == "y"
-    pool.dispatch(Round(1, ("h1", "h2"), 0))
-    assert [host for worker in pool._workers for host, _ in worker.running] == ["h1"]
-    assert results(pool, 2).keys() == {"h1", "h2"}
 
 
 def test_prompts_are_answered_by_the_controller(make_pool: Callable[..., WorkerPool]) -> None:

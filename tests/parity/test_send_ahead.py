@@ -1,4 +1,4 @@
-"""The parity cases on one host over SSH, with tasks sent ahead and without: output, exit code and files are the same."""
+"""The parity cases on one host over SSH, with loop items sent ahead and without: nothing visible differs."""
 
 from __future__ import annotations
 
@@ -18,21 +18,7 @@ if TYPE_CHECKING:
 
 ROOT = Path(__file__).parents[2]
 CASES = Path(__file__).parent / "cases"
-CHOSEN = (
-    "conditions",
-    "ended_while_failing",
-    "files",
-    "flow",
-    "handlers",
-    "includes",
-    "late_faults",
-    "loops",
-    "modules-commands",
-    "modules-edit",
-    "modules-files",
-    "precedence",
-    "roles",
-)
+CHOSEN = ("files", "loops", "modules-commands", "modules-edit", "modules-files")
 TIMES = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+|\d:\d\d:\d\d\.\d+|\d{10}\.\d+|(?<=\D)1\d{9}(?=\D)")
 NUMBERS = re.compile(r'"(inode|version|ansible_job_id|results_file|backup_file|src)": "?[^",]*"?')
 MADE = re.compile(r"ansible-tmp-[\w.-]+|\.ansible_tmp\w+|tmp\w{8}|\.\d+\.\d{4}-\d\d-\d\d@[\d:]+~")

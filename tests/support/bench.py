@@ -7,7 +7,7 @@ import pickle
 from collections import ChainMap
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from pyplay.config.options import RunOptions
 from pyplay.config.settings import load_settings
@@ -16,7 +16,7 @@ from pyplay.contract.messages import ItemResult, TaskResult
 from pyplay.contract.terminal import ControllerTerminal
 from pyplay.diagnostics.model import Origin
 from pyplay.executor.inherited import WorkerSetup
-from pyplay.executor.lookahead_pool import LookAheadPool
+from pyplay.executor.pool import WorkerPool
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.worker import run_worker
 from pyplay.executor.zygote import Zygote
@@ -43,9 +43,6 @@ from pyplay.templating.lookups.registry import LOOKUPS
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
 from pyplay.templating.tests.registry import TESTS
-
-if TYPE_CHECKING:
-    from pyplay.executor.pool import WorkerPool
 
 _LISTS = ("when", "until", "changed_when", "failed_when", "notify")
 _RENAMED = {"async": "async_seconds"}
@@ -238,9 +235,7 @@ def started(setup: WorkerSetup, *, size: int = 2, terminal: Any = None) -> Worke
     setup.interactive = terminal.interactive
     zygote = Zygote(lambda: None, lambda _: partial(run_worker, setup=setup))
     zygote.send_setup([])
-    pool = LookAheadPool(
-        setup.shared_tasks, setup.environment.secrets, size=size, terminal=terminal, progress=setup.progress
-    )
+    pool = WorkerPool(setup.shared_tasks, setup.environment.secrets, size=size, terminal=terminal)
     pool.start(zygote)
     return pool
 

@@ -128,8 +128,7 @@ class TaskResult:
         store: New variables, as {layer: {host: {name: value}}}. The layers are `facts`, `set_facts` and `include_vars`.
             With `delegate_facts`, the host is the delegate.
         notify: The rendered names of the handlers to notify, if the task changed something.
-        began: When the worker took up the task, in seconds since the epoch, or 0 if that is unknown. A task that is
-            sent ahead is taken up before the previous one has `ended`.
+        began: When the worker took up the task, in seconds since the epoch, or 0 if that is unknown.
         touched: The host, kind and name of each resource that the task changed. Kind and name are empty if they are
             unknown or private.
     """

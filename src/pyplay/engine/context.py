@@ -202,8 +202,6 @@ class RunContext:
         encrypt: Hashes the answer to a `vars_prompt`.
         read_file: Loads a YAML file, once per run. Raises PlaybookError.
         playbook_ended: Called with each finished playbook and the hosts that have failed or are unreachable.
-        has_early_result: Takes a host and a task id, and returns whether the worker has already sent that result. Only
-            look-ahead (see `lookahead`) uses it.
         finishes: Returns whether a task's module is marked `finish`, which means that it must not be interrupted. Only
             the graph strategy uses it.
         targeted: Returns whether --target selects a task. None without that option.
@@ -227,7 +225,6 @@ class RunContext:
     encrypt: Callable[[str, Mapping[str, Any]], str]
     read_file: Callable[[str], Any]
     playbook_ended: Callable[[str, Sequence[str]], object]
-    has_early_result: Callable[[str, int], bool] | None = None
     finishes: Callable[[Task], bool] = lambda _: False
     targeted: Callable[[Task], bool] | None = None
     add_vars_plugins: Callable[[str], None] = lambda _: None

@@ -12,7 +12,6 @@ from pyplay.executor.frames import frame
 from pyplay.executor.increments import with_increments
 from pyplay.executor.wire import Records, Secrets
 from pyplay.source import inputs
-from pyplay.tasks.lookahead.messages import EarlyResults
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -47,13 +46,13 @@ class Outbox:
         self._max_delay = 0.0
         self._deadline = 0.0  # the deadline for sending the queued messages
 
-    def put(self, *messages: Any) -> None:
-        """Queue messages, to be sent in one frame before the next loop iteration."""
+    def put(self, message: Any) -> None:
+        """Queue a message, to be sent before the next loop iteration."""
         now = self._clock()
         if not self._waiting:
             asyncio.get_running_loop().call_soon(self._flush)
             self._deadline, self._max_delay = now + self._max_delay, _BATCH_SECONDS
-        self._waiting += messages
+        self._waiting.append(message)
         if now >= self._deadline:
             self._flush()
 
@@ -85,8 +84,6 @@ class Outbox:
                 return TaskResult(host=message.host, task_id=message.task_id, result=failed, failed=True)
             if isinstance(message, ItemResult):
                 return ItemResult(host=message.host, task_id=message.task_id, result=failed)
-            if isinstance(message, EarlyResults):
-                return EarlyResults(tuple(self._make_serializable(result) for result in message.results))
             raise
         return message
 

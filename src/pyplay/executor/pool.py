@@ -279,10 +279,7 @@ class WorkerPool:
             worker.running[message.host, message.task_id] = True
         if isinstance(message, TaskResult):
             worker.running.pop((message.host, message.task_id), None)
-        self._take_answer(message)
-
-    def _take_answer(self, answer: Answer) -> None:
-        self._pending.append(answer)
+        self._pending.append(message)
 
     def _prompt(self, request: PromptRequest) -> PromptAnswer:
         if request.purpose == "show":

@@ -27,8 +27,6 @@ SHARED = (
     "pyplay.source.vault",
     "pyplay.plugins.adapters.user_plugins",
     "pyplay.variables.store",
-    "pyplay.tasks.lookahead.messages",
-    "pyplay.tasks.lookahead.rules",
     "pyplay.executor.send_inputs",
     "pyplay.executor.inputs",
     "pyplay.executor.shared_tasks",

@@ -70,7 +70,7 @@ class CancelAll:
 
 @dataclass(frozen=True, slots=True)
 class Stopped:
-    """Worker to controller: what became of the tasks that were running, or had been sent ahead."""
+    """Worker to controller: what became of the tasks that were running."""
 
     tasks: tuple[StoppedTask, ...]
 

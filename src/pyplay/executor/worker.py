@@ -35,7 +35,9 @@ from pyplay.executor.wire import (
     RunRound,
     Stopped,
 )
-from pyplay.tasks.lookahead.entry import LookAhead
+from pyplay.tasks.lookahead.guard import NotAhead, run_without_suspending, running_ahead
+from pyplay.tasks.lookahead.items import LoopGate
+from pyplay.tasks.lookahead.rules import may_run_synchronously
 
 if TYPE_CHECKING:
     import socket
@@ -160,7 +162,7 @@ class Worker:
         self._outbox, self._prompter = outbox, prompter
         self._running: dict[asyncio.Task[None], tuple[str, int] | None] = {}
         self._interruption: asyncio.Task[None] | None = None
-        self._look_ahead = LookAhead(context, setup.shared_tasks.tasks, setup.mode)
+        self._gate = LoopGate(context.settings)
 
     async def take(self, message: Any) -> bool:
         """Handle a message; return False if it asks the worker to exit."""
@@ -170,7 +172,6 @@ class Worker:
             case Define():
                 self._setup.shared_tasks.learn(message)
             case Release(hosts):
-                self._look_ahead.release(hosts)
                 self._spawn(self._access.release(hosts))
             case Reset(host):
                 self._spawn(self._access.reset(host))
@@ -222,6 +223,7 @@ class Worker:
         self._setup.follow(work.position)
         self._setup.mode.begin(work)
         task = self._setup.shared_tasks.tasks[work.task_id]
+        is_synchronous = may_run_synchronously(task, self._context.settings)
         for host in work.hosts:
             if self._context.evaluator.is_overdue:
                 await self._context.evaluator.give_way()
@@ -229,22 +231,28 @@ class Worker:
                 return
             if self._setup.progress:
                 self._outbox.put(Progress(host, task.id))
-            if (result := self._look_ahead.try_run_now(work, host)) is not None:
+            if (task.when or is_synchronous) and (result := self._run_now(task, host, is_synchronous=is_synchronous)):
                 self._outbox.put(result)
             else:
                 self._spawn(self._run(task, host, work), (host, task.id))
 
-    async def _run(self, task: Task, host: str, work: Round) -> None:
-        """Run `task` on `host`, through look-ahead if the round calls for it, and send its result."""
+    def _run_now(self, task: Task, host: str, *, is_synchronous: bool) -> TaskResult | None:
+        """Return the result of a task that is skipped or need not wait, which saves creating an asyncio task."""
         try:
-            if (gate := getattr(work, "gate", None)) is not None:  # a `finished_items.ResumedRound`
-                self._outbox.put(await self._setup.mode.task_run(self._context, task, host, gate).run())
-            elif self._look_ahead.handles(work, host):
-                self._outbox.put(*await self._look_ahead.run(work, host))
-            else:
-                self._outbox.put(
-                    await self._setup.mode.task_run(self._context, task, host, self._look_ahead.gate).run()
-                )
+            run = self._setup.mode.task_run(self._context, task, host)
+            result = run.skipped()
+            if result is None and is_synchronous:
+                with running_ahead():  # makes lookups raise NotAhead, because they may block
+                    result = run_without_suspending(run.run())
+        except (AuthorError, NotAhead):
+            return None
+        return result
+
+    async def _run(self, task: Task, host: str, work: Round) -> None:
+        """Run `task` on `host`, and send its result."""
+        gate = getattr(work, "gate", self._gate)  # a `finished_items.ResumedRound` has its own
+        try:
+            self._outbox.put(await self._setup.mode.task_run(self._context, task, host, gate).run())
         except AuthorError as error:  # one of the host's vars files cannot be read
             self._outbox.put(TaskResult(host=host, task_id=task.id, result=author_failure(error), failed=True))
 
@@ -271,7 +279,6 @@ class Worker:
             self._outbox.put(TaskResult(host=host, task_id=task_id, result=stopped, failed=True))
 
     def _cancel(self) -> None:
-        self._look_ahead.cancel()
         for running, answer_for in self._running.items():
             if answer_for is not None:
                 running.cancel()

@@ -127,10 +127,8 @@ class HistoryRecorder(Reporter):
         if key not in self._tasks:
             self._tasks[key] = self._add_task(result.name or event.action, (event.subject.address, event.action, ""))
         ended = result.ended or event.time
-        began, previous = result.began or ended, self._free_since.get(result.host, 0.0)
-        if previous <= ended:  # a task that was sent ahead has waited for the one before it
-            began = max(began, previous)
-        self._free_since[result.host] = max(ended, previous)
+        began = result.began or ended
+        self._free_since[result.host] = ended
         note = f"on {result.delegate}" if result.delegate and result.delegate != result.host else ""
         number = self._add_result(self._tasks[key], result.host, _status(result), (began, ended), note)
         if result.changed:

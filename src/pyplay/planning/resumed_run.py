@@ -60,7 +60,6 @@ def resume(request: ResumeRequest, caller: Caller) -> int:
         message = f"cannot enter {file.directory}, where run {file.run_id} was started: {error.strerror}"
         raise AuthorError.of("checkpoint", message) from error
     project, console = open_project(run, replace(caller, live=caller.live or file.options["live"]))
-    project.disable_look_ahead()
     with console.logging_errors():
         checkpoint = file.checkpoint(project.vault)
         for text in checkpoint.secrets:

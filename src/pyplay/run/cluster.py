@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from pyplay.executor.cluster.nodes import Node
     from pyplay.executor.inputs import WorkerInputs
-    from pyplay.executor.lookahead_pool import LookAheadPool
+    from pyplay.executor.pool import WorkerPool
     from pyplay.executor.shared_tasks import SharedTasks
     from pyplay.executor.zygote import Zygote
     from pyplay.playbook.model import Play, Task
@@ -33,7 +33,7 @@ _MAX_NAMED_HOSTS = 3
 
 def open_cluster(
     project: Project, inputs: WorkerInputs, shared_tasks: SharedTasks, log: int, **options: Any
-) -> tuple[LookAheadPool, Zygote]:
+) -> tuple[WorkerPool, Zygote]:
     """Return the pool, and the zygote to start it with. `options` are those of any pool. Raises AuthorError."""
     if not (find_spec("celery") and find_spec("redis")):
         message = "a cluster needs the libraries celery and redis"

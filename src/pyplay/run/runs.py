@@ -12,7 +12,7 @@ from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
 from pyplay.executor.inputs import WorkerInputs
-from pyplay.executor.lookahead_pool import LookAheadPool
+from pyplay.executor.pool import WorkerPool
 from pyplay.executor.send_inputs import send_inputs
 from pyplay.executor.shared_tasks import SharedTasks
 from pyplay.executor.zygote import relax_garbage_collection
@@ -88,12 +88,12 @@ def run_playbooks(
         early_zygote.close()
         early_zygote = None
     if is_local:
-        pool = LookAheadPool(shared_tasks, project.secrets, terminal=terminal, progress=inputs.progress)
+        pool = WorkerPool(shared_tasks, project.secrets, terminal=terminal)
         zygote = send_inputs(inputs, log.fd, early_zygote)
     else:
         from pyplay.run.cluster import open_cluster  # noqa: PLC0415  # only on a cluster
 
-        pool, zygote = open_cluster(project, inputs, shared_tasks, log.fd, terminal=terminal, progress=inputs.progress)
+        pool, zygote = open_cluster(project, inputs, shared_tasks, log.fd, terminal=terminal)
     gc.freeze()  # freeze + unfreeze moves all objects to the oldest generation, which is rarely scanned
     gc.unfreeze()
     relax_garbage_collection()
@@ -123,7 +123,7 @@ def _run_plays(
     console: Console,
     playbooks: Sequence[LoadedPlaybook],
     log: LogWriter,
-    pool: LookAheadPool,
+    pool: WorkerPool,
     *,
     observer: Observer | None,
     observing: Observing,
@@ -163,7 +163,6 @@ def _run_plays(
         variables=variables,
         loader=loader,
         pool=pool,
-        has_early_result=pool.has_early_result,
         recorder=recorder,
         changes=InventoryChanges(recorder, project.inventory),
         reporter=Announcer(console.reporter, loader.tasks, detailed=callbacks is not None),

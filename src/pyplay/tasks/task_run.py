@@ -117,7 +117,7 @@ class TaskRun:
         self.context, self.task, self.host = context, task, host
         self.play = context.plays[task.play_id]
         self._gate, self._hooks = gate, _NO_HOOKS
-        self.base = gate.view(context.variables.templar(host, self.play, task))
+        self.base = context.variables.templar(host, self.play, task)
         self.loop_state = LoopState()
         self.templates = projections(task)
         if self.templates or reads_own_result(task):
@@ -515,7 +515,7 @@ class RunMode:
         """Called with each request from the engine, before its task runs."""
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = NO_GATE) -> RunnableTask:
-        """Return the run of `task` on `host`. Look-ahead may discard it unfinished and request another."""
+        """Return the run of `task` on `host`. The worker may discard it unfinished and request another."""
         return TaskRun(context, task, host, gate)
 
 

@@ -71,7 +71,7 @@ def site(pyplay: CommandLine, fleet: Path) -> Site:
     return Site(pyplay, fleet / "hosts/demo1", fleet / "hosts/demo2")
 
 
-def test_no_secret_is_sent_ahead_past_a_failure(site: Site) -> None:
+def test_no_task_is_sent_past_a_failure(site: Site) -> None:
     site.pyplay.write({"password": "x", "vault.yml": "secret: wombat", "secret.j2": "{{ secret }}"})
     site("vault encrypt vault.yml --vault-password-file password")
     later = [
@@ -87,7 +87,8 @@ def test_no_secret_is_sent_ahead_past_a_failure(site: Site) -> None:
     site.tasks("".join(f"  - {{block: [command: 'false', {task}], rescue: [meta: noop]}}\n" for task in later))
     site.lie("pass")
     assert site("site.yml -l demo1 -e @vault.yml --vault-password-file password").code == 0
-    assert site.heard("harmless")
+    assert site.heard("false")
+    assert not site.heard("harmless")
     assert not site.heard("wombat")
 
 

@@ -15,13 +15,14 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from bench import Bench
 from hosts import SharedDiskConnector, builder, call_in_lane, drive, runner
+from profiled import calls_of
 from starts import run_command
 from waiting import shell_wait, wait_for_age
 
 from pyplay.diagnostics.errors import RunnerEnded
 from pyplay.diagnostics.model import Origin
 from pyplay.playbook.model import LoopControl, Task, TaskKind
-from pyplay.shipping.session import CallHeld, PipelinePlace
+from pyplay.shipping.session import CallHeld, PipelinePlace, RunnerSession
 from pyplay.tasks.lookahead.guard import TIMESTAMP_LAG_NS
 from pyplay.tasks.lookahead.rules import may_send_items_ahead
 
@@ -187,6 +188,25 @@ def test_when_a_runner_dies_only_the_running_call_fails(tmp_path: Path) -> None:
         assert [type(answer) for answer in answers[1:]] == [RunnerEnded, CallHeld, CallHeld, RunnerEnded]
 
     drive(scene())
+
+
+@pytest.mark.parametrize(("setting", "ahead"), [("true", 3), ("false", 0)])
+def test_the_setting_switches_it_off(tmp_path: Path, setting: str, ahead: int) -> None:
+    bench = Bench(str(tmp_path), {"ansible_connection": "ssh"}, connector=SharedDiskConnector)
+    bench.settings = bench.settings.changed(send_ahead=setting == "true")
+    with calls_of(RunnerSession.send, lambda arguments: arguments["place"]) as places:
+        assert not bench.run("{ansible.builtin.ping: {}, loop: [1, 2, 3, 4]}").failed
+    assert len(places) == 4
+    assert len([place for place in places if place and place.follows is not None]) == ahead
+
+
+def test_items_after_one_that_ended_the_runner_run_in_a_new_one(tmp_path: Path) -> None:
+    kill = "kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9"
+    line = f"echo {{{{ item }}}} >> {tmp_path}/log; {{{{ '{kill}' if item == 1 else 'true' }}}}"
+    bench = Bench(str(tmp_path), {"ansible_connection": "ssh"}, connector=SharedDiskConnector)
+    found = bench.run(f'{{ansible.builtin.shell: "{line}", loop: [0, 1, 2, 3]}}')
+    assert [item["failed"] for item in found.result["results"]] == [False, True, False, False]
+    assert (tmp_path / "log").read_text().split() == list("0123")
 
 
 def test_no_module_that_sets_facts_goes_ahead() -> None:

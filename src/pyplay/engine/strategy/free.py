@@ -36,10 +36,6 @@ class Free(BaseStrategy):
         self._warned = False
         self._departure_count = 0
 
-    def hosts_are_independent(self) -> bool:
-        """Whether each host keeps its slot from task to task, and therefore never waits for another host."""
-        return self.pinned or len(self.batch.hosts) <= self.forks
-
     def run(self) -> None:
         """Run until no host has a task left or in progress."""
         self.batch.publish_hosts()

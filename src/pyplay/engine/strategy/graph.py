@@ -45,10 +45,6 @@ class Graph(Linear):
         self._end_markers: dict[Task, Sequence[Unit]] = {}
         self._cuts: set[Unit] = set()  # units that must start a new stage
 
-    def hosts_are_independent(self) -> bool:
-        """Return False. No task can be sent to a host early, because the next task is not known in advance."""
-        return False
-
     def run(self) -> None:
         """Run until no host has a task left."""
         super().run()

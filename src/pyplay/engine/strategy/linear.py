@@ -28,10 +28,6 @@ class Linear(BaseStrategy):
         self._sharers: Sequence[str] = ()  # the hosts that share the result under run_once
         self._departure_count = 0
 
-    def hosts_are_independent(self) -> bool:
-        """Whether the batch has a single host and the debugger is off."""
-        return len(self.batch.hosts) == 1 and self.debugger == "never"
-
     def run(self) -> None:
         """Run until no host has a task left."""
         batch = self.batch

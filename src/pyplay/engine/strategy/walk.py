@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.contract.messages import Round
 from pyplay.engine import meta
 from pyplay.engine.dispatcher import Dispatcher
 from pyplay.engine.includes import Includes
 from pyplay.engine.interactive.debugger import Debugger, DebuggerChoice, should_debug
-from pyplay.engine.lookahead import UpcomingTasks
 from pyplay.engine.results import Results
 from pyplay.engine.state import Phase
 from pyplay.playbook.model import TaskKind
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.contract.executor import WorkerLost
-    from pyplay.contract.messages import Round, TaskResult
+    from pyplay.contract.messages import TaskResult
     from pyplay.diagnostics.errors import AuthorError
     from pyplay.engine.batch import Batch
     from pyplay.engine.state import HostState
@@ -38,22 +38,11 @@ class BaseStrategy:
         self.results = Results(batch)
         self.includes = Includes(batch, self.results, self.on_included)
         self.forks = max(1, batch.context.options.forks)
-        self._upcoming = UpcomingTasks(batch, allowed=self.hosts_are_independent())
         self.dispatcher = Dispatcher(batch.context, self._rounds, self.on_result, self.on_lost, self.before_answer)
 
     def _rounds(self, task: Task, hosts: Sequence[str], position: int) -> Sequence[Round]:
-        """Return the messages that make workers run `task` on `hosts`.
-
-        Look-ahead and plans may split or extend them.
-        """
-        return self.context.observer.rounds(self.batch.iterator, task, self._upcoming.rounds(task, hosts, position))
-
-    def hosts_are_independent(self) -> bool:
-        """Whether no host ever waits for another host between two tasks.
-
-        Only then may tasks be sent to a host early (see `engine.lookahead`).
-        """
-        return False
+        """Return the messages that make workers run `task` on `hosts`. Plans may split or extend them."""
+        return self.context.observer.rounds(self.batch.iterator, task, [Round(task.id, tuple(hosts), position)])
 
     def before_answer(self, task: Task, host: str) -> None:
         """Called before a result from `host` is displayed. By default, `task` has already been announced by then."""

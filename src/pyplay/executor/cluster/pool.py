@@ -21,7 +21,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.executor.cluster.calls import dumps
 from pyplay.executor.cluster.nodes import find_nodes
 from pyplay.executor.cluster.zones import DEFAULT_ZONE
-from pyplay.executor.lookahead_pool import LookAheadPool
+from pyplay.executor.pool import WorkerPool
 from pyplay.executor.wire import Release, RunRound
 from pyplay.executor.zygote import Zygote
 from pyplay.source import inputs
@@ -58,7 +58,7 @@ def relay_zygote(server: Server, worker_inputs: WorkerInputs, log: int) -> Zygot
     return zygote
 
 
-class ClusterPool(LookAheadPool):
+class ClusterPool(WorkerPool):
     """Runs tasks on the `nodes` of `server`. Implements `Executor`.
 
     `zone_of` returns the zone of a host in a play, or None if any node will do. It may raise AuthorError.

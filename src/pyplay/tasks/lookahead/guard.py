@@ -1,8 +1,8 @@
-"""Stop a task or loop item that is evaluated early from reading values that earlier tasks or items may still change.
+"""Stop a loop item that is evaluated early from reading values that earlier items may still change.
 
-A context variable marks the code that is running *ahead*, that is, before the previous task or item has finished. A
-forbidden read in such code raises `NotAhead`. The task or item is then discarded. It is evaluated again *in its
-turn*, which is after the previous one has finished.
+A context variable marks the code that is running *ahead*, that is, before the previous item has finished. A forbidden
+read in such code raises `NotAhead`. The item is then discarded. It is evaluated again *in its turn*, which is after the
+previous one has finished.
 """
 
 from __future__ import annotations
@@ -24,31 +24,26 @@ T = TypeVar("T")
 TIMESTAMP_LAG_NS = 50_000_000
 """Nanoseconds by which a file's timestamp may lag behind the clock."""
 
-_ITEM, _TASK = 1, 2  # the values of `_AHEAD` besides 0, which means that nothing is running ahead
-_AHEAD: ContextVar[int] = ContextVar("ahead", default=0)
+_AHEAD: ContextVar[bool] = ContextVar("ahead", default=False)
 
 
 class NotAhead(BaseException):
-    """The task or item cannot be evaluated before its turn.
+    """The item cannot be evaluated before its turn.
 
     This is a BaseException so that error handling in templates and plugins does not swallow it.
     """
 
 
 def refuse_ahead() -> None:
-    """Raise NotAhead if the current task or item is being evaluated ahead of its turn."""
+    """Raise NotAhead if the current item is being evaluated ahead of its turn."""
     if _AHEAD.get():
         raise NotAhead
 
 
 def refuse_outside(what: str) -> None:
-    """Raise NotAhead if the current task or item is running ahead, and must not read the external state `what`.
-
-    `what` is `marks.DISK` or `marks.CLOCK`. A task that runs ahead may read neither. A loop item may read the disk.
-    """
-    ahead = _AHEAD.get()
-    if ahead == _TASK or (ahead and what == CLOCK):
-        raise NotAhead
+    """Raise NotAhead if the current item is running ahead, and the external state `what` is the clock."""
+    if what == CLOCK:
+        refuse_ahead()
 
 
 def file_stamp(path: str, began: int) -> list[object]:
@@ -67,19 +62,19 @@ def file_stamp(path: str, began: int) -> list[object]:
 
 
 def is_ahead() -> bool:
-    """Whether the current task or item is being evaluated ahead of its turn."""
-    return bool(_AHEAD.get())
+    """Whether the current item is being evaluated ahead of its turn."""
+    return _AHEAD.get()
 
 
-def set_ahead(*, ahead: bool, item: bool = False) -> None:
-    """Set whether the current asyncio task is running `ahead`. `item` is true for a loop item, false for a task."""
-    _AHEAD.set((_ITEM if item else _TASK) if ahead else 0)
+def set_ahead(*, ahead: bool) -> None:
+    """Set whether the current asyncio task is running `ahead`."""
+    _AHEAD.set(ahead)
 
 
 @contextmanager
 def running_ahead() -> Generator[None]:
     """Mark the enclosed code as running ahead of its turn."""
-    before = _AHEAD.set(_TASK)
+    before = _AHEAD.set(True)
     try:
         yield
     finally:
@@ -99,7 +94,7 @@ def run_without_suspending(run: Coroutine[Any, Any, T]) -> T | None:
 def with_guarded_names(base: Templar, names: Container[str]) -> Templar:
     """Return a copy of `base` that raises NotAhead if one of `names` is read early.
 
-    `names` are the variables that unfinished earlier tasks or items will set.
+    `names` are the variables that unfinished earlier items will set.
     """
     return type(base)(
         base.environment,

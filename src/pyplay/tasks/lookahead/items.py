@@ -25,8 +25,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.startup.dataclass import dataclass
 from pyplay.tasks.item_run import ItemOutcome, LoopState
 from pyplay.tasks.lookahead.guard import NotAhead, is_ahead, with_guarded_names
-from pyplay.tasks.lookahead.pipelines import ItemPosition, ItemPositions, Pipeline
-from pyplay.tasks.lookahead.rules import WINDOW, may_send_items_ahead
+from pyplay.tasks.lookahead.pipelines import CallPosition, Pipeline
+from pyplay.tasks.lookahead.rules import may_send_items_ahead
 from pyplay.tasks.task_run import Outcomes, TaskGate, TaskRun
 
 if TYPE_CHECKING:
@@ -34,6 +34,9 @@ if TYPE_CHECKING:
 
     from pyplay.config.settings import Settings
     from pyplay.tasks.loops import Loop
+
+WINDOW = 16
+"""The maximum number of items in flight. It hides a 20 ms round trip without buffering much content."""
 
 _SHORT_LOOP_SIZE = 2
 """Items are sent ahead only in loops that have more items than this."""
@@ -45,7 +48,7 @@ class _SentItem:
 
     item_vars: dict[str, Any]
     running: asyncio.Task[ItemOutcome]
-    position: ItemPosition
+    position: CallPosition
     loop_state: LoopState
     notice_count: int = 0  # how many of the loop's own warnings were handed to this item to report
 
@@ -56,47 +59,41 @@ class _SentItem:
 
 
 class LoopGate(TaskGate):
-    """The hook (see `task.gate`) that sends a task's loop items ahead. The task itself is not sent ahead.
-
-    `pipelines` generates the pipeline numbers for the whole worker.
-    """
+    """The hook (see `tasks.gate`) that sends loop items ahead. One serves a whole worker."""
 
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
-        self.pipelines = count(1)
+        self._pipeline_numbers = count(1)
 
     def items(self, run: TaskRun, loop: Loop) -> Outcomes:
         """Run the items of `loop`, ahead of their turn where that is allowed and worthwhile."""
-        if len(loop.items) > _SHORT_LOOP_SIZE and may_send_items_ahead(run.task, self._settings):
-            return items_ahead(run, loop, Pipeline(next(self.pipelines), run.task))
+        settings = self._settings
+        if settings.send_ahead and len(loop.items) > _SHORT_LOOP_SIZE and may_send_items_ahead(run.task, settings):
+            return _items_ahead(run, loop, Pipeline(next(self._pipeline_numbers), run.task))
         return super().items(run, loop)
 
 
-async def items_ahead(run: TaskRun, loop: Loop, positions: ItemPositions) -> Outcomes:
-    """Run the items of `loop`, sending as many as possible ahead.
-
-    If the task itself was started early, outcomes are held back until the engine has dispatched it.
-    """
+async def _items_ahead(run: TaskRun, loop: Loop, pipeline: Pipeline) -> Outcomes:
+    """Run the items of `loop`. The first call runs alone: it opens the connection and discovers the interpreter."""
     waiting = loop.variables()
-    for item_vars in waiting if positions.opens_pipeline else ():
-        position = positions.item_position()
+    for item_vars in waiting:
+        position = CallPosition(pipeline)
         yield item_vars, await run.run_item(item_vars, position)
         if position.was_sent:
             break
-    for part in (_run_ahead(run, waiting, positions), run.one_by_one(waiting)):
+    for part in (_run_ahead(run, waiting, pipeline), run.one_by_one(waiting)):
         async with aclosing(part) as outcomes:
             async for pair in outcomes:
-                await positions.wait_due()
                 yield pair
 
 
-async def _run_ahead(run: TaskRun, waiting: Iterator[dict[str, Any]], positions: ItemPositions) -> Outcomes:
+async def _run_ahead(run: TaskRun, waiting: Iterator[dict[str, Any]], pipeline: Pipeline) -> Outcomes:
     """Run items early, up to the first that must wait for its turn. The remaining items stay in `waiting`."""
     sent: deque[_SentItem] = deque()
     may_send_more = True
     try:
         while True:
-            may_send_more = may_send_more and await _fill_window(sent, run, waiting, positions)
+            may_send_more = may_send_more and await _fill_window(sent, run, waiting, pipeline)
             if not sent:
                 return
             first = sent.popleft()
@@ -104,16 +101,13 @@ async def _run_ahead(run: TaskRun, waiting: Iterator[dict[str, Any]], positions:
                 outcome = await first.running
             except NotAhead:
                 may_send_more = False
-                positions.items_sent(all_sent=False)
-                await positions.wait_due()
                 yield first.item_vars, await run.run_item(first.item_vars)
                 continue
             del run.base.notices[: first.notice_count]
             run.loop_state.overlay.update(first.loop_state.overlay)
             run.loop_state.store.merge(first.loop_state.store.layers)
-            if outcome.result.get("unreachable") and may_send_more:
+            if outcome.result.get("unreachable"):
                 may_send_more = False
-                positions.items_sent(all_sent=False)
             yield first.item_vars, outcome
     finally:
         for item in sent:
@@ -122,24 +116,22 @@ async def _run_ahead(run: TaskRun, waiting: Iterator[dict[str, Any]], positions:
 
 
 async def _fill_window(
-    sent: deque[_SentItem], run: TaskRun, waiting: Iterator[dict[str, Any]], positions: ItemPositions
+    sent: deque[_SentItem], run: TaskRun, waiting: Iterator[dict[str, Any]], pipeline: Pipeline
 ) -> bool:
     """Start items until `WINDOW` of them are in flight. Return whether more items may be sent ahead later."""
     while len(sent) < WINDOW:
         item_vars = next(waiting, None)
         if item_vars is None:
-            positions.items_sent(all_sent=True)
             return False
-        sent.append(_start(run, positions.item_position(), item_vars, first=not sent))
+        sent.append(_start(run, CallPosition(pipeline), item_vars, first=not sent))
         for item in sent:
             await item.position.wait_sent()
         if sent[-1].must_wait:
-            positions.items_sent(all_sent=False)
             return False
     return True
 
 
-def _start(run: TaskRun, position: ItemPosition, item_vars: dict[str, Any], *, first: bool) -> _SentItem:
+def _start(run: TaskRun, position: CallPosition, item_vars: dict[str, Any], *, first: bool) -> _SentItem:
     """Start an item early.
 
     The variable that the task registers is hidden from the item, because it is not final yet.
