@@ -6,14 +6,25 @@ import json
 import shutil
 
 import pytest
-from stored_data import ARCHIVES, StoredData, can_mount
+from stored_data import ARCHIVES, VAULT, StoredData, can_mount
+
+pytestmark = [pytest.mark.long, pytest.mark.skipif(not can_mount(), reason="needs mount namespaces")]
+RELEASES = sorted(path.name.removesuffix(".tar.gz") for path in ARCHIVES.glob("*.tar.gz"))
 
 
-@pytest.fixture(params=sorted(path.name.removesuffix(".tar.gz") for path in ARCHIVES.glob("*.tar.gz")))
+@pytest.fixture(params=RELEASES)
 def data(request, tmp_path) -> StoredData:
-    if not can_mount():
-        pytest.skip("needs mount namespaces")
     return StoredData.unpacked(request.param, tmp_path)
+
+
+@pytest.fixture(params=RELEASES[1:])
+def stopped(request, tmp_path) -> StoredData:
+    """The data of a release that had a history and resume, as if its run had stopped just now."""
+    data = StoredData.unpacked(request.param, tmp_path)
+    for checkpoint in (tmp_path / "home/.local/state/pyplay/checkpoints").iterdir():
+        checkpoint.touch()
+    data.write("stopped/mended", "")
+    return data
 
 
 @pytest.fixture(params=["database", "backup"])
@@ -85,3 +96,25 @@ def test_a_locked_install_repeats_from_the_mirror(data) -> None:
 
 def test_cached_facts_are_read(data) -> None:
     assert '"north"' in data.run("facts", "adhoc", "localhost", "-m", "debug", "-a", "var=rack")
+
+
+def test_a_stopped_run_is_resumed(stopped) -> None:
+    finished = stopped.read("host/trace-one")
+    assert finished.split() == ["first", "x", "a", "b", "c", "y", "a", "b", "c", "first", "open-sesame", "2026-01-02", "green", "reloaded"]
+    assert stopped.read("host/trace-two").split() == ["first", "x", "a", "b", "c", "y", "a", "c"]
+    stopped.run("stopped", "resume", "--yes")
+    assert stopped.read("host/trace-one") == finished
+    assert stopped.read("host/trace-two") == finished.replace("y\na\nb\nc", "y\na\nc\nb")
+
+
+def test_a_pending_handler_is_run(stopped) -> None:
+    stopped.write("stopped/site.yml", stopped.read("stopped/site.yml").replace("notify: Reload", "changed_when: false"))
+    stopped.run("stopped", "site.yml", "-i", "hosts", "-e", "colour=red", "--run-pending-handlers", *VAULT)
+    assert [stopped.read(f"host/trace-{host}").count("reloaded") for host in ("one", "two")] == [1, 1]
+
+
+def test_the_history_is_read(stopped) -> None:
+    (failed,) = json.loads(stopped.run("stopped", "runs", "list", "--host", "two", "--json"))
+    run = json.loads(stopped.run("stopped", "runs", "show", failed["id"], "--json"))
+    assert [(failure["host"], failure["task"]) for failure in run["failures"]] == [("two", "Items")]
+    assert "app.conf" in stopped.run("site", "runs", "changes", "--host", "web1")

@@ -3,26 +3,35 @@
     RELEASED_PYTHON tests/support/public_surface.py > tests/compatibility/surface/VERSION.txt
 
 Each line is `SUBJECT: NAME NAME …`. The file of a release never changes; this script follows the code when it moves.
-With `--all`, the names that a Python module merely imports are listed too.
+The argument `runs` lists only exit codes and JSON keys. `names` lists the rest, and what a Python module merely imports.
 """
 
 from __future__ import annotations
 
 import importlib
 import inspect
+import itertools
 import json
 import pkgutil
 import sys
 import tempfile
+from dataclasses import fields, is_dataclass
+from enum import Enum
 from pathlib import Path
+from typing import get_args, get_type_hints
 
 import click
-from stored_data import StoredData, can_mount
+from stored_data import StoredData
 
-import pyplay
+import pyplay.api
 from pyplay.cli.names import ANSIBLE_NAMES, COMMANDS
 from pyplay.config.catalogue import BASE_SETTINGS
 from pyplay.config.plugin_settings import PLUGIN_OPTIONS
+from pyplay.planning.file import archive
+from pyplay.planning.model.records import RECORDS
+from pyplay.playset.application import Application
+from pyplay.playset.rollout import state
+from pyplay.playset.sync.store import _FORMAT as PLAYSET_FORMAT
 from pyplay.plugins.api.table import contents_table
 
 _FILES = {
@@ -41,6 +50,14 @@ _RUNS = (  # in order, on the data of the first release
     ("runs", "ANSIBLE_STDOUT_CALLBACK=jsonl works.yml"),
     ("runs", "doc --json copy"),
     ("runs", "config dump --format json --only-changed"),
+    ("runs", "explain localhost ansible_connection --json"),
+    ("runs", "doctor works.yml"),
+    ("runs", "doctor broken.yml"),
+    ("runs", "runs list --json"),
+    ("runs", "runs show last --json"),
+    ("runs", "runs diff last last~1 --json"),
+    ("runs", "runs changes --host localhost --json"),
+    ("runs", "resume no-such-run"),
     ("site", "inventory --list"),
     ("site", "inventory --host web1"),
     ("site", "graph site.yml -e port=81 --format json"),
@@ -57,6 +74,8 @@ _RUNS = (  # in order, on the data of the first release
     ("fleet", "playset plan --json"),
     ("fleet", "playset render --json"),
     ("fleet", "playset sync --json"),
+    ("fleet", "rollout status --json"),
+    ("fleet", "rollout history --json"),
     ("client", "galaxy collection list -p installed --format json"),
 )
 
@@ -85,6 +104,29 @@ def settings():
     for row in rows:
         for section, key in row.ini:
             yield f"section {section}", [key, *(f"{key}={choice}" for choice in row.choices or ())]
+
+
+def api():
+    members = {name: getattr(pyplay.api, name) for name in pyplay.api.__all__}
+    yield from _members("api", members, imported=False)
+    for name, member in members.items():
+        hints = get_type_hints(member)
+        options = get_type_hints(get_args(hints.pop("options"))[0]) if "options" in hints else ()
+        yield f"api.{name}", {*hints, *options} - {"return"}
+
+
+def formats():
+    """Yield the fields of what is stored as records, under the number of its format."""
+    for tag, kind in RECORDS.items():
+        yield f"format plan {archive.FORMAT_VERSION}", [f"{tag}.{name}" for name in _fields(kind)]
+    for kind in Application, *map(vars(state).get, ["Deployment", "Health", "Job", "Member", "Override", "Phase", "Rollout"]):
+        yield f"format playset {PLAYSET_FORMAT}", [f"{kind.__name__}.{name}" for name in _fields(kind)]
+
+
+def _fields(kind):
+    if issubclass(kind, Enum):
+        return [member.value for member in kind]
+    return [field.name for field in fields(kind) if field.init] if is_dataclass(kind) else kind._fields
 
 
 def python_names(*, imported):
@@ -157,10 +199,9 @@ def parse(text):
 
 
 if __name__ == "__main__":
-    surface = {}
-    for subject, names in (
-        *commands(), *settings(), *python_names(imported="--all" in sys.argv), *(outputs() if can_mount() else ()),
-    ):  # fmt: skip
+    part, surface = "".join(sys.argv[1:]), {}
+    parts = [] if part == "runs" else [commands(), settings(), api(), formats(), python_names(imported=part == "names")]
+    for subject, names in itertools.chain(*parts, () if part == "names" else outputs()):
         surface.setdefault(subject, set()).update(names)
     sys.stdout.writelines(
         f"{subject}: {' '.join(sorted(names))}\n" for subject, names in sorted(surface.items()) if names

@@ -24,6 +24,7 @@ from provider_zips import packed
 ARCHIVES = Path(__file__).parents[1] / "compatibility" / "stored"
 TOP = "/media"
 UNSHARE = ("unshare", "--map-root-user", "--mount", "--uts")
+VAULT = ("--vault-password-file", "password")
 _MACHINE_MARKS = "/etc/machine-id /var/lib/dbus/machine-id /etc/hostid /etc/ssh/ssh_host_*_key.pub"
 _ENTER = f"""
 mount --bind "$1" {TOP} && cd {TOP}/"$2" && hostname controller || exit 99
@@ -87,6 +88,28 @@ _FILES = {
     "site/site.yml": _PLAY + _FIRST,
     "facts/ansible.cfg": "[defaults]\nfact_caching = jsonfile\nfact_caching_connection = cache\nfact_caching_timeout = 0\n",
     "facts/site.yml": "- {hosts: localhost, gather_facts: false, tasks: [set_fact: {rack: [7, north], cacheable: true}]}\n",
+    "stopped/hosts": "one\ntwo\n[all:vars]\nansible_connection=local\n",
+    "stopped/password": "only-for-tests\n",
+    "stopped/secrets.yml": "password: open-sesame\n",
+    "stopped/steps.yml": """
+        - shell: "echo {{ step }} >> {{ trace }}"
+        - name: Items
+          shell: "test {{ inventory_hostname }}-{{ step }}-{{ item }} != two-y-b -o -e mended && echo {{ item }} >> {{ trace }}"
+          loop: [a, b, c]
+    """,
+    "stopped/site.yml": """
+        - hosts: all
+          gather_facts: false
+          vars_files: [secrets.yml]
+          vars: {trace: "/media/host/trace-{{ inventory_hostname }}"}
+          handlers:
+            - {name: Reload, shell: "echo reloaded >> {{ trace }}"}
+          tasks:
+            - {name: First, shell: "echo first | tee -a {{ trace }}", register: first, notify: Reload}
+            - set_fact: {kept: "{{ password }}", day: 2026-01-02}
+            - {include_tasks: steps.yml, loop: [x, y], loop_control: {loop_var: step}}
+            - {name: Last, shell: "echo {{ first.stdout }} {{ kept }} {{ day }} {{ colour }} >> {{ trace }}"}
+    """,
     "fleet/hosts": "dev ansible_connection=local\nprod ansible_connection=local\n",
     "fleet/app/site.yml": """
         - hosts: all
@@ -178,6 +201,9 @@ def _fill(data: StoredData) -> None:
     data.write("site/site.yml", _PLAY + _SECOND)
     data.run("site", "plan", "site.yml", "-e", "port=81", "--prune", "-o", "change.plan", COLOUR="green")
     data.write("site/change.json", data.run("site", "show", "change.plan", "--json"))
+
+    data.run("stopped", "vault", "encrypt", "secrets.yml", *VAULT)
+    data.run("stopped", "site.yml", "-i", "hosts", "-e", "colour=green", *VAULT, code=2)
 
     data.run("facts", "site.yml")
     data.run("fleet", "playset", "sync", code=3)
