@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.sql import SqlLedger
 
 PLAYSET, APPLICATION = "playset", "application"
-_FORMAT = 1
+_FORMAT = 2
 _ATTEMPTS = 50
 _LOCK_SECONDS = 30
 
@@ -70,8 +70,8 @@ class RolloutStore:
         """Return the rollout. If it has not changed, the same object is returned as last time."""
         head = self._ledger.document(PLAYSET, self._name)
         if head.version != self._version:
-            if head.body and head.body["format"] != _FORMAT:
-                message = f"the state of the playset {self._name} was written by another version of pyplay"
+            if head.body and head.body["format"] > _FORMAT:
+                message = f"the state of the playset {self._name} has a newer format than this pyplay can read"
                 raise PlaysetError.of("playset-state", message, help="upgrade pyplay")
             owned = [doc for doc in self._ledger.documents(APPLICATION) if doc.body["playset"] == self._name]
             members = {doc.name: _member(doc.body["member"]) for doc in owned}
