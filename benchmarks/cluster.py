@@ -63,7 +63,7 @@ def measure(cluster: LocalCluster, executor: str, hosts: int, task: str, count: 
     (top / "hosts.ini").write_text(f"host[1:{hosts}].invalid\n")
     (top / "site.yml").write_text("- hosts: all\n  gather_facts: false\n  tasks:\n" + f"  - {task}\n" * count)
     words = [sys.executable, "-m", "pyplay", "--executor", executor, "-i", "hosts.ini", "-f", "1000", "site.yml"]
-    environment = os.environ | {"XDG_STATE_HOME": str(top), "PYPLAY_SEND_AHEAD": "false"}
+    environment = os.environ | {"XDG_STATE_HOME": str(top)}
     before, began, memory = server_totals(), time.monotonic(), 0
     with subprocess.Popen(words, cwd=top, env=environment, stdout=subprocess.DEVNULL) as process:
         while not (ended := os.wait4(process.pid, os.WNOHANG))[0]:

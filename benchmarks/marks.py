@@ -90,7 +90,6 @@ MARKS = (
     floor("W1, 1 host, wall", 2.5, "w1-warm@1"),
     floor("W1, 10 hosts, wall", 2.0, "w1-warm@10"),
     floor("W1, 10 hosts 20 ms away, wall", 1.5, "w1-far@10"),
-    floor("W1, 1 host 20 ms away, wall (tasks sent ahead)", 0.8, "w1-far@1"),
     rival("W1, 1 host, wall", "pyinfra", 3, "w1-warm@1"),
     rival("W1, 1 host, wall", "mitogen", 3, "w1-warm@1"),
     rival("W1, 1 host, wall", "ansible-core", 8, "w1-warm@1"),

@@ -133,4 +133,4 @@ def test_the_engine_and_reporters_know_only_the_contract_of_workers() -> None:
         for target in imports_of(path)
         if target.startswith("tasks.")
     }
-    assert beyond == {"engine.lookahead"}
+    assert not beyond

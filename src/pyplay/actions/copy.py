@@ -172,7 +172,6 @@ class _TreeCopy:
     async def _copy_in_batches(self) -> tuple[list[dict[str, Any]], list[dict[str, Any]]]:
         """Return the results of the directories and of the files. Most files need no call of their own."""
         call = self._call
-        # The first call must not be one of `copy`, or look-ahead would send the next task right behind it.
         directories = [await self._make_directory(self._directories[0])]
         batches = Batches(call, {**self._file_args(), "dest": self._root}, decrypt=self._decrypt)
         known = await batches.check_directories(self._directories[1:], self._directory_mode)

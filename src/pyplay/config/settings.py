@@ -274,10 +274,7 @@ class Settings:
     forks: int = setting(50, "Maximum number of hosts at a time.", env="ANSIBLE_FORKS", ini="defaults.forks")
     executor: str = setting("local", "Where tasks are run: local, or the rediss:// URL of a cluster.")
     executor_timeout: int = setting(30, "Seconds of silence after which a cluster's worker counts as lost.")
-    send_ahead: bool = setting(
-        True,
-        "Send independent tasks without waiting for earlier results, if hosts need not wait for each other.",
-    )
+    send_ahead: bool = setting(True, "Send the items of a loop without waiting for the results of earlier items.")
     run_pending_handlers: bool = setting(False, "Run the handlers that an earlier run notified but did not run.")
     share_process: bool = setting(
         True,

@@ -39,8 +39,8 @@ DIFFERENCES = {
 }
 """The differences that can be seen in a project. The guide for those coming from Ansible lists them in this order."""
 UNSEEN = (
-    "what only a run shows: the libraries that modules need on hosts, a task sent ahead when the network fails, and a "
-    "fact that has the name of one of your variables"
+    "what only a run shows: the libraries that modules need on hosts, loop items sent ahead when the network fails, "
+    "and a fact that has the name of one of your variables"
 )
 SET_FILTERS = frozenset({"union", "intersect", "difference"})
 _CORE_FORKS = 5

@@ -60,7 +60,7 @@ class ActionTraits:
         ordered: The results are processed in the order of the hosts, not in the order of arrival.
         passes_async: The controller side supports `async`, by running the module in the background.
         ahead: The name of the only module that the action calls. It is set only if that call may be sent to the host
-            before the previous task has finished (*look-ahead*).
+            before the previous loop item has finished (*look-ahead*).
         harmless: The controller side only chooses a module or prints a message. It is therefore safe to run even
             if the action's name was computed from data that a host returned.
         detects: A fact decides which module runs. For example, `package` runs the host's package manager.

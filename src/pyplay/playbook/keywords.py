@@ -58,23 +58,17 @@ COMMON = frozenset({PLAY, ROLE, BLOCK, TASK, HANDLER})
 BELOW_PLAY = frozenset({ROLE, BLOCK, TASK, HANDLER})
 PLAYS, BLOCKS, HANDLERS = frozenset({PLAY}), frozenset({BLOCK}), frozenset({HANDLER})
 
-Shortcut = Literal["items_ahead", "skip_ahead", "task_ahead", "same_destination"]
-"""The optimizations that a worker may apply to a task. The first three are together called look-ahead.
+Shortcut = Literal["items_ahead", "same_destination"]
+"""The optimizations that a worker may apply to a task.
 
 - items_ahead: send loop items to the host before earlier items have finished.
-- skip_ahead: decide that the task is skipped before the engine reaches it.
-- task_ahead: send the task to the host before the previous task has finished.
 - same_destination: reuse the connection, become and interpreter settings that were computed for an earlier task.
 """
 
-AHEAD = frozenset[Shortcut]({"items_ahead", "skip_ahead", "task_ahead"})
+AHEAD = frozenset[Shortcut]({"items_ahead"})
 _ALL = frozenset[Shortcut]({*AHEAD, "same_destination"})
-# The shortcuts that stay safe if a keyword lets the controller override the outcome that the host reports.
-_IF_OVERRIDING = _ALL - {"task_ahead"}
 # The shortcuts that stay safe if a keyword makes each loop item wait, or run on another host.
-_IF_WAITING = _IF_OVERRIDING - {"items_ahead"}
-# The shortcuts that stay safe if the controller must act on a keyword before the next task begins.
-_IF_BLOCKING = _IF_OVERRIDING - {"skip_ahead"}
+_IF_WAITING = _ALL - AHEAD
 
 
 def _never(_value: Any) -> bool:
@@ -109,7 +103,7 @@ class Keyword:
             - "dropped": the value is ignored with a warning.
             - "fatal": it is an error, even if the task would be skipped.
         allows: The shortcuts that remain safe in a task that sets the keyword.
-        harmless: A test on the value. If it passes, all look-ahead shortcuts are safe, regardless of `allows`.
+        harmless: A test on the value. If it passes, loop items may be sent ahead, regardless of `allows`.
     """
 
     name: str
@@ -159,8 +153,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("become_user", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="The user to become."),
     Keyword("block", Takes.TASKS, BLOCKS, When.NEVER, doc="A group of tasks that share keywords and error handling."),
-    Keyword("changed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_IF_OVERRIDING,
-            harmless=lambda conditions: all(isinstance(condition, bool) for condition in conditions), reads_result=True,
+    Keyword("changed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_ALL, reads_result=True,
             doc="Conditions under which the task counts as changed."),
     Keyword("check_mode", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_ALL, needs_playbook=True,
             doc="Whether the task runs in check mode, regardless of --check."),
@@ -168,7 +161,7 @@ TABLE: tuple[Keyword, ...] = (
             doc="Collections searched for short names."),
     Keyword("connection", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="How the host is reached: ssh, local, …"),
-    Keyword("debugger", Takes.TEXT, COMMON, When.TASK, inherited=True, on_include=True, allows=_IF_BLOCKING,
+    Keyword("debugger", Takes.TEXT, COMMON, When.TASK, inherited=True, on_include=True, allows=_ALL,
             doc="When the debugger starts: always, never, on_failed, on_unreachable, on_skipped."),
     Keyword("delay", Takes.NUMBER, TASKS, When.ITEM, allows=_ALL,
             doc="Seconds between retries of `until`."),
@@ -184,9 +177,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("environment", Takes.MAPS, COMMON, When.ITEM, inherited=True, adds=True, allows=_ALL, bad_value="dropped",
             doc="Environment variables for the module."),
     Keyword("fact_path", Takes.TEXT, PLAYS, When.PLAY, doc="Directory of local facts on the hosts."),
-    Keyword("failed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_IF_OVERRIDING,
-            harmless=lambda conditions: all(condition is False for condition in conditions),
-            needs_playbook=True, reads_result=True,
+    Keyword("failed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_ALL, needs_playbook=True, reads_result=True,
             doc="Conditions under which the task counts as failed."),
     Keyword("force_handlers", Takes.BOOL, PLAYS, When.PLAY, doc="Notified handlers run on failed hosts, too."),
     Keyword("gather_facts", Takes.BOOL, PLAYS, When.PLAY, doc="Whether facts are gathered before the first task."),
@@ -199,7 +190,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("ignore_errors", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
             task_only=True,
             doc="Continue on the host after a failure."),
-    Keyword("ignore_unreachable", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_IF_OVERRIDING,
+    Keyword("ignore_unreachable", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_ALL,
             doc="Keep an unreachable host in the play."),
     Keyword("lifecycle", Takes.LIFECYCLE, BLOCKS | TASKS, When.ITEM, inherited=True, adds=True, described=False,
             allows=frozenset({"same_destination"}), task_only=True, reads_result=True,
@@ -223,8 +214,8 @@ TABLE: tuple[Keyword, ...] = (
             doc="The name shown in the output."),
     Keyword("no_log", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
             doc="Hide arguments and results from all output."),
-    Keyword("notify", Takes.TEXTS, BLOCKS | TASKS, When.RESULT, inherited=True, allows=_IF_OVERRIDING,
-            harmless=lambda names: not any("{" in name for name in names), needs_playbook=True, task_only=True,
+    Keyword("notify", Takes.TEXTS, BLOCKS | TASKS, When.RESULT, inherited=True, allows=_ALL,
+            needs_playbook=True, task_only=True,
             doc="Handlers to run if the task changes something."),
     Keyword("order", Takes.TEXT, PLAYS, When.PLAY,
             doc="Order of the hosts: inventory, sorted, reverse_sorted, reverse_inventory, shuffle."),
@@ -234,8 +225,8 @@ TABLE: tuple[Keyword, ...] = (
             doc="The port to connect to."),
     Keyword("post_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks that run after `tasks` and their handlers."),
     Keyword("pre_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks that run before the roles."),
-    Keyword("register", Takes.NAME, TASKS, When.NEVER, on_include=True, allows=_IF_BLOCKING,
-            harmless=lambda name: not str(name).startswith("ansible_"), needs_playbook=True, reads_result=True,
+    Keyword("register", Takes.NAME, TASKS, When.NEVER, on_include=True, allows=_ALL,
+            needs_playbook=True, reads_result=True,
             doc="Variable that stores the result, or a mapping of variables to expressions over `_task.result`."),
     Keyword("remote_user", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="The user to log in as."),
@@ -243,8 +234,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("retries", Takes.INT, TASKS, When.ITEM, allows=_IF_WAITING, needs_playbook=True,
             doc="The number of retries for `until`."),
     Keyword("roles", Takes.ROLES, PLAYS, When.NEVER, doc="Roles that run between `pre_tasks` and `tasks`."),
-    Keyword("run_once", Takes.BOOL, COMMON, When.TASK, inherited=True, on_include=True, allows=_IF_BLOCKING,
-            harmless=lambda value: not value, task_only=True,
+    Keyword("run_once", Takes.BOOL, COMMON, When.TASK, inherited=True, on_include=True, allows=_ALL, task_only=True,
             doc="Run the task on one host of the batch, and apply its result to all."),
     Keyword("serial", Takes.LIST, PLAYS, When.PLAY,
             doc="How many hosts (numbers, percentages) go through the play at a time."),
@@ -253,7 +243,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("tags", Takes.TAGS, COMMON, When.PARSE, inherited=True, adds=True, on_include=True, allows=_ALL,
             doc="Labels for selecting tasks with --tags and --skip-tags."),
     Keyword("tasks", Takes.TASKS, PLAYS, When.NEVER, doc="The tasks of the play."),
-    Keyword("throttle", Takes.INT, COMMON, When.TASK, inherited=True, allows=_IF_BLOCKING, bad_value="fatal",
+    Keyword("throttle", Takes.INT, COMMON, When.TASK, inherited=True, allows=_ALL, bad_value="fatal",
             doc="Maximum number of hosts that run the task at the same time."),
     Keyword("timeout", Takes.NUMBER, COMMON, When.ITEM, inherited=True, on_include=True, allows=_IF_WAITING,
             doc="Time limit for the task, in seconds."),

@@ -82,13 +82,10 @@ class Project:
             self.secrets,
             earlier.options if earlier else None,
         )
-        if (executor := request.executor or self.settings.executor) != "local":
-            # If a worker is lost, nobody could tell which of the tasks that it had sent ahead have run.
-            self.settings = self.settings.changed(executor=executor, send_ahead=False)
-        elif request.executor:
-            self.settings = self.settings.changed(executor=executor)
+        if request.executor:
+            self.settings = self.settings.changed(executor=request.executor)
         if request.planning:
-            self.settings = self.settings.changed(send_ahead=False, retry_files_enabled=False)
+            self.settings = self.settings.changed(retry_files_enabled=False)
         if _DISPLAY_SKIPPED_VARIABLE in self.extra_vars:
             shown = bool(read_boolean(self.extra_vars[_DISPLAY_SKIPPED_VARIABLE]))
             self.settings = self.settings.changed(display_skipped_hosts=shown)
@@ -149,13 +146,9 @@ class Project:
         """The inventory of all sources."""
         return self.load_inventory(fresh=self.options.flush_cache)
 
-    def disable_look_ahead(self) -> None:
-        """Make every task wait for the previous one's result."""
-        self.settings = self.settings.changed(send_ahead=False)
-
     def prepare_direct_calls(self, inventory: Inventory) -> None:
         """Prepare to call modules on the hosts of `inventory` without a playbook."""
-        self.settings = self.settings.changed(send_ahead=False, retry_files_enabled=False)
+        self.settings = self.settings.changed(retry_files_enabled=False)
         self.inventory = inventory
 
     def load_inventory(self, *, fresh: bool = True) -> Inventory:

@@ -120,7 +120,7 @@ READS = (
     VariableRead("ansible_pkg_mgr ansible_service_mgr", "actions.detect: one of MANAGERS", SetBy.HOSTS),
     VariableRead(
         "ansible_facts",
-        "actions.detect, workers.task.remote, workers.task.facts, workers.lookahead.tasks: the host's facts",
+        "actions.detect, workers.task.remote, workers.task.facts: the host's facts",
         SetBy.HOSTS,
     ),
     VariableRead(

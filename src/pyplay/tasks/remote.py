@@ -227,7 +227,7 @@ class TaskRemote:
             return None
         if traits_of(request.task.resolved_action).shown != "output":  # such as the commands of `reboot`
             return None
-        refuse_ahead()  # the lines would appear under the banner of an earlier task
+        refuse_ahead()  # the lines would appear before the result of an earlier item
         return live_output.LiveOutput(request.owner, request.task.id, self._context.emit)
 
     def _reporting_activity(self, status: CallStatus) -> AbstractContextManager[None]:
@@ -462,7 +462,7 @@ class TaskRemote:
 
     def _read_destination(self) -> tuple[Destination, dict[str, str]]:
         request, context = self._request, self._context
-        there = request.gate.view(context.variables.templar(request.target, request.play, request.task))
+        there = context.variables.templar(request.target, request.play, request.task)
         reader = connection_options.OptionReader(
             request.target,
             there.with_vars(request.overlay) if request.overlay else there,

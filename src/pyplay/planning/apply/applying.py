@@ -62,9 +62,6 @@ def apply_plan(
     A plan from a file has a `fingerprint`, by which the ledger lets it be applied only once.
     """
     applier = Applier(plan, project.store, no_refresh=options.no_refresh)
-    # A task that replaces a resource must wait for the results of earlier tasks, so tasks cannot be sent ahead of time.
-    if any(replacement.removes_first or replacement.watches for _, _, replacement in plan.replacements):
-        project.disable_look_ahead()
     with record_apply(project, plan, locks, fingerprint) as recording:
         mode = ApplyMode(plan, options, project.loader.tasks.values(), recording and recording.recorder.ledger_view)
         save = partial(write_pending, recording.ledger, recording.stack) if recording else None

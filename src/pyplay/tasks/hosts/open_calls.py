@@ -1,6 +1,6 @@
 """The module calls and `raw` commands that a worker has under way, so that it can stop them and say how that went.
 
-A call is *open* from just before it is sent until its task has taken the answer. A call that was sent ahead can
+A call is *open* from just before it is sent until its item has taken the answer. A call that was sent ahead can
 therefore have finished on the host and still be open.
 """
 
