@@ -23,7 +23,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from pathlib import Path
 
-HEAD, AHEAD = PipelinePlace(1, 1), PipelinePlace(1, 2, [])
+HEAD, AHEAD = PipelinePlace(1), PipelinePlace(1, [])
 
 
 @asynccontextmanager

@@ -106,7 +106,7 @@ def test_a_breach_of_the_protocol_ends_the_call_with_its_reason(tmp_path: Path, 
 
 def test_the_first_call_of_a_lane_cannot_be_barred(tmp_path: Path) -> None:
     with pytest.raises(RunnerError, match="BARRED of call 1"):
-        call_it(tmp_path, "called()\nout(frame(BARRED, 1))", PipelinePlace(1, 1))
+        call_it(tmp_path, "called()\nout(frame(BARRED, 1))", PipelinePlace(1))
 
 
 def test_frames_for_a_cancelled_call_are_ignored(tmp_path: Path) -> None:

@@ -11,8 +11,8 @@ lists the kinds.
 Calls run concurrently, up to the option `limit`, and each is answered as soon as it ends. A call ends when its child
 exits, not when its pipes close, because a daemon that the module started may keep them open.
 
-A *lane* is a sequence of calls, for tasks or loop items, that the controller sent without waiting for results. The
-calls of a lane run one at a time, in order. A *group* is the calls in a lane that belong to the same task.
+A *lane* is a sequence of calls, for the items of one loop, that the controller sent without waiting for results. The
+calls of a lane run one at a time, in order.
 
 Only CANCEL, or SIGTERM to the Runner, stops a running call: its process group gets SIGTERM, and SIGKILL `grace` seconds
 later. If the Runner itself is killed, `watchdog` stops the calls. If the controller is gone, the running calls run to
@@ -56,7 +56,7 @@ CONFIRM_AFTER = 1.0
 MAX_SILENCE = 24 * 3600
 # How often to look, in seconds, whether the rest of a cancelled call's process group has exited.
 GROUP_POLL = 0.05
-# A module that exits with this status blocks its whole lane, even the later items of its own loop.
+# A module that exits with this status blocks its lane, so that the later items of its loop do not start.
 HALT = 93
 # If one of these files changes, a new login could get other groups, limits or rights. A Runner that was started with
 # `become` therefore asks to be replaced.
@@ -120,7 +120,7 @@ class Module:
 class Call:
     """One call of a module, from the arrival of its frame until its result is sent.
 
-    `shipping.session.LanePlace` explains `lane`, `group` and `follows`. `feed` holds the file content that waits to be
+    `shipping.session.PipelinePlace` explains `lane` and `follows`. `feed` holds the file content that waits to be
     written to the child through `feed_fd`. `deadline` is the time at which a cancelled call gets SIGKILL. `status` is
     the wait status of its child, once that has exited.
 
@@ -133,7 +133,6 @@ class Call:
         self.header = header
         self.body = body
         self.lane = header.get("lane", 0)
-        self.group = header.get("group", 0)
         self.follows = header.get("follows")
         self.parsed_args = None
         self.module = None
@@ -243,8 +242,7 @@ class Runner:
         self.out_size = 0
         self.calls = {}
         self.waiting = []
-        # For each lane, the groups in which a call has failed. None in the set means that the whole lane is blocked.
-        self.failed_groups = {}
+        self.blocked_lanes = set()
         self.modules = {}
         self.shared_child = None
         # Shared children that were told to exit and have not been reaped yet.
@@ -531,9 +529,8 @@ class Runner:
 
         Two answers mean that a call was not started:
 
-        - BARRED: an earlier call in the lane failed, so the playbook might never have reached this call. It is also
-          sent if a file
-          that the controller read for the call has changed since (`are_unchanged`).
+        - BARRED: an earlier call has blocked the lane, or a file that the controller read for the call has changed
+          since (`are_unchanged`).
         - RENEW: a file in `self.watched` has changed, so a new Runner must take over.
         """
         self.note_silence()
@@ -550,12 +547,12 @@ class Runner:
                 self.waiting.append(call)
                 busy.add(call.lane)
                 continue
-            if call.follows is not None and (self.is_blocked(call) or not are_unchanged(call.follows)):
-                self.block_lane(call.lane, None)
+            if call.follows is not None and (call.lane in self.blocked_lanes or not are_unchanged(call.follows)):
+                self.blocked_lanes.add(call.lane)
                 self.send(frame(BARRED, call.number))
                 continue
             if file_stamps(self.watched) != self.stamps:
-                self.block_lane(call.lane, None)
+                self.blocked_lanes.add(call.lane)
                 self.send(frame(RENEW, call.number))
                 continue
             try:
@@ -563,7 +560,6 @@ class Runner:
                 if call.lane:
                     busy.add(call.lane)
             except OSError as error:
-                self.block_lane(call.lane, call.group)
                 self.release(call)
                 self.send(frame(RESULT, call.number, {"error": str(error)}))
 
@@ -579,16 +575,8 @@ class Runner:
             if call.lane == lane:
                 call.in_doubt = call.asked = False
         if not allowed:
-            self.block_lane(lane, None)
+            self.blocked_lanes.add(lane)
         self.start_waiting()
-
-    def block_lane(self, lane, group):
-        """Record that a call of `group` failed. If `group` is None, block the lane for all groups."""
-        self.failed_groups.setdefault(lane, set()).add(group)
-
-    def is_blocked(self, call):
-        """Whether an earlier failure in the lane blocks `call`. A failure in the call's own group does not."""
-        return bool(self.failed_groups.get(call.lane, set()) - {call.group})
 
     def start(self, call):
         """Fork a child for a call, or pass the call to the shared child."""
@@ -736,8 +724,8 @@ class Runner:
             return
         out, err = call.pipes[0].take_buffer(), call.pipes[1].take_buffer()
         code = -os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
-        if code and call.lane:
-            self.block_lane(call.lane, None if code == HALT else call.group)
+        if code == HALT and call.lane:
+            self.blocked_lanes.add(call.lane)
         if code and call.deadline is not None:
             self.send(frame(CANCELLED, call.number))
         else:

@@ -75,7 +75,7 @@ class RunnerStale(Exception):  # noqa: N818  # a normal answer, not an error
 
 
 class CallHeld(Exception):  # noqa: N818  # a normal answer, not an error
-    """The Runner did not start a call that was sent ahead, for example because an earlier task in its lane failed."""
+    """The Runner did not start a call that was sent ahead, for example because a file that it uses has changed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,22 +103,18 @@ class PipelinePlace:
 
     Attributes:
         lane: The number of the lane, starting at 1.
-        group: The same number for all calls of one task, such as the items of a loop. A failed call does not hold
-            back the rest of its own group.
         follows: None if the call starts regardless of earlier calls. Otherwise, a list with (path, ctime in ns, size,
             inode) for each controller file that the call uses. The Runner then holds the call back in these cases:
-            - an earlier call of another group failed;
-            - an earlier call was held back;
+            - an earlier call was held back, or has found that its host differs from the plan;
             - the host can see one of the files, and the file has changed, as can happen on localhost.
     """
 
     lane: int
-    group: int
     follows: list[list[object]] | None = None
 
     def header(self) -> dict[str, Any]:
         """Return the lane fields for the call's frame header."""
-        place = {"lane": self.lane, "group": self.group}
+        place = {"lane": self.lane}
         return place if self.follows is None else {**place, "follows": self.follows}
 
 

@@ -141,7 +141,7 @@ def test_a_lane_is_sent_at_once_and_runs_in_order(tmp_path: Path) -> None:
 
         async def call(number: int) -> None:
             args = {"_raw_params": line % (number, number), "_uses_shell": True}
-            pending = (await client.session()).send(client.prepare(module, args), PipelinePlace(1, 0))
+            pending = (await client.session()).send(client.prepare(module, args), PipelinePlace(1))
             log.append("sent")
             answer = await pending
             assert json.loads(answer.stdout)["rc"] == 0
@@ -178,7 +178,7 @@ def test_when_a_runner_dies_only_the_running_call_fails(tmp_path: Path) -> None:
         module = builder().build("ansible.builtin.command")
 
         def call(line: str, lane: int) -> Any:
-            return call_in_lane(client, module, {"_raw_params": line, "_uses_shell": True}, PipelinePlace(lane, 0))
+            return call_in_lane(client, module, {"_raw_params": line, "_uses_shell": True}, PipelinePlace(lane))
 
         async with runner() as client:
             ends = f"{shell_wait(tmp_path / 'all-sent')}; kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9"

@@ -92,7 +92,7 @@ class CallPosition(Gate):
         refusals = 0
         while self._pipeline.may_send_to(session := await runner.session(), ahead=ahead):
             try:
-                answer = session.send(call, runner_session.PipelinePlace(lane, 0, self._stamps))
+                answer = session.send(call, runner_session.PipelinePlace(lane, self._stamps))
                 self.was_sent = True
                 set_ahead(ahead=False)
                 self._sent_or_ended.set()
