@@ -80,6 +80,14 @@ class Member:
         self.link = self.owner = self.group = self.uid = self.gid = self.checksum = self.offset = None
 
 
+def crc_of(stream):
+    """Return the CRC-32 of a binary stream. A zip archive stores this checksum for each file."""
+    value = 0
+    for block in iter(lambda: stream.read(files.CHUNK), b""):
+        value = zlib.crc32(block, value)
+    return value
+
+
 class Tar:
     """A tar archive: uncompressed, or compressed with gzip, bzip2, xz or zstd."""
 
@@ -118,14 +126,14 @@ class Tar:
         modes = {"-z": "r:gz", "-j": "r:bz2", "-J": "r:xz", "": "r:"}
         if self.compression_flag in modes:
             with tarfile.open(self.path, modes[self.compression_flag]) as archive:
-                return [self._member(info) for info in archive]
+                return [self._member(archive, info) for info in archive]
         _, data, _ = process.run(["zstd", "-dcq", self.path], binary=True)
         import io  # noqa: PLC0415  # needed only for zstd
 
         with tarfile.open(fileobj=io.BytesIO(data)) as archive:
-            return [self._member(info) for info in archive]
+            return [self._member(archive, info) for info in archive]
 
-    def _member(self, info):
+    def _member(self, archive, info):
         kind = "other"
         for test, word in ((info.isreg, "file"), (info.isdir, "directory"), (info.issym, "link"), (info.islnk, "hard")):
             kind = word if test() else kind
@@ -134,6 +142,9 @@ class Tar:
         member.link = info.linkname or None
         member.owner, member.group, member.uid, member.gid = info.uname, info.gname, info.uid, info.gid
         member.offset = info.offset
+        if kind == "file":
+            with archive.extractfile(info) as stream:
+                member.checksum = crc_of(stream)
         return member
 
     def select_members(self, names, excluded):
@@ -385,15 +396,14 @@ class Destination:
         parent_fd, base = self.find(name)
         return os.readlink(base, dir_fd=parent_fd)
 
-    def crc(self, name):
-        """Return the CRC-32 of the file `name`, for comparison with the one in a zip archive."""
-        parent_fd, base = self.find(name)
-        value = 0
-        flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
-        with open(os.open(base, flags, dir_fd=parent_fd), "rb") as stream:
-            for block in iter(lambda: stream.read(files.CHUNK), b""):
-                value = zlib.crc32(block, value)
-        return value & 0xFFFFFFFF
+    def has_other_content(self, member):
+        """Whether the regular file for `member` holds other bytes. As with `tar --diff`, an unreadable one does not."""
+        parent_fd, base = self.find(member.name)
+        try:
+            with open(os.open(base, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=parent_fd), "rb") as stream:
+                return crc_of(stream) != member.checksum
+        except PermissionError:
+            return False
 
     def set_attributes(self, names):
         """Apply the wanted attributes to `names`; return whether anything changed."""
@@ -439,17 +449,19 @@ def differs(member, destination, args):
         return True
     if args["keep_newer"] and file_stat.st_mtime > member.mtime:
         return False
-    if file_stat.st_size != member.size:
+    if file_stat.st_size != member.size or _has_other_time(member, file_stat):
         return True
-    if member.checksum is not None:
-        # zip's own times have a resolution of two seconds
-        if abs(file_stat.st_mtime - member.mtime) >= 2 or destination.crc(member.name) != member.checksum:
-            return True
-    elif int(file_stat.st_mtime) != int(member.mtime) and file_stat.st_mtime != round(member.mtime):
-        return True  # BusyBox ignores the exact time in a pax header, and sets the rounded one
     if args["mode"] is None and member.mode is not None and stat.S_IMODE(file_stat.st_mode) != apply_umask(member.mode):
         return True
-    return os.geteuid() == 0 and _has_other_owner(member, file_stat, args)
+    return (os.geteuid() == 0 and _has_other_owner(member, file_stat, args)) or destination.has_other_content(member)
+
+
+def _has_other_time(member, file_stat):
+    """Whether the file's modification time differs from the archive's."""
+    if member.offset is None:  # zip's own times have a resolution of two seconds
+        return abs(file_stat.st_mtime - member.mtime) >= 2
+    # BusyBox ignores the exact time in a pax header, and sets the rounded one.
+    return int(file_stat.st_mtime) != int(member.mtime) and file_stat.st_mtime != round(member.mtime)
 
 
 def _directory_differs(member, file_stat, args):
@@ -470,7 +482,7 @@ def diff_line(member, destination):
         return ">%s++++++.?? %s\n" % (kind, member.name)
     regular = stat.S_ISREG(file_stat.st_mode)
     marks = (
-        ("c", member.checksum is not None and regular and destination.crc(member.name) != member.checksum),
+        ("c", member.kind == "file" and regular and destination.has_other_content(member)),
         ("s", member.kind == "file" and file_stat.st_size != member.size),
         ("t", int(file_stat.st_mtime) != int(member.mtime)),
         ("p", member.mode is not None and stat.S_IMODE(file_stat.st_mode) != member.mode),
@@ -644,7 +656,7 @@ def run(module):
         archive = choose_handler(module, source.path)
         try:
             members = archive.select_members(args["include"], args["exclude"])
-        except (tarfile.TarError, zipfile.BadZipFile, OSError) as error:
+        except (tarfile.TarError, zipfile.BadZipFile, OSError, EOFError, zlib.error) as error:
             module.fail("the archive %s cannot be read: %s" % (args["src"], error))
         with Destination(module, archive.directory) as destination:
             if not module.check_mode:

@@ -223,3 +223,15 @@ def test_a_link_that_leads_out_only_through_a_member_is_not_followed(module: Run
     make_tar(tmp_path / "a.tar", [("b", LINK, "."), ("a/escaped", FILE, "x")])
     module("unarchive", src=tmp_path / "a.tar", dest=dest, remote_src=True)
     assert not (tmp_path / "escaped").exists()
+
+
+@pytest.mark.parametrize("make", [make_tar, make_zip])
+def test_other_content_of_the_same_size_and_time_is_a_change(module: RunModule, tmp_path: Path, make: Callable) -> None:
+    (tmp_path / "dest").mkdir()
+    given = {"src": tmp_path / "release", "dest": tmp_path / "dest", "remote_src": True}
+    make(given["src"], [("version", FILE, "1.4.1")])
+    module("unarchive", **given)
+    make(given["src"], [("version", FILE, "1.4.2")])
+    assert module("unarchive", check=True, diff=True, **given)["diff"]["prepared"].startswith(">fc")
+    assert [module("unarchive", **given)["changed"] for _ in range(2)] == [True, False]
+    assert seen(given["dest"]) == {"version": "1.4.2"}
