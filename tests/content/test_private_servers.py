@@ -50,7 +50,12 @@ class Handler(BaseHTTPRequestHandler):
         hub, form = self.server, dict(parse_qsl(self.rfile.read(int(self.headers["Content-Length"])).decode()))
         valid = [
             {"grant_type": "refresh_token", "client_id": "cloud-services", "refresh_token": hub.refresh_token},
-            {"grant_type": "client_credentials", "client_id": "robot", "client_secret": "s3cret"},
+            {
+                "grant_type": "client_credentials",
+                "client_id": "robot",
+                "client_secret": "s3cret",
+                "scope": "api.console",
+            },
         ]
         is_form = self.headers.get_content_type() == "application/x-www-form-urlencoded"
         if not (is_form and any(grant.items() <= form.items() for grant in valid)):

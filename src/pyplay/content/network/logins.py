@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from pyplay.content.network.web import HttpWeb
 
 _DEFAULT_CLIENT = "cloud-services"  # the client for which Red Hat's SSO issues offline tokens
+_SERVICE_SCOPE = "api.console"  # what ansible-galaxy asks for, so that Automation Hub accepts a service account
 _USED_LIFETIME = 0.9  # an access token is renewed after this part of its lifetime
 
 
@@ -63,7 +64,7 @@ class OAuthLogin:
     ) -> None:  # fmt: skip
         self._url, self._web, self._clock, self._lock = url, web, clock, threading.Lock()
         self._grant = {"client_id": client_id or _DEFAULT_CLIENT} | (
-            {"grant_type": "client_credentials", "client_secret": client_secret}
+            {"grant_type": "client_credentials", "client_secret": client_secret, "scope": _SERVICE_SCOPE}
             if client_secret
             else {"grant_type": "refresh_token", "refresh_token": refresh_token}
         )

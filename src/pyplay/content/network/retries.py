@@ -12,6 +12,7 @@ import ssl
 import time
 import urllib.error
 import urllib.request
+from contextlib import closing
 from email.utils import parsedate_to_datetime
 from typing import TYPE_CHECKING, TypeVar
 
@@ -26,6 +27,7 @@ if TYPE_CHECKING:
 _T = TypeVar("_T")
 ATTEMPTS, RATE_LIMITED_ATTEMPTS = 5, 8  # without Retry-After, the waits add up to 15 s and 127 s
 LONGEST_WAIT = 120.0
+_SECONDARY_LIMIT_WAIT = 60.0  # GitHub asks for a minute or more, and for longer waits if the limit persists
 _MIN_PROGRESS_BYTES = 1 << 16
 _RETRYABLE_STATUSES = frozenset({408, 500, 502, 503, 504})
 _RATE_LIMIT_STATUSES = frozenset({429, 520})
@@ -56,8 +58,10 @@ class RetryPolicy:
             try:
                 return request()
             except urllib.error.HTTPError as error:
-                error.close()
-                requested_wait = self._requested_wait(error.headers)
+                with closing(error):
+                    requested_wait = self._requested_wait(error.headers)
+                    if requested_wait is None and _is_secondary_limit(error):
+                        requested_wait = _SECONDARY_LIMIT_WAIT * 2**failures
                 if error.code in _RATE_LIMIT_STATUSES or (error.code == 403 and requested_wait is not None):
                     failure, attempts = _rate_limit_error(url, error.code), RATE_LIMITED_ATTEMPTS
                 else:
@@ -89,6 +93,14 @@ class RetryPolicy:
             return max(0.0, parsedate_to_datetime(text).timestamp() - self.now())
         except (ValueError, OverflowError):
             return None
+
+
+def _is_secondary_limit(error: urllib.error.HTTPError) -> bool:
+    """Whether the response is GitHub's secondary rate limit, which only its text may reveal."""
+    try:
+        return error.code in {403, 429} and b"secondary rate limit" in error.read1(4096).lower()
+    except (OSError, http.client.HTTPException):
+        return False
 
 
 def _unwrap(error: BaseException) -> BaseException:

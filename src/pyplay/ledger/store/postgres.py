@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from typing import TYPE_CHECKING, Any
 
@@ -44,7 +45,8 @@ class Postgres(Database):
 
     def _connect(self) -> Any:
         try:
-            options: dict[str, Any] = {"connect_timeout": 10, **_KEEPALIVES, **conninfo_to_dict(self.location)}
+            timeout = {} if os.environ.get("PGCONNECT_TIMEOUT") else {"connect_timeout": 10}
+            options: dict[str, Any] = {**timeout, **_KEEPALIVES, **conninfo_to_dict(self.location)}
         except psycopg.Error:  # its message quotes the URL with the password
             hint = "write postgresql://USER@HOST/DATABASE, and put the password in PGPASSWORD or ~/.pgpass"
             raise LedgerError.of("ledger", "the setting `ledger_url` is not a valid URL", help=hint) from None
