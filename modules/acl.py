@@ -208,8 +208,6 @@ def check_options(module):
             return
         default, args["etype"], args["entity"], args["permissions"] = split_entry(args["entry"], module)
         args["default"] = args["default"] or default
-        if state == "absent" and args["permissions"] is not None:
-            module.fail("an entry to remove must not have permissions: %s" % args["entry"])
         if state == "present" and not args["permissions"]:
             module.fail("an entry to set needs permissions: %s" % args["entry"])
     if state != "query" and not args["etype"]:

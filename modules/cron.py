@@ -3,7 +3,7 @@
 import os
 import re
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import files, phrases
 
 OPTIONS = {
     "options": {
@@ -186,6 +186,8 @@ def check_options(module):
     fields = [name for name in ("minute", "hour", "day", "month", "weekday") if args[name] != "*"]
     if args["special_time"] and fields:
         module.fail("parameters are mutually exclusive: special_time, %s" % ", ".join(fields))
+    if args["cron_file"] == "/etc/crontab":
+        module.fail(phrases.SYSTEM_CRONTAB + ": it belongs to the distribution. Name a file in /etc/cron.d instead")
     if args["cron_file"] and args["state"] == "present" and not args["user"]:
         module.fail("cron_file needs user")
     if (args["insertafter"] or args["insertbefore"]) and not args["env"]:
@@ -208,6 +210,8 @@ def run(module):
         set_entry(table, args)
     after = before
     if table.lines != before.splitlines():
+        if table.path and not args["env"] and not "".join(table.lines).strip():
+            table.lines = []
         while table.lines and not table.lines[-1]:
             table.lines.pop()
         after = table.render()

@@ -50,6 +50,8 @@ def test_rsync_may_find_the_user_by_itself(bench: Bench) -> None:
         ("src: 'db:/etc', dest: got, mode: pull", {}, "", "", "joe@10.0.0.5:db:/etc @/got"),
         ("src: d, dest: 'db:/etc'", {}, "", "", "@/files/d joe@10.0.0.5:db:/etc"),
         ("src: /far, dest: '--rsh=x:', mode: pull", {}, "", "", "joe@10.0.0.5:/far ./--rsh=x:"),
+        ("src: \"'/a b'\", dest: '\"/c d\"'", {}, "", "", "/a b joe@10.0.0.5:/c d"),
+        ("src: \"/it's\", dest: \"'a' 'b'\"", {}, "", "", "/it's joe@10.0.0.5:'a' 'b'"),
         ("src: nowhere/, dest: /there", {}, "", "", "@/nowhere/ joe@10.0.0.5:/there"),
         ("src: d, dest: /t", {"ansible_port": 2222, "ansible_ssh_private_key_file": "/k"}, "-i /k -o Port=2222 ", "", "@/files/d joe@10.0.0.5:/t"),
         ("src: d, dest: /t, private_key: /mine", {"ansible_ssh_private_key_file": "/k"}, "-i /mine ", "", "@/files/d joe@10.0.0.5:/t"),

@@ -51,6 +51,7 @@ ROWS = [
     ("NO_SELECTION", "dpkg_selections", {"name": "never-there", "selection": "install"}, "Failed to find package 'never-there' to perform selection 'install'.$", ""),
     ("DNF_NO_PACKAGE", "dnf", {"name": "p"}, "Failed to install some of the specified packages", dnf('echo "No match for argument: p"; exit 1')),
     ("DNF_CHECK_MODE", "dnf", {"name": "p", "check": True}, "Check mode: No changes made, but would have if not in check mode$", dnf('echo Installing:; echo " p noarch 1-1 base 1 k"')),
+    ("SYSTEM_CRONTAB", "cron", {"cron_file": "/etc/crontab", "name": "n", "job": "j", "user": "root", "check": True}, "Will not manage /etc/crontab", ""),
     ("NOT_A_FILE", "file", {"path": "@/no", "mode": "0700"}, "file (@/no) is absent, cannot continue", ""),
     ("NOT_A_FILE", "file", {"path": "@/full", "state": "file"}, "file (@/full) is directory, cannot continue", ""),
     ("NOT_CONVERTED", "file", {"path": "@/f", "src": "@/a.tar", "state": "link"}, "refusing to convert from file to symlink for @/f", ""),

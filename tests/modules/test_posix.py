@@ -66,6 +66,9 @@ def test_acl_entries_are_added_and_removed(module: RunModule, file: Path) -> Non
     assert module("acl", check=True, **gone)["changed"] is True
     assert module("acl", **gone)["changed"] is True
     assert module("acl", **gone)["changed"] is False
+    for state in "present", "absent":  # the permissions play no part in a removal
+        last = module("acl", path=file, entry="user:daemon:rw-", state=state)
+    assert (last["changed"], "daemon" in str(last["acl"])) == (True, False)
 
 
 @needs("setfacl")
@@ -89,7 +92,6 @@ def test_acls_of_directories(module: RunModule, file: Path) -> None:
     [
         {"state": "present", "etype": "user"},
         {"state": "present", "permissions": "r"},
-        {"state": "absent", "entry": "user:daemon:r"},
         {"state": "present", "entry": "user:daemon"},
         {"state": "present", "entry": "nobody knows:x:r"},
         {"entry": "user:daemon:r", "etype": "user"},

@@ -49,7 +49,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
     if name == "systemd_service":
         unused = [option for option in _UNUSED_BY_SYSTEMD if option in args]
         args = {option: value for option, value in args.items() if option not in unused}
-    result = await call.remote.module(name, {**call.defaults(name), **args}, main=True)
+    defaults = call.defaults("systemd" if manager == "systemd" else name)  # one module, but two names for defaults
+    result = await call.remote.module(name, {**defaults, **args}, main=True)
     if unused:
         ignored = [f'Ignoring "{option}" as it is not used in "systemd"' for option in unused]
         result["warnings"] = [*(result.get("warnings") or ()), *ignored]

@@ -11,6 +11,7 @@ import json
 import os
 import shlex
 import sys
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed
@@ -47,7 +48,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
     If the host is the controller itself, or is its own delegate, both paths are on the same machine.
     """
-    if not call.args.get("src") or not call.args.get("dest"):
+    call.args.update({option: _unquoted(call.args.get(option)) for option in ("src", "dest")})
+    if not call.args["src"] or not call.args["dest"]:
         raise ActionFailed("missing required arguments: src and dest are both needed")
     if inputs.view().is_remote:
         raise PlaybookError(
@@ -118,6 +120,14 @@ async def _read_all(read: Callable[[int], Awaitable[bytes]]) -> bytes:
     while piece := await read(1 << 16):
         pieces.append(piece)
     return b"".join(pieces)
+
+
+def _unquoted(path: Any) -> Any:
+    """Return `path` without the shell quotes around it. ansible.posix 2.1 needs them for a path with spaces."""
+    if isinstance(path, str) and path.startswith(("'", '"')) and path[-1] == path[0]:
+        with suppress(ValueError):  # the quotes do not match, or there are several words
+            (path,) = shlex.split(path)
+    return path
 
 
 def _check_paths(call: ActionCall) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ActionRefused
+from pyplay.actions.base import ActionFailed, ActionRefused
 from pyplay.actions.copy import put_content
 from pyplay.actions.files import Content, read_bytes, search, with_mode
 from pyplay.actions.options import Options, boolean, text
@@ -85,7 +85,10 @@ async def run(call: ActionCall) -> dict[str, Any]:
     if "state" in args:
         raise ActionRefused("'state' cannot be specified on a template")
     _OPTIONS.check(args)
-    path = search(call, "templates", str(args["src"]))
+    try:
+        path = search(call, "templates", str(args["src"]))
+    except ActionRefused as error:  # unlike with copy, `failed_when` may accept a missing source
+        raise ActionFailed(error.msg) from error
     content = await call.render(render_template, call, path)
     module_args = with_mode({key: value for key, value in args.items() if key not in _RENDERING_OPTIONS}, path)
     return await put_content(call, module_args, Content.of(content), name=os.path.basename(path), source=path)  # noqa: PTH119  # a plain string from a user

@@ -47,7 +47,7 @@ from pyplay.tasks.keywords import (
 )
 from pyplay.tasks.parts import NO_PARTS, ActionOptions, ItemParts, RunItem, chain, intercepted
 from pyplay.tasks.predictions import LACKS, unpredictable_message
-from pyplay.tasks.projections import TASK, task_variable
+from pyplay.tasks.projections import TASK, projections, task_variable
 from pyplay.tasks.touched import touched_by
 from pyplay.templating.syntax import is_template
 
@@ -377,6 +377,8 @@ class ItemRun:
         overlay = self.loop_state.overlay
         if self._register:
             overlay[self._register] = self.visible(result)
+        elif TASK in overlay:  # until there is a result, these names have their values from before the task
+            overlay.update(projections(self.task))
         if TASK in overlay and (predicted := self._parts.conditions.prediction(result)) is not None:
             overlay[TASK] = predicted.derived(members={"result": predicted})
         elif TASK in overlay:

@@ -58,7 +58,8 @@ ALREADY_DOWNLOADED = "file already exists"  # compared whole
 NOT_MODIFIED = "HTTP Error 304: Not Modified"  # compared whole
 WRONG_CHECKSUM = "The checksum for %s did not match %s;"
 
-# getent, user, mount, sysctl
+# cron, getent, user, mount, sysctl
+SYSTEM_CRONTAB = "Will not manage /etc/crontab"
 NO_KEY = "One or more supplied key could not be found in the database."
 NO_DATABASE = "Missing arguments, or database unknown."
 NO_GROUP = "Group %s does not exist"
