@@ -121,7 +121,7 @@ class TaskRun:
         self.loop_state = LoopState()
         self.templates = projections(task)
         if self.templates or reads_own_result(task):
-            self.loop_state.overlay.update({TASK: {}, **self.templates})
+            self.loop_state.overlay[TASK] = {}
         self.outcomes: list[ItemOutcome] = []
         self._began = time()
         self._register: str | None = None
@@ -431,7 +431,7 @@ class TaskRun:
         }
         if finished.looped:
             task_value["loop_result"] = outcome.without_internal_keys(result)
-        templar = self.base.with_vars({**self.loop_state.overlay, TASK: task_value})
+        templar = self.base.with_vars({**self.loop_state.overlay, **self.templates, TASK: task_value})
         register_vars, errors = await self.context.evaluator.run(project, templar, self.templates)
         if errors:
             result.pop("skipped", None)
